@@ -1,18 +1,25 @@
 # shellcheck shell=sh disable=SC2154  # setup.sh defines top and cache
-# The tool "released" of setup.sh: a released program and its recipes, built from the repository's history into
-# CACHE/released/COMMIT. RUNBOOK_RELEASED selects the commit. tests/support/released.mjs reads the default from this file.
-latest_release=7fbe7c6
-released_commit=${RUNBOOK_RELEASED:-$latest_release}
+# The tools "released" and "older_release" of setup.sh: a released program and its recipes, built from the repository's history
+# into CACHE/released/COMMIT. RUNBOOK_RELEASED replaces both commits. tests/support/released.mjs reads the defaults from this file.
+latest_release=8c30fcf
+# The first release with a shared store. Its schedules and images stay in use after an upgrade.
+older_release=7fbe7c6
 
-have_released() { [ -f "$cache/released/$released_commit/complete" ]; }
+have_released() { have_release "${RUNBOOK_RELEASED:-$latest_release}"; }
+fetch_released() { build_release "${RUNBOOK_RELEASED:-$latest_release}"; }
 
-# The program is not optimized, which shortens the build.
-fetch_released() {
-  there=$cache/released/$released_commit
-  git -C "$top" cat-file -e "$released_commit^{commit}" 2>/dev/null || lack released "this clone lacks commit $released_commit"
+have_older_release() { have_release "${RUNBOOK_RELEASED:-$older_release}"; }
+fetch_older_release() { build_release "${RUNBOOK_RELEASED:-$older_release}"; }
+
+have_release() { [ -f "$cache/released/$1/complete" ]; }
+
+# build_release COMMIT: the program is not optimized, which shortens the build.
+build_release() {
+  there=$cache/released/$1
+  git -C "$top" cat-file -e "$1^{commit}" 2>/dev/null || lack released "this clone lacks commit $1"
   rm -rf "$there"
   mkdir -p "$there/source"
-  git -C "$top" archive "$released_commit" | tar -x -C "$there/source"
+  git -C "$top" archive "$1" | tar -x -C "$there/source"
   {
     cmake -S "$there/source" -B "$there/build" -G Ninja -DRUNBOOK_UNITY=ON -DRUNBOOK_WERROR=OFF \
       -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O0 -DNDEBUG' &&

@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age ansible arm64 aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
-keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet postgres provider pyinfra registry released safe sops ssh
+keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released safe sops ssh
 terraform terraform012 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -349,7 +349,7 @@ seconds_for() {
     aws_provider | provider | terraform012_providers) echo 70 ;;
     aws1 | geth | kwok) echo 100 ;;
     consul) echo 220 ;;
-    released) echo 400 ;;
+    older_release | released) echo 400 ;;
     *) conda_row "$1" >/dev/null && echo 10 ;;
   esac
 }

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 import { runbook, waitUntil } from '../../conformance/project.mjs';
 import { STATE_KEY as OLD } from '../../support/postgres.mjs';
-import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
+import { isFormat2Release, olderProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
 const NEW = 'c4'.repeat(32);
@@ -93,12 +93,12 @@ test('key rotation on a cluster', async (t) => {
       'waits.lua': "wait_until('signed', { suspend = true }, function() return false end)",
     };
     const alice = await team.checkout("effect 'tick'", { files, env: { TOKEN: 'kept-4Bn7-value' } });
-    const released = (...args) => alice.start(releasedProgram, ...args);
+    const released = (...args) => alice.start(olderProgram, ...args);
     const init = ['store', 'init', '--state', cluster.db.url('postgres')];
     const useKeys = (keys) => (alice.env.RUNBOOK_STATE_KEY = team.secrets['state-key'] = keys);
     let ticks = 0;
     const ticksOnce = async () => {
-      await expectExit(tick(team, 'runbook-r-prod', releasedProgram), 0);
+      await expectExit(tick(team, 'runbook-r-prod', olderProgram), 0);
       assert.equal(team.effects().filter((effect) => effect === 'tick').length, ++ticks);
     };
     await cluster.db.sql('DROP SCHEMA runbook CASCADE');

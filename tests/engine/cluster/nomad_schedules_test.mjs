@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { STATE_KEY } from '../../support/postgres.mjs';
-import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
+import { isFormat2Release, olderProgram } from '../../support/released.mjs';
 import { expectExit } from './manual_cluster.mjs';
 import { api, eventually, putVariable } from './nomad.mjs';
 import { SECRETS, Site } from './nomad_site.mjs';
@@ -120,7 +120,7 @@ test('the list and doctor explain a job with a wrong password', async (t) => {
 
 test('a stopped schedule of the released version can be managed', { skip: isFormat2Release && 'this release has no schedules' }, async (t) => {
   const { alice } = await Site.create(t, { files: { 'old.lua': 'output { a = 1 }' } });
-  await expectExit(alice.start(releasedProgram, 'run', 'old.lua', '--on', 'prod', '--schedule', DISTANT), 0);
+  await expectExit(alice.start(olderProgram, 'run', 'old.lua', '--on', 'prod', '--schedule', DISTANT), 0);
   const listed = async () => (await json(alice, 'list')).schedules[0];
   const { job } = await listed();
   const { TaskGroups } = await api('GET', `job/${job}`);

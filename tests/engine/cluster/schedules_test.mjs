@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { cache, waitUntil } from '../../conformance/project.mjs';
-import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
+import { isFormat2Release, olderProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
 const NEVER = '0 0 30 2 *';
@@ -188,9 +188,9 @@ test('schedules on Kubernetes', async (t) => {
 
   await t.test('a schedule of the released version can be managed', { skip: isFormat2Release && 'this release has no schedules' }, async (t) => {
     const team = cluster.team(t);
-    team.program = releasedProgram;
+    team.program = olderProgram;
     const alice = await team.checkout(RECIPE);
-    await expectExit(alice.start(releasedProgram, ...creation(NEVER)), 0);
+    await expectExit(alice.start(olderProgram, ...creation(NEVER)), 0);
     for (const action of ['pause', 'resume']) {
       await expectExit(alice.runbook('schedule', action, 'r.lua'), 0);
       assert.equal(items(team, 'cronjobs')[0].spec.suspend, action === 'pause');

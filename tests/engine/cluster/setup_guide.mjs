@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { cache, Project, runbook, top, waitUntil } from '../../conformance/project.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
-import { releasedProgram } from '../../support/released.mjs';
+import { olderProgram } from '../../support/released.mjs';
 import { expectExit } from './manual_cluster.mjs';
 
 const HOST = '10.99.0.1';
@@ -136,7 +136,7 @@ export class Guide {
         await problems({ state }, /^database: .*is not yours.* -> correct clusters.prod.state/)(t);
       },
       'doctor reports an image with the released version': async (t) => {
-        const image = await this.image(t, 'old', 'COPY runbook /usr/bin/', `strip -o runbook '${releasedProgram}'`);
+        const image = await this.image(t, 'old', 'COPY runbook /usr/bin/', `strip -o runbook '${olderProgram}'`);
         await problems({ image }, /^image: the job has .*, but you have .* -> build an image/)(t);
       },
       'doctor reports an image without runbook': async (t) => {

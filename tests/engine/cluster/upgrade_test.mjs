@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { runbook, waitUntil } from '../../conformance/project.mjs';
-import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
+import { isFormat2Release, olderProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
 const RUN = ['run', 'r.lua', '--on', 'prod'];
@@ -21,13 +21,13 @@ test('a cluster during an upgrade', { skip: isFormat2Release && 'this release ha
   await t.test('a released run continues with the old image, and then with the new one', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout("effect 'a' gate 'first' effect 'b' gate 'second' effect 'c'");
-    const run = (await expectExit(alice.start(releasedProgram, ...RUN, '--detach'), 0)).stdout.trim();
-    team.program = releasedProgram;
+    const run = (await expectExit(alice.start(olderProgram, ...RUN, '--detach'), 0)).stdout.trim();
+    team.program = olderProgram;
     await expectExit(team.job(run, 1)(), 10);
     await expectExit(alice.runbook('resume', run, '--approve', 'first', '--detach'), 0);
     await expectExit(team.job(run, 2)(), 10);
     assert.deepEqual(team.effects(), ['a', 'b']);
-    await expectExit(alice.start(releasedProgram, 'resume', run, '--approve', 'second', '--detach'), 0);
+    await expectExit(alice.start(olderProgram, 'resume', run, '--approve', 'second', '--detach'), 0);
     team.program = runbook;
     await expectExit(team.job(run, 3)(), 0);
     assert.deepEqual([team.effects(), (await alice.status(run)).state], [['a', 'b', 'c'], 'ok']);
@@ -36,10 +36,10 @@ test('a cluster during an upgrade', { skip: isFormat2Release && 'this release ha
   await t.test('a released job ignores a stop, and the released program resumes a stopped run', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout(`effect('a', 'until test -e ${team.node.path('go')}; do sleep 0.05; done') effect 'b'`);
-    const run = (await expectExit(alice.start(releasedProgram, ...RUN, '--detach'), 0)).stdout.trim();
+    const run = (await expectExit(alice.start(olderProgram, ...RUN, '--detach'), 0)).stdout.trim();
     await expectExit(alice.runbook('stop', run), 0);
-    await expectExit(alice.start(releasedProgram, 'resume', run, '--detach'), 0);
-    team.program = releasedProgram;
+    await expectExit(alice.start(olderProgram, 'resume', run, '--detach'), 0);
+    team.program = olderProgram;
     const pod = team.job(run, 2)();
     assert.ok(await waitUntil(() => team.effects().length > 0), pod.output);
     await expectExit(alice.runbook('stop', run, '--now'), 20, /older version/);
@@ -51,9 +51,9 @@ test('a cluster during an upgrade', { skip: isFormat2Release && 'this release ha
   await t.test('a released schedule fires with either image, and a new one needs the new image', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout("effect 'a'");
-    await expectExit(alice.start(releasedProgram, ...SCHEDULE), 0);
+    await expectExit(alice.start(olderProgram, ...SCHEDULE), 0);
     await expectExit(tick(team, 1), 0);
-    team.program = releasedProgram;
+    team.program = olderProgram;
     await expectExit(tick(team, 1), 0, /Nothing to do/);
     await expectExit(tick(team, 2), 0);
 

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { Project, cache, runbook, waitUntil } from '../../conformance/project.mjs';
-import { releasedProgram } from '../../support/released.mjs';
+import { olderProgram } from '../../support/released.mjs';
 
 const PROGRAM = process.env.TERRAFORM_PROGRAM ?? 'terraform';
 const GATE = ['--approve', 'approve infrastructure'];
@@ -203,10 +203,10 @@ test('a state that the backend rejected is not left behind', async (t) => {
   site.made('first', 'second');
 });
 
-test('an apply of the released version is completed', { skip: !fs.existsSync(releasedProgram) }, async (t) => {
+test('an apply of the released version is completed', { skip: !fs.existsSync(olderProgram) }, async (t) => {
   const site = new Checkouts(t);
   site.options = [];
-  await site.interrupt(GATE, { program: releasedProgram });
+  await site.interrupt(GATE, { program: olderProgram });
   await site.exits('a', 0, 'resume');
   site.made('first', 'second');
 });

@@ -5,7 +5,7 @@ import { after, test } from 'node:test';
 import { runbook, waitUntil } from '../../../conformance/project.mjs';
 import { fundAccount, rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
-import { isFormat2Release, releasedProgram } from '../../../support/released.mjs';
+import { isFormat2Release, olderProgram } from '../../../support/released.mjs';
 import { JOB } from '../prune_project.mjs';
 import { SLOW, listRuns, localProject, lockingAddress, sharedProject } from './administered_project.mjs';
 
@@ -215,14 +215,14 @@ test('merges into a project that has runs, once the suggested commands have remo
   await shared.exits(0, 'doctor');
 });
 
-const lacksSharedRelease = !fs.existsSync(releasedProgram) || isFormat2Release;
+const lacksSharedRelease = !fs.existsSync(olderProgram) || isFormat2Release;
 for (const schema of ['current', 'released']) {
   test(`two spellings of a lock conflict (${schema} schema)`, { skip: schema === 'released' && lacksSharedRelease }, async (t) => {
     const own = await db.database(`spellings_${schema}`);
     const [local, shared] = [localProject(t, 'spellings'), sharedProject(t, own, 'spellings', 'bob')];
     if (schema === 'released') {
       await own.sql('DROP SCHEMA runbook CASCADE');
-      assert.equal((await local.start(releasedProgram, 'store', 'init', '--state', own.url('postgres')).ended).code, 0);
+      assert.equal((await local.start(olderProgram, 'store', 'init', '--state', own.url('postgres')).ended).code, 0);
     }
     local.write('pay.lua', lockingAddress('ab'));
     shared.write('pay.lua', lockingAddress('AB'));
@@ -239,7 +239,7 @@ for (const schema of ['current', 'released']) {
 test('the last release moves a store into the current schema', { skip: lacksSharedRelease }, async (t) => {
   const project = localProject(t, 'old-mover');
   const run = await put(project, 'a', '1');
-  assert.match((await project.start(releasedProgram, 'store', 'move', '--to', db.url()).ended).output, /Moved 1 run/);
+  assert.match((await project.start(olderProgram, 'store', 'move', '--to', db.url()).ended).output, /Moved 1 run/);
   assert.deepEqual(await listRuns(sharedProject(t, db, 'old-mover')), [[run, 'ok']]);
 });
 
@@ -274,10 +274,10 @@ test('the temporary files of a store in another directory follow their run', asy
   assert.equal(project.read('copy'), 'rows');
 });
 
-test('the last release rejects a moved store', { skip: !fs.existsSync(releasedProgram) }, async (t) => {
+test('the last release rejects a moved store', { skip: !fs.existsSync(olderProgram) }, async (t) => {
   const project = localProject(t, 'released');
   project.write('wait.lua', "step('once', function() require('process').run { 'sh', '-c', 'echo x >> done' } end)\ngate('go')");
-  const old = (...args) => project.start(releasedProgram, ...args).ended;
+  const old = (...args) => project.start(olderProgram, ...args).ended;
   assert.equal((await old('run', 'wait.lua')).code, 10);
   await move(project);
   assert.match((await old('resume', '--approve', 'go')).output, isFormat2Release ? /RB5003/ : /RB5011/);
