@@ -1,5 +1,5 @@
 // Rotating the team key of a project that has schedules and cluster runs, also those of the released version.
-// Needs `sh tests/real/setup.sh control_plane postgres released`.
+// Needs `sh tests/real/setup.sh control_plane postgres older_release`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 

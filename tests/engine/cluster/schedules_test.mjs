@@ -1,5 +1,5 @@
 // `runbook schedule` and ticks, with a real Kubernetes API server and its controllers. The tests execute the pods.
-// Needs `sh tests/real/setup.sh control_plane postgres released`.
+// Needs `sh tests/real/setup.sh control_plane postgres older_release`.
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

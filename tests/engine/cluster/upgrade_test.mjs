@@ -1,5 +1,5 @@
 // Jobs and schedules when the submitter and the image have different versions, as docs/upgrading.md describes them.
-// Needs `sh tests/real/setup.sh control_plane postgres released`.
+// Needs `sh tests/real/setup.sh control_plane postgres older_release`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
