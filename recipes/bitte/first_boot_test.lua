@@ -55,6 +55,21 @@ test("the clients' file systems match their image", function()
   end
 end)
 
+test('a UEFI image is reported before the first approval', function()
+  local options = bitte.bootstrap()
+  options.answers = {}
+  local call_aws = options.calls[1]['aws.call']
+  options.calls[1]['aws.call'] = function(call)
+    local result = call_aws(call)
+    if call.list[2] == 'describe-images' then
+      result.value.Images[1].ImageId, result.value.Images[1].BootMode = call.input.ImageIds[1], 'uefi'
+    end
+    return result
+  end
+  local said = table.concat(test.run('bootstrap.lua', options).log, '\n')
+  assert(said:find 'ami%-00000002 boots with UEFI.* runbook state remove bitte/infra%-production', said)
+end)
+
 test("the clients' system is in the cache before they are created", function()
   local options = bitte.bootstrap()
   options.answers['approve clients'] = nil

@@ -199,6 +199,16 @@ test('the images are recognized in either order', function()
   test.equal({ run.outputs.core_image, run.outputs.client_image }, { 'ami-b1', 'ami-b2' })
 end)
 
+test('a UEFI image of an earlier run is reported', function()
+  local building = building_in(accounts())
+  building.files['made/core/nix-support/image-info.json'] =
+    '{"boot_mode": "uefi", "file": "made/core/nixos.vhd", "logical_bytes": "1"}'
+  local run = test.run('prepare.lua', building)
+  local said = table.concat(test.run('prepare.lua', { after = run, params = building.params }).log, '\n')
+  assert(said:find 'ami%-b1 boots with UEFI.* runbook state remove bitte/infra%-production', said)
+  assert(not said:find 'ami%-b2 boots', said)
+end)
+
 test('clients elsewhere begin with a copy of the image that was built', function()
   local world = accounts()
   local building = building_in(world)

@@ -88,7 +88,7 @@ function M.accounts(ids, images)
           or input.Filters and input.Filters[1].Values[1] == image.name
         if is_meant and image.region == call.region and image.OwnerId == ids[call.profile] then
           found[1] = {
-            ImageId = id, State = 'available', OwnerId = image.OwnerId,
+            ImageId = id, State = 'available', OwnerId = image.OwnerId, BootMode = image.boot_mode,
             BlockDeviceMappings = { { Ebs = { SnapshotId = 'snap-1' } } },
           }
         end
@@ -134,6 +134,7 @@ function M.accounts(ids, images)
       local id = 'ami-b' .. #input.BlockDeviceMappings
       world.images[id] = {
         OwnerId = ids[call.profile], region = call.region, name = input.Name, disks = input.BlockDeviceMappings,
+        boot_mode = input.BootMode,
       }
       return { ImageId = id }
     end,

@@ -1,5 +1,6 @@
 -- What the Nomad clients need in order to install themselves at their first boot. Call these functions in a step.
 
+local boot_mode = require 'boot_mode'
 local nix = require 'nix'
 local process = require 'process'
 local repository = require 'repository'
@@ -7,10 +8,12 @@ local repository = require 'repository'
 local clients = {}
 
 --- Whether an AMI has a separate boot disk, like the ZFS image of nixpkgs that the prepare recipe builds.
+--- Warns if the AMI cannot be used.
 --- @param account aws.Account
 --- @param image string
+--- @param cluster string
 --- @return boolean
-function clients.has_boot_disk(account, image)
+function clients.has_boot_disk(account, image, cluster)
   local found = account:call({
     'ec2', 'describe-images', input = { ImageIds = { image } }, reads = true,
     missing = { 'InvalidAMIID.NotFound', 'InvalidAMIID.Unavailable' },
@@ -20,6 +23,7 @@ function clients.has_boot_disk(account, image)
       :format(image, account.region))
     return false
   end
+  boot_mode.check(found.Images[1], cluster)
   local disks = 0
   for _, device in ipairs(found.Images[1].BlockDeviceMappings or {}) do
     if device.Ebs then

@@ -1,6 +1,7 @@
 -- The two images that machines of a cluster begin with: core nodes, and clients, which have ZFS. An image is in one
 -- region, and clients may run in several.
 
+local boot_mode = require 'boot_mode'
 local built_image = require 'built_image'
 local data = require 'data'
 local names = require 'names'
@@ -34,6 +35,7 @@ local function locate(account, owner, p, kind, region)
     Owners = { 'self' }, Filters = { { Name = 'name', Values = { name_of(kind, known) } } },
   }) or find(account, region, { ImageIds = { known } }))
   if there and there.State == 'available' then
+    boot_mode.check(there, p.cluster)
     return { image = there.ImageId }
   elseif not image then
     return {}
