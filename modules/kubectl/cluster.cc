@@ -1,6 +1,9 @@
 #include "modules/kubectl/cluster.h"
 
 #include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
 
 #include "engine/base/utf8.h"
 #include "modules/declaration.h"
@@ -16,6 +19,25 @@ namespace {
 Json only_of(const Json& config, const char* list, const char* field) {
   const Json::json_pointer where = Json::json_pointer() / list / 0 / field;
   return config.contains(where) ? config.at(where) : Json::object();
+}
+
+/// Returns the namespace that client-go falls back to in a pod, or an empty string elsewhere.
+std::string pod_namespace() {
+  const auto variable = [](const char* name) {
+    const char* value = std::getenv(name);
+    return std::string(value == nullptr ? "" : value);
+  };
+  const std::filesystem::path account = "/var/run/secrets/kubernetes.io/serviceaccount";
+  std::error_code absent;
+  if (variable("KUBERNETES_SERVICE_HOST").empty() || variable("KUBERNETES_SERVICE_PORT").empty() ||
+      !std::filesystem::is_regular_file(account / "token", absent)) {
+    return {};
+  }
+  std::string space = variable("POD_NAMESPACE");
+  if (space.empty()) {
+    std::ifstream(account / "namespace") >> space;
+  }
+  return space;
 }
 
 // Of the kubeconfig alone: whether the cluster answers is found out by what needs it.
@@ -196,9 +218,15 @@ Json chosen_cluster(const Call& call, const Json& config) {
            "check the kubeconfig: kubectl config view");
   }
   const Json context = only_of(config, "contexts", "context");
-  return {{"context", config.value("current-context", call.text_or("context", ""))},
-          {"server", server},
-          {"namespace", call.text_or("namespace", context.value("namespace", "default"))}};
+  Json cluster{{"context", config.value("current-context", call.text_or("context", ""))},
+               {"server", server},
+               {"namespace", call.text_or("namespace", context.value("namespace", "default"))}};
+  if (!call.has("namespace") && !context.contains("namespace")) {
+    if (const std::string space = pod_namespace(); !space.empty()) {
+      cluster["pod_namespace"] = space;
+    }
+  }
+  return cluster;
 }
 
 Function connect_function(std::string_view summary) {
@@ -211,7 +239,9 @@ Function connect_function(std::string_view summary) {
                "the context, its server and the namespace; by default, the current context is used",
                {{"context", "string"},
                 {"server", "string", "URL of the API server"},
-                {"namespace", "string"}}},
+                {"namespace", "string"},
+                {"pod_namespace", "string?",
+                 "the namespace of runbook's pod, if neither the call nor the context names one"}}},
           .errors = {Code::kubernetes_context, Code::tool_missing, Code::tool_failed},
           .run = connect,
           .reverts_nothing = true};

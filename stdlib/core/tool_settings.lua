@@ -143,8 +143,17 @@ local function cluster_of(call)
   return call:read('connect', {}, { 'context', 'kubeconfig' })
 end
 
+--- In a pod, kubectl and helm use the pod's namespace if the context has none.
+local function compare_pod_namespace(call)
+  if call.name == 'connect' and call.variables.KUBERNETES_SERVICE_HOST and call:omits 'namespace' then
+    local cluster = cluster_of(call)
+    call:compare('the pod', 'namespace', cluster.pod_namespace, cluster.namespace)
+  end
+end
+
 -- Only `connect` has defaults for the context and the namespace. A handle passes its result to the other primitives.
 function checks.kubectl(call)
+  compare_pod_namespace(call)
   local file = call.variables.KUBERC or '~/.kube/kuberc'
   if call.name ~= 'connect' or file == 'off' or call.variables.KUBECTL_KUBERC == 'false' then
     return
@@ -166,6 +175,9 @@ function checks.helm(call)
     if call.variables[variable] and call:omits(option) then
       call:compare_default(variable, option, cluster_of(call)[option])
     end
+  end
+  if not call.variables.HELM_NAMESPACE then
+    compare_pod_namespace(call)
   end
   local hint = 'put the setting in a kubeconfig context, and unset the variable'
   if call.variables.HELM_KUBEAPISERVER then

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, cache } from './project.mjs';
+import { Project, cache, runbook } from './project.mjs';
 
 const PATH = `${join(cache, 'bin')}:${process.env.PATH}`;
 const selected = new RegExp(process.env.CONFORMANCE_CASES ?? '');
@@ -33,19 +33,20 @@ async function prepare(t, connect, row) {
   await connect(project);
   const operation = await row(project);
   const state = async () => JSON.stringify(await operation.state()).replaceAll(project.id, 'ID');
-  return { ...operation, project, state };
+  return { launcher: [], ...operation, project, state };
 }
 
 async function compare(t, connect, row) {
   const reference = await prepare(t, connect, row);
   const initial = await reference.state();
-  await reference.project.sh(reference.direct);
+  const direct = await reference.project.start(...reference.launcher, 'sh', '-ec', reference.direct).ended;
+  assert.equal(direct.code, 0, direct.output);
   const expected = await reference.state();
   assert.notEqual(expected, initial, 'the direct command changed nothing');
 
-  const { project, recipe, state, warns, fails } = await prepare(t, connect, row);
+  const { project, launcher, recipe, state, warns, fails } = await prepare(t, connect, row);
   project.write('recipe.lua', recipe);
-  const { code, output } = await project.runbook('run', 'recipe.lua');
+  const { code, output } = await project.start(...launcher, runbook, 'run', 'recipe.lua').ended;
   if (fails) {
     assert.notEqual(code, 0, output);
     assert.match(output, fails);

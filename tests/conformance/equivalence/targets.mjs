@@ -8,6 +8,14 @@ async function applySelection(project, { select = ':', env = {}, flags = '', opt
   return { flags: expand(flags), options: expand(options) };
 }
 
+/** Returns a launcher that gives its command the variables and the service account directory of a pod. */
+function inPod(namespace) {
+  const account = '/var/run/secrets/kubernetes.io/serviceaccount';
+  return ['unshare', '--mount', 'sh', '-ec', `mount -t tmpfs pod /var/run; mkdir -p ${account}
+    echo unused >${account}/token; printf %s ${namespace} >${account}/namespace
+    KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT=1 exec "$@"`, 'pod'];
+}
+
 /** Creates a ConfigMap with kubectl or helm. The context `other` has the second namespace. */
 function configMap(tool, row) {
   return async (project) => {
@@ -23,6 +31,7 @@ function configMap(tool, row) {
       helm: ['helm upgrade --install app ./chart', `upgrade { 'app', './chart' }`],
     }[tool];
     return {
+      launcher: row.isInPod ? inPod(`${id}-other`) : [],
       direct: `${direct} ${flags}`,
       recipe: `local cluster = require('${tool}').cluster { ${options} }\nstep('change', function() cluster:${call} end)`,
       state: () => project.sh(`kubectl get configmaps -A --field-selector metadata.name=${id} -o 'jsonpath={.items[*].metadata.namespace}'`),
@@ -36,11 +45,17 @@ const KUBERC = `apiVersion: kubectl.config.k8s.io/v1beta1
 kind: Preference
 defaults: [{command: apply, options: [{name: namespace, default: OTHER}]}]`;
 
+const POD = { isInPod: true, select: 'kubectl config unset contexts.admin.namespace' };
+const POD_WARNING = /the pod selects the namespace "\S+-other".*"default"/;
+
 export const kubernetes = {
   'kubectl: use-context': configMap('kubectl', { select: 'kubectl config use-context other' }),
   'kubectl: KUBECONFIG': configMap('kubectl', SECOND_KUBECONFIG),
   'kubectl: the context option': configMap('kubectl', { flags: '--context other', options: `context = 'other'` }),
   'kubectl: kuberc': configMap('kubectl', { select: `echo '${KUBERC}' >.kube/kuberc`, warns: /kuberc selects the namespace "\S+-other"/ }),
+  'kubectl: in a pod': configMap('kubectl', { ...POD, warns: POD_WARNING }),
+  'kubectl: in a pod, with a namespace in the context': configMap('kubectl', { ...POD, select: 'kubectl config set-context admin --namespace default' }),
+  'helm: in a pod': configMap('helm', { ...POD, warns: POD_WARNING }),
   'helm: use-context': configMap('helm', { select: 'kubectl config use-context other' }),
   'helm: KUBECONFIG': configMap('helm', SECOND_KUBECONFIG),
   'helm: HELM_KUBECONTEXT': configMap('helm', { env: { HELM_KUBECONTEXT: 'other' }, warns: /HELM_KUBECONTEXT selects the context "other".*"admin"/ }),
