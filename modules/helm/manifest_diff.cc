@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/secrets/credential_fields.h"
 #include "engine/base/secrets/credential_masker.h"
 #include "engine/base/shown_text.h"
 #include "engine/step/masked_diff.h"
@@ -56,22 +57,14 @@ Values parts_of(const Value& value) {
 /// Hides the strings that their key, their variable's name or a preceding flag marks as
 /// credentials, because the diff compares each string separately.
 void hide_named_credentials(Json& value) {
-  if (!value.is_structured()) {
-    return;
-  }
-  const std::string variable = kubectl::text_at(value, "/name");
-  std::string previous;
-  for (const auto& [key, part] : value.items()) {
-    hide_named_credentials(part);
-    std::string text = part.is_string() ? part.get<std::string>() : "";
-    const bool is_hidden = value.is_array()
-                               ? is_credential_argument(previous, text)
-                               : is_credential_field(key == "value" ? variable : key, text);
-    if (is_hidden && !text.empty()) {
-      part = kRedacted;
+  const FieldTest is_hidden = [](const DataField& field) {
+    const std::string text = field.value.is_string() ? field.value.get<std::string>() : "";
+    if (text.empty()) {
+      return false;
     }
-    previous = std::move(text);
-  }
+    return field.parent.is_array() ? !field.name.empty() : is_credential_field(field.name, text);
+  };
+  walk_fields(value, is_hidden, [](const std::string& /*name*/, Json& text) { text = kRedacted; });
 }
 
 std::string shown_text(const Json& value) {

@@ -35,6 +35,7 @@ Function run_function() {
       kubectl::with_namespace({}),
       with_errors({Code::helm_chart, Code::helm_values, Code::helm_not_found, Code::helm_pending}));
   function.summary = "Runs any other helm command against the same cluster and namespace.";
+  function.returns_configuration = true;
   function.run = run_other;
   function.describe = describe_run;
   return function;

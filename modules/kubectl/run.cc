@@ -50,6 +50,7 @@ Task<Json> run_other(Call& call) {
 Function run_function() {
   Function function = tool::run_function(with_namespace({}), with_errors({}));
   function.summary = "Runs any other kubectl command against the same cluster.";
+  function.returns_configuration = true;
   function.run = run_other;
   function.describe = describe_run;
   return function;

@@ -70,6 +70,7 @@ Function run_function() {
   Function function = tool::run_function(
       with_variables({}), with_errors({Code::option_missing, Code::workspace_ephemeral}));
   function.summary = "Runs any other terraform command in the same workspace.";
+  function.returns_configuration = true;
   function.run = run_other;
   function.describe = [](Call& call) {
     return describe_command(call, call.options().at("argv").get<std::vector<std::string>>());

@@ -75,6 +75,23 @@ test('a recipe sees live credentials in every session, but the journal and displ
   for (const visible of [/secret apiKey/, /login\.internal/, /color = blue/]) assert.match(shown, visible);
 });
 
+for (const tool of ['kubectl', 'helm']) {
+  for (const reads of [true, false]) {
+    test(`credentials that ${tool}.run prints stay out of the journal (reads = ${reads})`, async (t) => {
+      const project = projectFor(t, `local printed = step('read', function()
+          return require('${tool}').run { 'get', 'secret/app', '-o', 'json', decode = 'json', reads = ${reads}, ${TARGET} }
+        end)
+        gate 'go'
+        step('use', function() require('fs').write('used', printed.stdout .. printed.value.data.apiKey) end)`);
+      project.install(tool, 'cat live.json');
+      await project.exits(10, 'run', 'r.lua');
+      assert.doesNotMatch(await project.sh('cat .runbook/state.db* .runbook/runs/*/logs/* || :'), CREDENTIALS);
+      await project.exits(0, 'resume', '--approve', 'go');
+      assert.equal(project.read('used'), project.read('live.json') + DATA.apiKey);
+    });
+  }
+}
+
 test('without the secret file, a resume fails instead of sending placeholders', async (t) => {
   const project = projectFor(t, RECIPE);
   project.write('ok', '');

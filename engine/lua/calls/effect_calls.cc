@@ -316,10 +316,9 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   if (!call.keeps()) {
     report_replaced_fields(session_, asked->scope.path, result, asked->options);
   }
-  if (function.tagged) {
-    co_return result;
-  }
-  co_return escape_keys(std::move(result));  // what a tool or a network said has no tags of ours
+  protect_credentials(session_, asked->primitive, result);  // before the result is journaled
+  // Data from a tool or a server has none of our tags.
+  co_return function.tagged ? std::move(result) : escape_keys(std::move(result));
 }
 
 Task<std::optional<Outcome>> EffectCalls::probe(const CallState& recorded, CancelPtr cancel) {
