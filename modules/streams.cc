@@ -92,7 +92,12 @@ Task<ProcessResult> Redirection::run(ProcessSpec spec, CancelPtr cancel) {
   if (output_) {
     spec.origin.logs_out = false;
     spec.drain = kFileDrain;
-    spec.on_stdout = [this](std::string_view bytes) { receive(bytes); };
+    spec.on_stdout = [this, observer = std::move(spec.on_stdout)](std::string_view bytes) {
+      receive(bytes);
+      if (observer) {
+        observer(bytes);
+      }
+    };
   }
   ProcessResult result = co_await call_.host().processes.run(std::move(spec), std::move(cancel));
   if (result.signalled && result.exit == 0) {

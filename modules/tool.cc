@@ -251,8 +251,17 @@ Task<Output> run(Call& call, const Tool& tool, Command command) {
   std::optional<Redirection> redirection;
   ProcessResult result;
   if (command.is_redirected) {
+    // The lines of `stdout_file` bypass the log, but not the module.
+    LineSplitter streamed;
+    const LineSplitter::Sink watch = [&command](std::string_view line) {
+      command.on_line(Stream::out, line);
+    };
+    if (command.on_line && call.has("stdout_file")) {
+      spec.on_stdout = [&](std::string_view bytes) { streamed.feed(bytes, watch); };
+    }
     redirection.emplace(call);
     result = co_await redirection->run(std::move(spec), command.cancel);
+    streamed.finish(watch);
   } else {
     result = co_await call.host().processes.run(std::move(spec), command.cancel);
   }

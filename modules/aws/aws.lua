@@ -53,14 +53,17 @@ end
 --- @field missing? string[] AWS error codes that yield an empty result instead of an error, such as { "NoSuchEntity" }
 --- @field keep? any parts of the response to treat as secrets: { ["password of ada"] = "/Password" }
 --- @field binary? "raw"|"base64" encoding of binary parameters; default: raw for AWS CLI 1, base64 for AWS CLI 2
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 
 --- @class aws.Output
 --- @field value? any the decoded response; nil if the response is empty
 --- @field text string output of the command
+--- @field replaced? boolean true if binary data in the output was replaced
 
 --- Runs any aws command. Credentials, passwords and keys in its response become secrets of the run.
 --- Effect: once
---- Errors: RB0612 · RB0611 · RB0613 · RB0614
+--- Errors: RB0612 · RB0611 · RB0613 · RB0614 · RB0618
 --- @param options aws.call.Options
 --- @return aws.Output
 function M.call(options)
@@ -71,7 +74,12 @@ function M.call(options)
   if not result then
     return { text = '' }
   end
-  return { text = result.text, value = calls.response(options, result) }
+  local value = calls.response(options, result)
+  if result.stdout_state == 'replaced' then -- the engine notices only reads of the command's own result
+    result.value = value
+    return result
+  end
+  return { text = result.text, value = value }
 end
 
 -- AWS keeps no record by which such a call could be found again.

@@ -62,11 +62,12 @@ function call.prepare(options)
   local service, operation = command.name_in(options)
   local prepared = handles.joined({
     input = options.input, missing = options.missing, reads = options.reads, idempotent = options.idempotent,
+    stdin_file = options.stdin_file, stdout_file = options.stdout_file,
   }, options, binary_arguments(service, options))
   local rules = secrets.rules(service, operation, options)
   if options.keep then
     prepared.keep, prepared.decode = with_rules(options.keep, rules or {}), 'json'
-  else
+  elseif not options.stdout_file then
     prepared.rules, prepared.decode = rules, 'lines'
   end
   if not options.reads and not options.idempotent then
@@ -76,6 +77,9 @@ function call.prepare(options)
         options.id or options.profile or '', options.region or '', { unpack(options) }, options.input or {},
       },
     }
+    if options.stdin_file or options.stdout_file then
+      handles.joined(prepared.intent.identity, { options.stdin_file or '', options.stdout_file or '' })
+    end
   end
   return prepared
 end

@@ -129,19 +129,23 @@ Task<Output> run_program(Call& call, Program program) {
   command.timeout = call.duration_or("timeout", std::chrono::milliseconds{0});
   command.capture = tool::capture_limit(call);
   command.logged = program.is_logged ? tool::Logged::all : tool::Logged::nothing;
+  command.is_redirected = program.is_redirected;
   command.on_line = [&](Stream stream, std::string_view line) {
-    if (!line.empty() && !line.starts_with("    at ")) {  // where in Hardhat it failed
+    const bool is_file_content = program.is_redirected && stream == Stream::out;
+    if (!is_file_content && !line.empty() &&
+        !line.starts_with("    at ")) {  // where in Hardhat it failed
       lines.add(tool::plain_output(std::string(line)));
     }
     if (stream == Stream::out && (!asked.empty() || begins_question(line))) {
       asked += std::string(line) + "\n";
     }
   };
-  Output ran = co_await tool::run(call, hardhat, std::move(command));
-  if (const auto question = asked_question(asked)) {
-    throw prompt_error(program, *question);
-  }
-  co_return ran;
+  command.verify = [&](const Output& /*ran*/) {
+    if (const auto question = asked_question(asked)) {
+      throw prompt_error(program, *question);
+    }
+  };
+  co_return co_await tool::run(call, hardhat, std::move(command));
 }
 
 std::string describe_task(Call& call, const std::vector<std::string>& task) {
@@ -169,9 +173,10 @@ void require_files_on_disk(Call& call, const std::filesystem::path& directory) {
   }
 }
 
-Task<Output> run_task(Call& call, std::vector<std::string> task) {
+Task<Output> run_task(Call& call, std::vector<std::string> task, bool is_redirected) {
   require_files_on_disk(call, project_of(call));
   Program program = task_program(call, task);
+  program.is_redirected = is_redirected;
   co_return co_await run_program(call, std::move(program));
 }
 

@@ -16,6 +16,7 @@ struct Program {
   std::string name;  ///< for errors: "compile"
   std::vector<std::pair<std::string, std::string>> env{};
   bool is_logged = true;
+  bool is_redirected = false;  ///< the call's `stdout_file` receives its stdout
 };
 
 /// Returns the folder in which Hardhat runs: `cwd`, else the project root.
@@ -32,7 +33,7 @@ void set_environment(Call& call, ProcessSpec& spec);
 /// Runs `hardhat [--network N] [--config F] TASK…`. Throws as hardhat_of(), set_environment() and
 /// tool::run(), with the error that Hardhat's words mean, and Error(Code::hardhat_prompted) if it
 /// has asked a question. REQUIRES: `task` begins with its name.
-Task<Output> run_task(Call& call, std::vector<std::string> task);
+Task<Output> run_task(Call& call, std::vector<std::string> task, bool is_redirected = false);
 /// Returns the program that run_task() runs.
 Program task_program(Call& call, const std::vector<std::string>& task);
 /// Returns the command that run_task() would execute, for a plan.

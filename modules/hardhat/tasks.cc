@@ -177,10 +177,10 @@ Function run_function() {
                   with_fallback(
                       {"compile", Type::boolean, Required::no, "set to false to skip compilation"},
                       true),
-                  kJsonOption, kReadsOption, kIdempotentOption, kEnvOption, kCwdOption,
-                  kConfigOption, kTimeoutOption},
+                  kJsonOption, tool::kStdoutFileOption, kReadsOption, kIdempotentOption, kEnvOption,
+                  kCwdOption, kConfigOption, kTimeoutOption},
       .returns = printed(),
-      .errors = task_errors(),
+      .errors = joined(task_errors(), {Code::stream_failed}),
       .run = run_script,
       .probe = probe_watched_task,
       .describe = describe_script};
@@ -223,6 +223,7 @@ Function task_function() {
                        "task arguments, such as { \"--amount\", \"1000\" }"},
                       kNetworkOption,
                       kJsonOption,
+                      tool::kStdoutFileOption,
                       kReadsOption,
                       kIdempotentOption,
                       kEnvOption,
@@ -230,7 +231,7 @@ Function task_function() {
                       kConfigOption,
                       kTimeoutOption},
           .returns = printed(),
-          .errors = task_errors(),
+          .errors = joined(task_errors(), {Code::stream_failed}),
           .run = run_any,
           .probe = probe_watched_task,
           .describe = [](Call& call) { return describe_task(call, named_task(call)); }};

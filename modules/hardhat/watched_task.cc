@@ -83,6 +83,9 @@ std::string nonce_changes(const NonceReading& before, const NonceReading& after)
 }  // namespace
 
 Task<Output> run_watched_task(Call& call, std::vector<std::string> task) {
+  if (call.has("stdout_file") && call.flag("json")) {
+    refuse(Code::option_invalid, R"(use only one of "stdout_file" and "json")");
+  }
   NonceReading before;
   if (!call.flag("reads") && !call.flag("idempotent") && !hardhat_version(call).empty()) {
     before = co_await read_nonces(call);
@@ -99,7 +102,7 @@ Task<Output> run_watched_task(Call& call, std::vector<std::string> task) {
   }
   std::optional<Error> failure;  // a coroutine cannot wait inside a handler
   try {
-    co_return co_await run_task(call, task);
+    co_return co_await run_task(call, task, call.has("stdout_file"));
   } catch (const Error& error) {
     failure = error;
   }

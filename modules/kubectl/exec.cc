@@ -130,7 +130,11 @@ Error way_failed(const tool::Output& ran, const std::string& last) {
 Task<tool::Output> run_in_container(Call& call, LastLines& lines) {
   tool::Command command = exec_command(call);
   std::string last;
+  const bool writes_file = call.has("stdout_file");
   command.on_line = [&](Stream stream, std::string_view line) {
+    if (writes_file && stream == Stream::out) {
+      return;
+    }
     const std::string plain = tool::plain_output(std::string(line));
     lines.add(plain);
     if (stream == Stream::err) {

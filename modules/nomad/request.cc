@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "engine/base/hash.h"
 #include "engine/base/json_exchange.h"
+#include "engine/base/utf8.h"
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/agent.h"
@@ -76,6 +78,13 @@ Task<Json> run_request(Call& call) {
   Json result = {{"status", response.status},
                  {"body", tool::plain_output(response.body)},
                  {"value", try_parse_json(response.body).value_or(Json())}};
+  if (!is_utf8(response.body)) {
+    result["base64"] = to_base64(response.body);
+    call.announce(
+        fmt::format("warning: the response of {} is not UTF-8 text, so bytes of its body were "
+                    "replaced. The result's base64 field has the exact content",
+                    endpoint));
+  }
   co_return result;
 }
 
@@ -100,7 +109,8 @@ Function run_function() {
                kIntentOption,
                kKeepOption}),
           .returns = table_with({{"status", "integer"},
-                                 {"body", "string"},
+                                 {"body", "string", "as text, without control characters"},
+                                 {"base64", "string?", "the exact body, if it is not UTF-8"},
                                  {"value", "any", "the decoded body; nil if it is not JSON"}}),
           .errors = with_agent_errors({Code::nomad_job_invalid, Code::nomad_changed,
                                        Code::secret_missing, Code::mask_in_input}),

@@ -197,7 +197,7 @@ end
 
 --- Writes an encrypted file atomically. The plaintext is never written to disk.
 --- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB0613
+--- Errors: RB0612 · RB0611 · RB0613 · RB0804 more than 64 MiB
 --- @param file path file to write
 --- @param data any a table, or the file's contents as a string; may contain secrets
 --- @param options? sops.encrypt.Options
@@ -215,7 +215,12 @@ function M.encrypt(file, data, options)
   -- Rules of a .sops.yaml are for files of a name; where there are rules, sops wants one for /dev/stdin, too.
   local has_keys = options.kms or options.age
   joined(call, has_keys and { '--config', '/dev/null' } or { '--filename-override', file }, { '/dev/stdin' })
-  fs.write(file, sops(options, file, call).stdout)
+  local encrypted = sops(options, file, call)
+  if encrypted.stdout_state == 'truncated' then
+    handles.refuse('RB0804', ('sops.encrypt: %s would be larger than 64 MiB'):format(file),
+      'run sops with process.run and its stdout_file option')
+  end
+  fs.write(file, encrypted.stdout)
   return file
 end
 

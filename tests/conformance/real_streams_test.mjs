@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { startHost } from '../modules/ssh/planning.mjs';
 import { startPostgres } from '../support/postgres.mjs';
 import { cache, Project, runbook, waitUntil } from './project.mjs';
-import { assertCopied, exits, HOLD, writeRecipe } from './streams.mjs';
+import { assertCopied, HOLD, writeRecipe } from './streams.mjs';
 import * as docker from './systems/docker.mjs';
 import * as kubernetes from './systems/kubernetes.mjs';
 
@@ -44,7 +44,7 @@ for (const [name, { runner, reads, dumps }] of Object.entries(DUMPS)) {
     project.write('dump', 'earlier');
     await killWhenHeld(project);
     assert.equal(project.read('dump'), 'earlier');
-    await exits(project, 0, 'resume');
+    await project.exits(0, 'resume');
     const summary = `SELECT count(*), md5(string_agg(item::text, '' ORDER BY n)) FROM item`;
     assert.equal(await copy.sql(summary), await source.sql(summary));
     assert.equal(project.lines('ledger').length, dumps);
@@ -73,14 +73,14 @@ test('docker streams binary data, and an interrupted transfer is unknown', async
     assert(select(2, pcall(docker.run, { 'box:1', 'true', flags = { '-t' }, stdout_file = 'out' })).code == 'RB0306')
     require('compose').run { 'run', '--rm', 'job', 'cat', project = 'streams', stdin_file = 'in', stdout_file = 'composed' }
   end)`);
-  await exits(project, 0, 'run', 'r.lua');
+  await project.exits(0, 'run', 'r.lua');
   for (const name of ['out', 'composed']) assertCopied(project, name);
   for (const [option, path] of Object.entries({ stdin_file: 'in', stdout_file: 'out' })) {
     const killed = new Project(t, env);
     writeRecipe(killed, `step('s', function() docker.run { 'box:1', 'sh', '-c', 'cd /project; ${HOLD}; wc -c',
       volumes = { '${killed.root}:/project' }, network = 'none', ${option} = '${path}' } end)`);
     await killWhenHeld(killed);
-    assert.match(await exits(killed, 11, 'resume'), new RegExp(`exited with status 0[^]*${option}`));
+    assert.match(await killed.exits(11, 'resume'), new RegExp(`exited with status 0[^]*${option}`));
     assert.ok(!killed.exists('out'));
   }
 });
@@ -91,7 +91,7 @@ test('kubectl.exec streams binary data', async (t) => {
   writeRecipe(project, `step('s', function()
     kubectl.exec { 'cat', object = 'deployment/web', context = 'admin', namespace = 'default', stdin_file = 'in', stdout_file = 'out' }
   end)`);
-  await exits(project, 0, 'run', 'r.lua');
+  await project.exits(0, 'run', 'r.lua');
   assertCopied(project, 'out');
 });
 
@@ -106,9 +106,25 @@ test('the Terraform state reaches its file, but no log or plan', async (t) => {
       fs.write('written', infra:run { 'state', 'pull', reads = true }.stdout)
       infra:run { 'state', 'pull', reads = true, stdout_file = 'streamed' }
     end)`);
-  const plan = await exits(project, 0, 'plan', 'r.lua', '-o', 'markdown');
+  const plan = await project.exits(0, 'plan', 'r.lua', '-o', 'markdown');
   assert.match(plan, /state pull > streamed/);
-  await exits(project, 0, 'run', 'r.lua');
-  assert.doesNotMatch(plan + (await exits(project, 0, 'logs')), /AB-1234/);
+  await project.exits(0, 'run', 'r.lua');
+  assert.doesNotMatch(plan + (await project.exits(0, 'logs')), /AB-1234/);
   for (const name of ['written', 'streamed']) assert.match(project.read(name), /AB-1234/);
+});
+
+test('aws.call streams an S3 object in both directions, and does not pass it on as text', async (t) => {
+  const project = new Project(t, { PATH: `${join(cache, 'bin')}:${process.env.PATH}` });
+  await project.serveReal('moto_server.sh');
+  Object.assign(project.env, Object.fromEntries(project.lines('environment').map((line) => line.split('='))));
+  writeRecipe(project, `local aws = require 'aws'
+    step('copy', function()
+      aws.call { 's3', 'mb', 's3://dumps' }
+      aws.call { 's3', 'cp', '-', 's3://dumps/a', stdin_file = 'in' }
+      aws.call { 's3', 'cp', 's3://dumps/a', '-', reads = true, stdout_file = 'out' }
+    end)
+    step('read', function() fs.write('text', aws.call { 's3', 'cp', 's3://dumps/a', '-', reads = true }.text) end)`);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /RB0617/);
+  assertCopied(project, 'out');
+  assert.ok(!project.exists('text'));
 });

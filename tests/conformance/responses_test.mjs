@@ -13,7 +13,7 @@ async function projectFor(t, member, body) {
   const server = createServer(async (request, response) => {
     project.write('request', await text(request));
     const answer = `{"id":1,${member}}`;
-    response.setHeader('Content-Type', 'application/json').end(project.read('request').startsWith('[{') ? `[${answer}]` : answer);
+    response.setHeader('Content-Type', 'application/json').end(project.read('request').startsWith('[{') ? `[${answer}]` : answer, 'latin1');
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   project.defer(() => server.close());
@@ -35,6 +35,13 @@ for (const [name, call] of Object.entries({
     assert.match(project.read('request'), /\[1000000000000000000,-150000000000000000000000,1152921504606846976,0\.5,1e\+300\]/);
   });
 }
+
+test('nomad.run reports a binary body, and returns it exactly', async (t) => {
+  const project = await projectFor(t, '"a":"\xff"', `return require('nomad').run { 'GET', '/v1/operator/snapshot', address = url }.base64`);
+  const output = await project.exits(0, 'run', 'r.lua');
+  assert.match(output, /warning: .*snapshot is not UTF-8/);
+  assert.ok(output.includes(Buffer.from('{"id":1,"a":"\xff"}', 'latin1').toString('base64')), output);
+});
 
 test('a locked wallet is a failure, not an unknown outcome', async (t) => {
   const message = 'Error: Please enter the wallet passphrase with walletpassphrase first.';

@@ -18,10 +18,3 @@ export function writeRecipe(project, source) {
 export function assertCopied(project, name) {
   assert.ok(readFileSync(project.path(name)).equals(DATA), `${name} differs from the input`);
 }
-
-/** Runs runbook, checks its exit code, and returns its output. */
-export async function exits(project, expected, ...args) {
-  const { code, output } = await project.runbook(...args);
-  assert.equal(code, expected, output);
-  return output;
-}

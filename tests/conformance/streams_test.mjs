@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { declarations, Project, runbook, top, waitUntil } from './project.mjs';
-import { assertCopied, exits, HOLD, writeRecipe } from './streams.mjs';
+import { assertCopied, HOLD, writeRecipe } from './streams.mjs';
 
 function create(t, source) {
   const project = new Project(t);
@@ -17,7 +17,7 @@ function create(t, source) {
 }
 
 const inStep = (body) => `step('s', function()\n${body}\nend)`;
-const run = (project, code = 0) => exits(project, code, 'run', 'r.lua');
+const run = (project, code = 0) => project.exits(code, 'run', 'r.lua');
 const mode = (project, name) => fs.statSync(project.path(name)).mode & 0o777;
 
 test('every primitive with stdin and stdout has the file options and the flags', () => {
@@ -55,18 +55,46 @@ for (const [name, call] of Object.entries(PRODUCERS)) {
       const project = create(t, inStep(`fs.write('out', 'head' .. ${call}.text .. 'tail')`));
       project.install('kubectl', `echo ran >>${project.path('ledger')}; ${script}`);
       assert.match(await run(project, 1), /RB0617[^]*stdout_file/);
-      assert.match(await exits(project, 1, 'resume'), /RB0617/);
+      assert.match(await project.exits(1, 'resume'), /RB0617/);
       assert.deepEqual([project.exists('out'), project.lines('ledger')], [false, ['ran']]);
     });
   }
 }
+
+test('binary output of aws.call is not passed on', async (t) => {
+  const project = create(t, inStep(`fs.write('out', require('aws').call { 's3', 'cp', 's3://b/dump', '-', reads = true }.text)`));
+  project.install('aws', BINARY);
+  assert.match(await run(project, 1), /RB0617[^]*stdout_file/);
+  assert.ok(!project.exists('out'));
+});
+
+test('sops.encrypt does not write a truncated file', async (t) => {
+  const project = create(t, inStep(`require('sops').encrypt('out', 'data', { age = 'age1x' })`));
+  project.install('sops', 'yes | head -c 67108865');
+  assert.match(await run(project, 1), /RB0804/);
+  assert.ok(!project.exists('out'));
+});
+
+test('a Hardhat task streams its stdout, and a prompt in it is still an error', async (t) => {
+  const project = create(t, inStep(`local hardhat = require 'hardhat'
+    hardhat.task { 'flatten', stdout_file = 'task' }
+    hardhat.run { 'export.js', stdout_file = 'script' }
+    assert(select(2, pcall(hardhat.task, { 'flatten', stdout_file = 'out', json = true })).code == 'RB0306')
+    hardhat.task { 'ask', stdout_file = 'out' }`));
+  project.write('node_modules/.bin/hardhat', String.raw`#!/bin/sh
+    case $1 in compile) echo Compiled ;; ask) printf '\033[?25lContinue?' ;; *) cat in ;; esac`, 0o755);
+  assert.match(await run(project, 1), /prompted for input and did nothing: Continue\?/);
+  for (const name of ['task', 'script']) assertCopied(project, name);
+  assert.ok(!project.exists('out'));
+  assert.equal(await project.sh('grep -rl CONTENT .runbook || :'), '');
+});
 
 for (const [returned, used] of [['.stdout', ''], ['', '.stdout']]) {
   test(`replaced output is recognized after a finished step has returned result${returned}`, async (t) => {
     const project = create(t, `local dump = step('dump', function() return process.sh [[${BINARY}]]${returned} end)
       ${inStep(`process.run { 'tee', 'out', stdin = dump${used} }`)}`);
     assert.match(await run(project, 1), /RB0617/);
-    assert.match(await exits(project, 1, 'resume'), /RB0617/);
+    assert.match(await project.exits(1, 'resume'), /RB0617/);
     assert.ok(!project.exists('out'));
   });
 }
@@ -94,10 +122,11 @@ test('binary files pass through every kind of command, and reach neither log nor
     ...['kubectl', 'helm'].map((name) => `require('${name}').run { 'cat', context = 'test', namespace = 'shop'`),
     ...['git', 'nix', 'minikube'].map((name) => `require('${name}').run { 'cat'`),
     `docker.command { 'cat'`,
+    `require('aws').call { 's3', 'cp'`,
   ];
-  const lines = calls.map((call, index) => `assert(${call}, stdin_file = 'in', stdout_file = 'out${index}' }.stdout == '')`);
+  const lines = calls.map((call, index) => `assert(${call}, stdin_file = 'in', stdout_file = 'out${index}' }.text == '')`);
   const project = create(t, inStep(lines.join('\n')));
-  for (const name of ['kubectl', 'helm', 'git', 'nix', 'minikube', 'docker']) project.install(name, 'cat');
+  for (const name of ['kubectl', 'helm', 'git', 'nix', 'minikube', 'docker', 'aws']) project.install(name, 'cat');
   await run(project);
   for (const index of calls.keys()) assertCopied(project, `out${index}`);
   assert.equal(mode(project, 'out0'), 0o600);
@@ -164,7 +193,7 @@ test('a failed write leaves a once command unknown, and ssh fetches its output o
   await project.sh('ln -s /dev/full out');
   assert.match(await run(project, 11), /No space left/);
   await project.sh('rm out');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   assertCopied(project, 'out');
   assert.deepEqual(project.lines('ledger'), ['ran']);
 });
@@ -172,10 +201,10 @@ test('a failed write leaves a once command unknown, and ssh fetches its output o
 test('a call that is marked as done does not continue without its file', async (t) => {
   const project = create(t, inStep(`process.sh { 'kill -9 $$', stdout_file = 'out' }`));
   await run(project, 11);
-  await exits(project, 0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
-  assert.match(await exits(project, 1, 'resume'), /RB0618.*never reached/);
+  await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
+  assert.match(await project.exits(1, 'resume'), /RB0618.*never reached/);
   project.write('out', 'by hand');
-  assert.match(await exits(project, 0, 'resume'), /continues with the existing file/);
+  assert.match(await project.exits(0, 'resume'), /continues with the existing file/);
 });
 
 test('a killed session leaves no part of the output', async (t) => {
@@ -186,7 +215,7 @@ test('a killed session leaves no part of the output', async (t) => {
   await session.ended;
   assert.ok(!project.exists('out'));
   project.write('released', '');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   await project.sh('cat in in | cmp - out');
   assert.equal(await project.sh('grep -rl CONTENT .runbook || :'), '');
 });
@@ -198,8 +227,8 @@ for (const idempotent of [false, true]) {
     project.write('rows', 'all rows');
     await run(project, 1);
     project.write('online', '');
-    assert.match(await exits(project, 11, 'resume'), /overwrite/);
-    await exits(project, 0, 'resume', '--reuse', 's');
+    assert.match(await project.exits(11, 'resume'), /overwrite/);
+    await project.exits(0, 'resume', '--reuse', 's');
     assert.equal(project.read('out'), 'all rows');
   });
 }
@@ -209,7 +238,7 @@ test('a plan skips a streamed read, and later calls find its file', async (t) =>
     ssh.run { 'dump', host = 'db', reads = true, stdout_file = 'remote' }
     fs.copy('out', 'copy')
     process.run { 'load', stdin_file = 'remote' }`));
-  const plan = await exits(project, 0, 'plan', 'r.lua');
+  const plan = await project.exits(0, 'plan', 'r.lua');
   assert.match(plan, /touch ran > out[^]*on db: dump > remote[^]*copy: new file[^]*load < remote/);
   assert.deepEqual(['ran', 'out', 'remote'].filter((name) => project.exists(name)), []);
 });
@@ -223,7 +252,7 @@ test('the stdout of a mock goes into the file, also in crash tests', async (t) =
     test('streams', function()
       test.equal(test.run('r.lua', { calls = { ['process.run'] = { stdout = 'a' }, ['ssh.run'] = { stdout = 'b' } } }).status, 'ok')
     end)`);
-  await exits(project, 0, 'test', '--crash', 'r_test.lua');
+  await project.exits(0, 'test', '--crash', 'r_test.lua');
 });
 
 for (const [tool, args] of [['helm', `'get', 'values', 'shop'`], ['kubectl', `'get', 'secret/db', '-o', 'json'`]]) {
@@ -236,9 +265,9 @@ for (const [tool, args] of [['helm', `'get', 'values', 'shop'`], ['kubectl', `'g
       ${inStep(`fs.write('out', values) fs.copy('out', 'copy')`)}`);
     project.install(tool, `echo '{"licence":"AB-1234"}'`);
     for (const name of ['encoded', 'out', 'copy']) project.write(name, 'earlier');
-    for (const format of ['markdown', 'json']) assert.doesNotMatch(await exits(project, 0, 'plan', 'r.lua', '-o', format), /AB-1234/);
+    for (const format of ['markdown', 'json']) assert.doesNotMatch(await project.exits(0, 'plan', 'r.lua', '-o', format), /AB-1234/);
     await run(project);
     assert.match(project.read('copy'), /AB-1234/);
-    assert.doesNotMatch(await exits(project, 0, 'logs'), /AB-1234/);
+    assert.doesNotMatch(await project.exits(0, 'logs'), /AB-1234/);
   });
 }
