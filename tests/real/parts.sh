@@ -95,7 +95,8 @@ prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {
   offline build/tests/engine/cli/test_outliving '[.terraform]' &&
     offline build/tests/modules/terraform/test_modules_terraform '[.terraform]' && plans terraform &&
-    offline node --test tests/modules/terraform/checkouts_test.mjs tests/modules/terraform/copied_project_test.mjs
+    offline node --test tests/modules/terraform/checkouts_test.mjs tests/modules/terraform/copied_project_test.mjs \
+      tests/modules/terraform/interrupted_apply_test.mjs
 }
 prove_deployment_kills() { node tests/modules/eth/deployment_kills_test.mjs; }
 prove_safe() { node --test tests/modules/safe/versions_test.mjs tests/modules/safe/proposals_test.mjs; }
