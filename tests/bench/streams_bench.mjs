@@ -1,13 +1,13 @@
-// Compares stdout_file with the shell's `>`, and commands whose long output is not read with the released version.
+// Compares stdout_file with the shell's `>`, and commands whose long output is not read with the program in BASELINE.
 import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 
 import { Project, runbook } from '../conformance/project.mjs';
-import { releasedProgram } from '../support/released.mjs';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 5);
 const BYTES = Number(process.env.MEGABYTES ?? 2000) * 1e6;
 const COMMANDS = Number(process.env.COMMANDS ?? 256);
+const { BASELINE } = process.env;
 
 const PRODUCER = `head -c ${BYTES} /dev/zero`;
 const STREAMED = `step('s', function() process.sh { '${PRODUCER}', stdout_file = 'out' } end)`;
@@ -16,43 +16,61 @@ const UNREAD = `local items = {}
   each('item', items, { jobs = 64 }, function() process.run { 'seq', '-f', '%079g', '25000' } end)`;
 const RECORD_MEMORY = `step('memory', function() process.sh 'grep VmHWM /proc/$PPID/status >memory' end)`;
 
-/** Returns the seconds that a shell command takes, and the peak memory in MB if it runs the recipe. */
+/** Returns the elapsed and the CPU seconds of a shell command, and the peak memory in MB if it runs the recipe. */
 async function measure(command, steps = '') {
   let remove;
   const project = new Project({ after: (cleanup) => (remove = cleanup) });
   try {
     project.write('r.lua', `local process = require 'process'\n${steps}\n${RECORD_MEMORY}\n`);
-    await project.sh('sync -f .');
-    const start = performance.now();
-    await project.sh(command);
-    const seconds = (performance.now() - start) / 1000;
+    project.write('timed', `TIMEFORMAT='%R %U %S'; { time { ${command}; } 2>&3; } 3>&2 2>times`);
+    await project.sh('sync -f .; bash -e timed');
     if (steps !== UNREAD) assert.equal(statSync(project.path('out')).size, BYTES);
-    return { seconds, memory: (Number(/\d+/.exec(project.read('memory'))) * 1024) / 1e6 };
+    const [seconds, user, system] = project.read('times').split(' ').map(Number);
+    return { seconds, cpu: user + system, memory: (Number(/\d+/.exec(project.read('memory'))) * 1024) / 1e6 };
   } finally {
     await remove();
   }
 }
 
-const rounds = [];
-while (rounds.length < ROUNDS) {
-  rounds.push({
-    shell: await measure(`${PRODUCER} >out`),
-    synced: await measure(`${PRODUCER} >out; sync out`),
-    streamed: await measure(`${runbook} run r.lua`, STREAMED),
-    released: await measure(`${releasedProgram} run r.lua`, UNREAD),
-    unread: await measure(`${runbook} run r.lua`, UNREAD),
-  });
+/** Measures each contender once per round. Every other round reverses their order. */
+async function alternate(contenders) {
+  const rounds = [];
+  const entries = Object.entries(contenders);
+  while (rounds.length < ROUNDS) {
+    const round = {};
+    for (const [name, [command, steps]] of entries) round[name] = await measure(command, steps);
+    rounds.push(round);
+    entries.reverse();
+  }
+  return rounds;
 }
 
-function report(name, figure, { least = 0, most = Infinity } = {}) {
-  const median = rounds.map(figure).sort((a, b) => a - b)[Math.floor(ROUNDS / 2)];
-  const line = `${name}: ${median.toFixed(2)}`;
+function report(rounds, name, figure, { least = 0, most = Infinity } = {}) {
+  const figures = rounds.map(figure).sort((a, b) => a - b);
+  const median = figures[Math.floor(ROUNDS / 2)];
+  const line = `${name}: ${median.toFixed(2)} (${figures[0].toFixed(2)} to ${figures.at(-1).toFixed(2)})`;
   console.log(median >= least && median <= most ? line : `!! BELOW THE FLOOR: ${line}, wanted ${least || most}`);
 }
 
-report('stdout_file, MB/s', ({ streamed }) => BYTES / 1e6 / streamed.seconds);
-report('stdout_file, speed relative to >', ({ streamed, shell }) => shell.seconds / streamed.seconds, { least: 0.8 });
-report('stdout_file, speed relative to > and sync', ({ streamed, synced }) => synced.seconds / streamed.seconds, { least: 0.8 });
-report('stdout_file, peak MB', ({ streamed }) => streamed.memory, { most: 64 });
-report('unread output, time relative to the release', ({ unread, released }) => unread.seconds / released.seconds, { most: 1.05 });
-report('unread output, memory relative to the release', ({ unread, released }) => unread.memory / released.memory, { most: 1.05 });
+if (BYTES > 0) {
+  const rounds = await alternate({
+    shell: [`${PRODUCER} >out`],
+    streamed: [`${runbook} run r.lua`, STREAMED],
+    synced: [`${PRODUCER} >out; sync out`],
+  });
+  report(rounds, 'stdout_file, MB/s', ({ streamed }) => BYTES / 1e6 / streamed.seconds);
+  report(rounds, 'stdout_file, speed relative to >', ({ streamed, shell }) => shell.seconds / streamed.seconds, { least: 0.8 });
+  report(rounds, 'stdout_file, speed relative to > and sync', ({ streamed, synced }) => synced.seconds / streamed.seconds, { least: 0.8 });
+  report(rounds, 'stdout_file, CPU time relative to > and sync', ({ streamed, synced }) => streamed.cpu / synced.cpu);
+  report(rounds, 'stdout_file, peak MB', ({ streamed }) => streamed.memory, { most: 64 });
+}
+
+if (COMMANDS > 0) {
+  const contenders = { current: [`${runbook} run r.lua`, UNREAD] };
+  if (BASELINE) contenders.baseline = [`${BASELINE} run r.lua`, UNREAD];
+  const rounds = await alternate(contenders);
+  for (const [name, field] of Object.entries({ 'elapsed seconds': 'seconds', 'CPU seconds': 'cpu', 'peak MB': 'memory' })) {
+    report(rounds, `unread output, ${name}`, ({ current }) => current[field]);
+    if (BASELINE) report(rounds, '  relative to the baseline', ({ current, baseline }) => current[field] / baseline[field], { most: 1.05 });
+  }
+}
