@@ -119,6 +119,9 @@ local chain = eth.chain { url = p.rpc_url, key = people.admin.key, chain_id = p.
 local at = deployment.at(p, 'production', people)
 deployment.refuse_other(chain, at, has_contracts)
 local needed = step('see what the accounts need', function()
+  if saas then
+    log 'warning: deploying the web application and the faucet has been tested only against mocks'
+  end
   local enough = p.service_funds
   local amounts = {
     admin = enough, faucet = enough, solver = enough, mediator = enough, resource_provider = enough,
@@ -220,9 +223,9 @@ if saas then
 end
 -- The offer and the price may date from before an outage, and a resume does not repeat the starts.
 step('check the programs', function()
+  health.check_docker(provider)
   for _, unit in ipairs(units) do
     health.check_unit(unit.host, unit.name)
   end
-  health.check_docker(provider)
 end)
 output { solver = p.url, controller = known.contracts.CoopHiveController }

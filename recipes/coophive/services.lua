@@ -116,12 +116,12 @@ end)
 step('check the programs', function()
   local problem = docker_daemon.problem()
   if problem then
-    log('warning: jobs will fail until Docker is available: ' .. problem.message)
+    log('warning: jobs will fail until Docker is available and you run this recipe again: ' .. problem.message)
   end
   for _, name in ipairs(programs.NAMES) do
     local status = health.of_program(name)
     if status == 'disconnected' then
-      fail { ('%s %s'):format(name, health.DISCONNECTED), hint = 'to restart it, run this recipe again', final = true }
+      fail { ('%s %s'):format(name, health.cause(name)), hint = 'to restart it, run this recipe again', final = true }
     elseif status == 'exited' then
       fail { name .. ' has exited', hint = look }
     end

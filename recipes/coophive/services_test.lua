@@ -175,3 +175,34 @@ test('a program that loses the chain after its start fails the run, and missing 
   test.equal({ run.status, run.error.path }, { 'cancelled', 'check the programs' })
   assert(table.concat(run.log):find 'warning: jobs will fail until Docker is available')
 end)
+
+test('a bacalhau that started without Docker is restarted once Docker is available', function()
+  local programs, params, calls = supervisor(), { coophive = 'coophive' }, working()
+  local has_docker, found_docker = false, false
+  local start = programs['service.start']
+  programs['service.start'] = function(call)
+    if call.name == 'bacalhau' then
+      found_docker = has_docker
+    end
+    return start(call)
+  end
+  calls[1] = programs
+  calls['docker.command'] = function(call)
+    local is_down = (call.list or call.argv)[1] == 'version' and not has_docker
+    return is_down and test.failure('RB0612', 'the Docker daemon is not reachable') or { text = ' 172.17.0.0/16' }
+  end
+  calls['http.get'] = function(call)
+    if call.url:find '/node_info$' then
+      return { status = 200, body = coophive.node_info(found_docker) }
+    end
+    return { status = 200, value = { { id = 'offer' } } }
+  end
+  local run = test.run('services.lua', { after = booted(coophive.chain(), programs), params = params, calls = calls })
+  run = test.run('services.lua', { after = run, params = params })
+  test.equal({ run.status, #programs.state().order }, { 'ok', 5 })
+  has_docker = true
+  run = test.run('run_job.lua', { after = run, params = params })
+  test.equal(run.error.message, 'bacalhau could not reach Docker when it started, and does not try again')
+  run = test.run('services.lua', { after = run, params = params })
+  test.equal({ run.status, unpack(programs.state().order, 6) }, { 'ok', 'bacalhau' })
+end)

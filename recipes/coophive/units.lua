@@ -99,7 +99,7 @@ local function act_on(one)
     if status == 'active' then
       since = ' since ' .. found.since
     elseif status == 'disconnected' then
-      said[#said + 1] = health.DISCONNECTED .. '. To restart it, run this recipe with -p action=start'
+      said[#said + 1] = health.cause(one.name) .. '. To restart it, run this recipe with -p action=start'
     end
     return ('\n%-18s %s on %s%s, restarted automatically %d times\n   %s')
       :format(one.name, status, one.host, since, found.restarts, table.concat(said, '\n   '))

@@ -68,3 +68,13 @@ test('an offer that a past job has used does not show that the provider works', 
   end
   test.equal(test.run('production.lua', options).error.path, 'the solver has an offer')
 end)
+
+test('a bacalhau that started without Docker is reported and restarted', function()
+  local options, machines = prepare()
+  local run = test.run('production.lua', options)
+  machines.state().disconnected['vm2:bacalhau'] = true
+  local shown = test.run('units.lua', { after = run }).outputs.units
+  assert(shown:find 'bacalhau +disconnected on vm2.*could not reach Docker when it started', shown)
+  run = test.run('production.lua', { after = run, params = options.params })
+  test.equal({ run.status, unpack(machines.state().started, 6) }, { 'ok', 'bacalhau on vm2' })
+end)

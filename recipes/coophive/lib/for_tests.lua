@@ -277,7 +277,7 @@ end
 local function is_silent_command(words)
   for _, pattern in ipairs {
     '^mkdir %-p ', '^chmod ', '^rm %-r?f ', '^sh %-c .* mv ', '^nginx %-t$', '^docker info', '^docker compose .* up ',
-    '^bash %-c exec 3<>"/dev/tcp/',
+    '^bash %-c exec 3<>"/dev/tcp/%S+ %d+$',
   } do
     if table.concat(words, ' '):find(pattern) then
       return true
@@ -286,7 +286,14 @@ local function is_silent_command(words)
   return false
 end
 
---- Fakes hosts, with their files and units. Set `state().disconnected['HOST:NAME']` to make a program lose the chain.
+--- Returns an excerpt of bacalhau's response to GET /node_info.
+--- @param has_docker boolean whether it found Docker when it started
+--- @return string
+function M.node_info(has_docker)
+  return json.encode { ComputeNodeInfo = { ExecutionEngines = has_docker and { 'Docker', 'Wasm' } or { 'Wasm' } } }
+end
+
+--- Fakes hosts, with their files and units. Set `state().disconnected['HOST:NAME']` to disconnect a program.
 --- @param jobs? string[] the deals of the solver, look by look
 --- @param dead? table<string, string> hosts into which nobody gets, and why: 'unreachable' or 'login'
 function M.hosts(jobs, dead)
@@ -328,7 +335,9 @@ function M.hosts(jobs, dead)
         what[at(call, words[#words]:match '^[^.]+')] = true
       elseif words[1] == 'bash' and words[3]:find 'journalctl' then
         return { text = disconnected[words[4]] and '2026-01-01T10:05:00Z' or '' }
-      elseif words[1] == 'bash' and words[5] then
+      elseif words[5] == '/node_info' then
+        return { stdout = M.node_info(not disconnected[at(call, 'bacalhau')]) }
+      elseif words[1] == 'bash' and (words[5] or ''):find '^/api/v1/' then
         local is_last = words[5]:find 'state=ResultsSubmitted' -- the last request of each poll
         return { stdout = jobs and (is_last and table.remove(jobs, 1) or jobs[1]) or '[]' }
       elseif not is_silent_command(words) then

@@ -4,6 +4,7 @@ local crypto = require 'crypto'
 local deals = require 'deals'
 local health = require 'health'
 local json = require 'json'
+local loopback = require 'loopback'
 local ssh = require 'ssh'
 local state = require 'state'
 local systemd = require 'systemd'
@@ -31,11 +32,6 @@ RestartSec=5s
 [Install]
 WantedBy=multi-user.target
 ]]
-
--- What a server of the host answers to GET; nothing where none listens.
-local ASK = [[exec 3<>"/dev/tcp/127.0.0.1/$0" || exit 0
-printf 'GET %s HTTP/1.0\r\n\r\n' "$1" >&3
-sed '1,/^\r$/d' <&3]]
 
 local reached = {}
 
@@ -90,12 +86,7 @@ function hosts.of(name)
   return reached[name]
 end
 
---- What a server of a host answers to GET, for the body of a step; '' where none listens.
---- Errors: RB0613: it hangs
---- @return string
-function hosts.ask(host, port, path)
-  return host:run({ 'bash', '-c', ASK, tostring(port), path, reads = true, timeout = '10s' }).stdout
-end
+hosts.ask = loopback.get
 
 --- A program as a unit.
 --- @param host ssh.Host
@@ -160,7 +151,7 @@ function hosts.start(unit, solver, hint, provider)
     end
     host:write { unit.file, unit.settings, mode = '0600' }
     if has_old and health.of_unit(host, name) == 'disconnected' then
-      log(('%s %s; restarting it'):format(name, health.DISCONNECTED))
+      log(('%s %s; restarting it'):format(name, health.cause(name)))
       host:run { 'systemctl', 'stop', name .. '.service', idempotent = true }
     end
     systemd.unit { name .. '.service', unit.text, host = host }

@@ -65,7 +65,7 @@ local function finish(name)
 end
 
 --- Starts a program and waits until it is ready. A running program is restarted only if its file, arguments or
---- environment have changed, or if it has lost its connection to the chain.
+--- environment have changed, or if it is disconnected.
 --- @param program table in the words of service.start
 --- @param hint? string what helps if it does not get ready
 --- @param provider? string a program that is ended before the old solver: it would offer the new solver what it offered
@@ -82,7 +82,7 @@ function running.up(program, hint, provider)
     local words = crypto.sha256(json.encode { { unpack(program) }, program.env or {}, version.hash })
     local status = health.of_program(program.name)
     if status == 'disconnected' then
-      log(('%s %s; restarting it'):format(program.name, health.DISCONNECTED))
+      log(('%s %s; restarting it'):format(program.name, health.cause(program.name)))
     end
     if before and before.value.words == words and status == 'running' then
       return log(program.name .. ' is already running')
@@ -131,7 +131,7 @@ local function describe(name, one)
   end
   local status = health.of_program(name)
   if status == 'disconnected' then
-    return status, one.value.log, health.DISCONNECTED .. '. To restart it, run: runbook run recipes/coophive/services'
+    return status, one.value.log, health.cause(name) .. '. To restart it, run: runbook run recipes/coophive/services'
   end
   local said = process.run {
     'sh', '-c', 'stat -c %Y "$0"; tail -n 1 "$0"', one.value.log, reads = true, quiet = true, check = false,

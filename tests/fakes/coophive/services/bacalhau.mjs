@@ -55,6 +55,10 @@ async function answer(request, response) {
     response.end(id);
     return;
   }
+  if (request.url === '/node_info') {
+    response.end(JSON.stringify({ ComputeNodeInfo: { ExecutionEngines: ['Docker', 'Wasm'] } }));
+    return;
+  }
   const job = jobs.get(decodeURIComponent(request.url.slice(1)));
   response.writeHead(job ? 200 : 404).end(JSON.stringify(job));
 }
