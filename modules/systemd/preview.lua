@@ -20,12 +20,13 @@ local function actions_of(text, properties, options)
   if properties.Template then
     return actions
   end
+  local has_install = text:find '%[Install%]' ~= nil
   local is_disabled = properties.UnitFileState == 'disabled'
   if is_written then
-    is_disabled = properties.UnitFileState ~= 'enabled' and text:find '%[Install%]' ~= nil
+    is_disabled = properties.UnitFileState ~= 'enabled' and has_install
   end
   if options.enable ~= false and (is_disabled or properties.NeedsEnable) then
-    actions[#actions + 1] = 'enables the unit'
+    actions[#actions + 1] = has_install and 'enables the unit' or 'disables the unit'
   end
   if options.start == false then
     return actions

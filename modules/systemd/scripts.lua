@@ -105,7 +105,7 @@ local DECISIONS = [[file=$folder/$unit mark=$marks/$unit.runbook install_mark=$m
 text=$(cat && echo .) # the dot preserves trailing newlines
 new_unit() { printf %s "${text%.}"; }
 install_settings() { grep -Es '^ *(WantedBy|RequiredBy|UpheldBy|Alias|Also) *=' "$1"; }
-changes_install() { wanted=$(new_unit | install_settings -) && [ "$wanted" != "$(install_settings "$file")" ]; }
+changes_install() { [ "$(new_unit | install_settings -)" != "$(install_settings "$file")" ]; }
 needs_start() { [ "$(show ActiveState)" != active ] && ! is_meant_to_exit; }
 current=$file
 [ -e "$file" ] || current=$marks/systemd/${scope#--}/$unit

@@ -190,6 +190,13 @@ const cases = {
     assert.match(await links(), /^multi-user.* sockets/);
   },
 
+  async 'a unit whose Install section is removed no longer starts at boot'(host) {
+    await host.run(unit('retired', SLEEPS + INSTALL));
+    assert.match(await host.plan(unit('retired', SLEEPS)), /disables the unit/);
+    await host.run(`assert(${unit('retired', SLEEPS)}.enabled == 'static')`);
+    await host.sh('[ ! -L /etc/systemd/system/multi-user.target.wants/retired.service ]');
+  },
+
   async 'a service starts after a crash loop has reached the start limit'(host) {
     const call = unit('crashes', '[Unit]\nStartLimitIntervalSec=1h\n[Service]\nRestart=always\nExecStart=/bin/tail -f /fixed\n');
     await host.sh('touch /fixed');
