@@ -161,7 +161,7 @@ test('if git fails or hangs, the modified files are unknown', async (t) => {
   const project = await repository(t);
   const git = { commit: await project.sh('git rev-parse HEAD') };
   project.install('git', 'exec sleep 1000');
-  writeJob(project, "step('a', { idempotent = true }, function() sh 'test -e started || { touch started; exec sleep 1000; }' end) gate 'go'");
+  writeJob(project, "step('a', { idempotent = true }, function() sh 'test -e started || { : >started; exec sleep 1000; }' end) gate 'go'");
   const started = project.start(runbook, 'run', 'job.lua');
   assert.ok(await waitUntil(() => project.exists('started')));
   started.child.kill('SIGINT');

@@ -7,7 +7,8 @@ import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
 test('Ctrl-C skips the remaining test files', async (t) => {
   const project = new Project(t);
   const testOf = (script) => `require('test')('t', function() require('process').sh { '${script}', reads = true } end)`;
-  project.write('a_test.lua', testOf('touch first; sleep 600'));
+  // bash ignores a SIGINT that arrives while a child is exiting normally, so the marker is written without a child.
+  project.write('a_test.lua', testOf(': >first; exec sleep 600'));
   project.write('b_test.lua', testOf('touch second'));
   const session = project.start(runbook, 'test', 'a_test.lua', 'b_test.lua');
   assert.ok(await waitUntil(() => project.exists('first') || session.hasEnded));
