@@ -15,6 +15,7 @@ return function(name, call, result)
   elseif path:find(call.folder:match '^.*/', 1, true) ~= 1 then -- the parent also has the run's temporary files
     return failure.new('RB0618', ("%s would write %s, which is outside the test's directory"):format(name, path))
   end
+  --- @type boolean, any
   local is_written, problem = pcall(fs.write, path, content, { mode = not fs.exists(path) and '0600' or nil })
   if not is_written then
     return failure.new('RB0618', problem.message)

@@ -50,7 +50,9 @@ check_cpp() {
 # check_lua PATHSPEC…
 # The workspace has the directories of the new files, and the definitions of `runbook meta`. The whole tree takes minutes.
 check_lua() {
-  files=$(new_files "$@" ':!*/examples/*' ':!*_test.lua') || return
+  files=$(new_files "$@") || return
+  # With an excluding pathspec, git 2.39 lists nothing below a long common prefix.
+  files=$(printf '%s\n' "$files" | sed '\|/examples/|d; /_test\.lua$/d')
   [ -n "$files" ] || return 0
   workspace=$top/build/lua-types
   report=$workspace/report.json

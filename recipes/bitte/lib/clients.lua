@@ -14,10 +14,11 @@ local clients = {}
 --- @param cluster string
 --- @return boolean
 function clients.has_boot_disk(account, image, cluster)
-  local found = account:call({
+  local response = account:call({
     'ec2', 'describe-images', input = { ImageIds = { image } }, reads = true,
     missing = { 'InvalidAMIID.NotFound', 'InvalidAMIID.Unavailable' },
-  }).value
+  }) --[[@as aws.Output]]
+  local found = response.value
   if not found or not found.Images[1] then
     log(("warning: the client image %s was not found in %s, so the clients keep the skeleton's file systems")
       :format(image, account.region))

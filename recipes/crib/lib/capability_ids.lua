@@ -26,7 +26,7 @@ local UPSTREAM_TARGET, UPSTREAM_TRIGGER = 'write_geth-testnet@1.0.0', 'streams-t
 --- The only trigger ID of releases up to 2.18. Later releases take the version from the feed job.
 capability_ids.DEFAULT_TRIGGER = 'streams-trigger@1.0.0'
 
---- @return table declaration of the parameter write_target
+--- @return string declaration of the parameter write_target
 function capability_ids.write_target_parameter()
   return param.string {
     required = false,

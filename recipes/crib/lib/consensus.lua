@@ -18,7 +18,7 @@ local NEEDS_RESTART = 'needs a restart, because its oracle job was deleted or re
 --- @field nodes string[] the names of the nodes that have a problem
 
 --- @param default string a duration
---- @return table declaration of the parameter consensus_timeout
+--- @return string declaration of the parameter consensus_timeout
 function consensus.timeout_parameter(default)
   return param.duration { default = default, may_change = true, help = 'how long to wait for a committed round' }
 end

@@ -93,7 +93,7 @@ function restarts.perform(name, cluster, node)
       cluster:rollout_restart(object)
     end)
     step('wait for the rollout', function()
-      cluster:rollout_status { object, timeout = TIMEOUT }
+      cluster:rollout_status { object = object, timeout = TIMEOUT }
     end)
     wait_until('wait for the API', { timeout = TIMEOUT, every = '2s' }, function()
       return restarts.status(node) ~= 'needed' -- the ingress may still route to the old pod

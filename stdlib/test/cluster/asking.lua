@@ -5,6 +5,7 @@ local data, files = helpers.part 'data', helpers.part 'files'
 local selection = helpers.part 'cluster/selection'
 
 --- @class test.Asking
+--- @field world test.World
 local Asking = {}
 Asking.__index = Asking
 
@@ -57,7 +58,8 @@ function Asking:find(call, verb)
   return self.world:record(kind, call.namespace, name)
 end
 
---- The same, and a failure if there is none.
+--- Returns the record of the object that the option `object` names, and fails if there is none.
+--- @return table
 function Asking:one(call, verb)
   local kind, name = self:named(call, verb)
   return self.world:record(kind, call.namespace, name) or self.refuse_missing(verb, kind, name)

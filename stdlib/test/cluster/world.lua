@@ -8,6 +8,8 @@ local revision = 'deployment.kubernetes.io/revision'
 local long_ago = 1577836800 -- 2020-01-01: when the objects were made that a test begins with
 
 --- @class test.World
+--- @field kinds table
+--- @field commands table<string, integer> by object, the number of commands and Jobs that have run
 local World = {}
 World.__index = World
 
