@@ -100,6 +100,7 @@ Task<void> note_created_jobs(Call& call, tool::Command apply, Json outcomes) {
   }
   if (!applied.empty()) {
     co_await call.remember(Memory::step, kHasAppliedJob, true);
+    co_await call.remember(Memory::run, kHasAppliedJob, true);
   }
   if (step_deletes_objects(call) && !applied.empty()) {
     const std::vector<Json> jobs = co_await selected_jobs(call, std::move(apply));
@@ -129,9 +130,11 @@ void advise_on_failed_job(const Call& call, const std::string& name, Error& erro
   }
   if (is_own) {
     error.hint += "; then runbook resume";
-  } else {
+  } else if (call.recall(Memory::run, kHasAppliedJob) == true) {
     error.hint += "; then rewind to the step that creates it. Use kubectl.run_job to avoid this";
     error.detail["needs_rewind"] = true;
+  } else {
+    error.hint += "; then create it again, and runbook resume";
   }
 }
 
