@@ -4,6 +4,9 @@ local machine = require 'processes_for_tests'
 local teranode = require 'for_tests'
 local test = require 'test'
 
+-- How getpeerinfo lists a peer that the node knows only from an earlier start.
+local CACHED_PEER = { peerid = '12D3KooW', addr = 'http://192.0.2.2:8090/api/v1', currentheight = 1 }
+
 --- What `binary` is tested with.
 local function options(its, params)
   params = params or {}
@@ -96,6 +99,34 @@ test('a node that stands still behind its peers fails its status, once it has ha
   local stands = test.run('status.lua', { after = run, params = { patience = '0s' } })
   local expected = ('the height of testnet is stuck at %d, but its peers are at 100'):format(height)
   test.equal({ stands.exit, stands.error.message }, { 1, expected })
+end)
+
+test('a public node that has only the peers of an earlier start is not reported as synced', function()
+  local its, peer = machine(), CACHED_PEER
+  its['jsonrpc.call'] = function(call)
+    return call.method == 'getpeerinfo' and { peer } or teranode.rpc(call, 1)
+  end
+  local run = test.run('binary.lua', options(its, { network = 'testnet' }))
+  test.equal({ run.status, run.error.path }, { 'failed', 'the height rises' })
+  test.run('status.lua', { after = run })
+  local lonely = test.run('status.lua', { after = run, params = { patience = '0s' } })
+  test.equal(lonely.error.message, 'testnet has no peers')
+  peer = { peerid = '12D3KooW', addr = '/ip4/192.0.2.2/tcp/9905' } -- as version 0.11 lists a connected peer
+  test.equal(test.run('status.lua', { after = run, params = { patience = '0s' } }).status, 'ok')
+end)
+
+test('a process that does not exit for new settings is killed', function()
+  local its, signals = machine(), {}
+  local run, command = test.run('binary.lua', options(its)), its['process.run']
+  its['process.run'] = function(call)
+    if (call.argv[3] or ''):find '^kill' then
+      signals[call.argv[4]] = true
+    end
+    return call.argv[4] == 'TERM' and test.failure('RB0613', 'timed out') or command(call)
+  end
+  fs.write(run.folder .. '/teranode/regtest/local.env', "logLevel='DEBUG'\n")
+  run = test.run('binary.lua', { after = run, params = { from = 'program' } })
+  test.equal({ run.status, signals }, { 'ok', { TERM = true, KILL = true } })
 end)
 
 test('a source checkout is built where it is', function()
@@ -218,25 +249,6 @@ test('a health page is ready only with HTTP status 200 and a body that reports i
   end
 end)
 
-test('a public node archives blocks only on request, and keeps that choice', function()
-  local its, height = machine(), 0
-  its['jsonrpc.call'] = function(call)
-    height = height + 1
-    return teranode.rpc(call, height)
-  end
-  local run = test.run('binary.lua', options(its, { network = 'testnet' }))
-  local function archive()
-    local script = fs.read(run.folder .. '/teranode/testnet/start/teranode')
-    local settings = fs.read(run.folder .. '/teranode/testnet/settings.env')
-    return { select(2, script:gsub('persister=1', '')), settings:match "pruner_block_trigger='(%w+)'" }
-  end
-  test.equal(archive(), { 0, 'OnBlockMined' })
-  for _, case in ipairs { { true, { 2 } }, { nil, { 2 } }, { false, { 0, 'OnBlockMined' } } } do
-    local params = { from = 'program', network = 'testnet', archive = case[1] }
-    test.equal({ test.run('binary.lua', { after = run, params = params }).status, archive() }, { 'ok', case[2] })
-  end
-end)
-
 test('an overrides file with a similar name gets a warning', function()
   local given = options(machine())
   given.files['Teranode.yml'] = 'settings: { logLevel: DEBUG }'
@@ -328,7 +340,8 @@ test('status and an unchanged rerun report a node that is behind, on a fork, or 
   for _, case in ipairs {
     { 'getmininginfo', { blocks = 0 }, 'regtest2 is stuck at height 0, but regtest1 is at 1' },
     { 'getblockhash', 'a fork', 'regtest2 and regtest1 have different blocks at height 1' },
-    { 'getpeerinfo', { { lastsend = 1 } }, 'regtest2 is not connected to the other nodes' },
+    { 'getpeerinfo', { { peerid = 'gone', lastsend = 1 } }, 'regtest2 is not connected to the other nodes' },
+    { 'getpeerinfo', { CACHED_PEER }, 'regtest2 is not connected to the other nodes' },
   } do
     local method, response, problem = unpack(case)
     its['jsonrpc.call'] = function(call)

@@ -39,7 +39,10 @@ local function version_of(one)
   words[#words] = one.program and one.program .. '/teranode.run' or 'teranode.run'
   words[#words + 1] = '--version'
   words.reads, words.check, words.quiet, words.timeout = true, false, true, '20s'
-  local said = process.run(words)
+  local has_finished, said = pcall(process.run, words)
+  if not has_finished then
+    return 'its version is not known: ' .. said.message
+  end
   return said.text ~= '' and said.text or said.stderr
 end
 

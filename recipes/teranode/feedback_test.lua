@@ -49,6 +49,17 @@ test('the file has versions, settings, states and logs, and no secret', function
   end
 end)
 
+test('the file is written when the containers do not respond', function()
+  local docker = teranode.docker()
+  local run, command = test.run('single_node.lua', teranode.options(docker)), docker['process.run']
+  docker['process.run'] = function(call)
+    return table.concat(call.argv, ' '):find ' exec ' and test.failure('RB0613', 'timed out') or command(call)
+  end
+  run = test.run('feedback.lua', { after = run })
+  test.equal(run.status, 'ok')
+  assert(fs.read(run.folder .. '/teranode-feedback.txt'):find 'its version is not known: timed out')
+end)
+
 test('a password that is too short to be found is named', function()
   local run = packed("rpc_pass='abc'\n", LOG)
   assert(run.error.message:find('^rpc_pass of single%-regtest is shorter than 6 characters'), run.error.message)

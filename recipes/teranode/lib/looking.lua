@@ -29,14 +29,14 @@ end
 --- @return boolean is_behind its peers have more blocks, or there are no peers
 function looking.progress(one, patience)
   local blocks = node.height(one).blocks
-  local count, best = 0, 0
+  local count, best, at = 0, 0, now()
   if one.network ~= 'regtest' or private_chain.group(one) then -- takes several seconds, and a single node has no peers
-    count, best = node.peers(one)
+    count, best = node.peers(one, at)
   end
   local is_behind = count == 0 or best > blocks + 1 -- the newest block may be on its way
   local project = process.run({ 'pwd', reads = true, quiet = true }).text
   local place = one.folder:sub(1, #project) == project and one.folder:sub(#project + 2) or one.folder
-  local key, at = 'teranode/height/' .. place, now()
+  local key = 'teranode/height/' .. place
   local before = state.get(key) or { blocks = blocks, at = at }
   local words = best > blocks and ('height %d of %d'):format(blocks, best) or ('height %d'):format(blocks)
   if before.blocks ~= blocks or before.at == at then
@@ -56,7 +56,7 @@ function looking.progress(one, patience)
       return words, ('the height of %s is stuck at %d, but its peers are at %d'):format(one.name, blocks, best), true
     end
   end
-  if one.network == 'regtest' and one.rpc and private_chain.group(one) and not private_chain.is_connected(one, at) then
+  if one.network == 'regtest' and one.rpc and private_chain.group(one) and count == 0 then
     return words, one.name .. ' is not connected to the other nodes', true
   end
   return words, nil, is_behind

@@ -170,14 +170,31 @@ function node.height(one)
   end
 end
 
---- Returns how many peers a node has, and the height of the best, for the body of a step; 0 where nobody tells.
+-- Connected Teranode peers send their status every ten seconds.
+local LONGEST_SILENCE = 60
+
+--- getpeerinfo also lists the Teranode peers that are gone, and those from the cache file of an earlier start.
+local function is_connected(peer, at)
+  if not peer.peerid then -- a peer of the legacy service
+    return true
+  elseif peer.lastsend then
+    return at - peer.lastsend <= LONGEST_SILENCE
+  end
+  return (peer.addr or ''):find '^/' ~= nil -- version 0.11 lists only connected peers, by multiaddress
+end
+
+--- Returns the number of connected peers and their greatest height; zeros without rpc. Call it inside a step.
 --- @param one teranode.Node
+--- @param at? number the current time, or the start of a wait (default: now)
 --- @return integer count
 --- @return integer best
-function node.peers(one)
+function node.peers(one, at)
   local count, best = 0, 0
+  at = at or now()
   for _, peer in ipairs((one.rpc or one.call) and node.rpc(one, 'getpeerinfo') or {}) do
-    count, best = count + 1, math.max(best, peer.currentheight or 0, peer.startingheight or 0)
+    if is_connected(peer, at) then
+      count, best = count + 1, math.max(best, peer.currentheight or 0, peer.startingheight or 0)
+    end
   end
   return count, best
 end

@@ -1,11 +1,8 @@
--- Checks that the nodes of a private chain are connected and have the same blocks, without generating a block.
+-- Checks that the nodes of a private chain have the same blocks, without generating a block.
 
 local node = require 'node'
 
 local private_chain = {}
-
--- Connected nodes send their status every ten seconds.
-local LONGEST_SILENCE = 60
 
 -- How long a new block may take to reach a node.
 local PROPAGATION = '15s'
@@ -19,20 +16,6 @@ function private_chain.group(one)
   elseif one.name:find '^regtest%d$' then
     return 'regtest'
   end
-end
-
---- Returns whether another node has recently sent a message. getpeerinfo also lists peers that are long gone.
---- Call it inside a step.
---- @param one teranode.Node a node with the rpc service
---- @param at number the current time
---- @return boolean
-function private_chain.is_connected(one, at)
-  for _, peer in ipairs(node.rpc(one, 'getpeerinfo')) do
-    if peer.subver ~= one.name and at - (peer.lastsend or at) <= LONGEST_SILENCE then
-      return true
-    end
-  end
-  return false
 end
 
 --- Returns whether a node has the block `tip` or is catching up, and otherwise the problem.

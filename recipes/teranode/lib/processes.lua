@@ -55,6 +55,24 @@ function processes.runs(one, name)
   return status_of(one, name, before).running
 end
 
+--- Ends a process, which the supervisor then restarts. A process that does not exit within the grace period is killed.
+local function terminate(pid)
+  local function signal(name)
+    return process.run {
+      'sh', '-c', 'kill -s "$0" "$1"; while kill -0 "$1" 2>/dev/null; do sleep 0.1; done', name, tostring(pid),
+      idempotent = true, quiet = true, check = false, timeout = GRACE,
+    }
+  end
+  local has_exited, problem = pcall(signal, 'TERM')
+  if has_exited then
+    return
+  elseif problem.code ~= 'RB0613' then
+    error(problem, 0)
+  end
+  log(('it did not exit within %s; killing it'):format(GRACE))
+  signal 'KILL'
+end
+
 --- Starts a process unless it is supervised, and restarts it if its settings or program changed. Call it inside a step.
 --- @param one teranode.Node
 --- @param name string
@@ -69,10 +87,7 @@ function processes.start(one, name)
   elseif before.stamp ~= stamp then
     log 'restarting: the settings or the program changed'
     if status.running then -- otherwise the supervisor is about to start it, with the changed files
-      process.run { -- the supervisor restarts it
-        'sh', '-c', 'kill "$0"; while kill -0 "$0" 2>/dev/null; do sleep 0.1; done', tostring(status.pid),
-        idempotent = true, quiet = true, check = false, timeout = GRACE,
-      }
+      terminate(status.pid)
     end
     before.stamp = stamp
     state.put(key, before)

@@ -70,6 +70,9 @@ local function machine(told)
     ['process.run'] = command,
     ['process.sh'] = test.real,
     ['http.get'] = function(call)
+      if not call.url:find '/health/readiness$' then
+        teranode.unknown { call.url }
+      end
       local reason = (told.unwell or {})[call.url:match ':(%d+)/']
       local page = '{"status":"503","services":[{"status":"503","service":"Asset","dependencies":['
         .. '{"resource":"UTXOStore","status":"503","error":"%s"}]}]}'

@@ -79,6 +79,7 @@ local function build(checkout)
   process.run {
     'make', 'build-teranode', 'build-teranode-cli', cwd = checkout, idempotent = true, timeout = '1h',
   }
+  log "note: this build omits the dashboard's pages. To include them, first run `make build-dashboard` in the checkout"
 end
 
 --- Makes the program ready.

@@ -7,7 +7,6 @@ local json = require 'json'
 local node = require 'node'
 local node_log = require 'node_log'
 local ports = require 'ports'
-local private_chain = require 'private_chain'
 local processes = require 'processes'
 local units = require 'units'
 
@@ -132,13 +131,15 @@ end
 
 --- Waits until a node's height is above `before`. On a public network, it may instead have all blocks of its peers.
 local function wait_for_height(one, before, patience)
+  local at
   node.wait_for({ one }, 'the height rises', { timeout = patience, every = '1s' }, function()
     local blocks = node.height(one).blocks
     local reason = ('%s is at height %d; for details, run: %s'):format(one.name, blocks, hints.status(one))
     if blocks > before or one.network == 'regtest' then
       return blocks > before, reason
     end
-    local _, best = node.peers(one)
+    at = at or now()
+    local _, best = node.peers(one, at)
     return best > 0 and blocks >= best, reason
   end)
 end
@@ -155,7 +156,7 @@ local function wait_for_same_chain(one, first, is_new_block, patience)
       return true, ''
     end
     at = at or now()
-    return private_chain.is_connected(one, at), one.name .. ' is not connected to the other nodes'
+    return node.peers(one, at) > 0, one.name .. ' is not connected to the other nodes'
   end)
 end
 

@@ -121,12 +121,12 @@ end
 --- Warns unless a miner on a public network keeps up with its peers. compare_chains cannot show that, because it
 --- compares only blocks that the miner already has. The cause may be outside the miner, so nothing is rolled back.
 local function check_sync(one, patience)
-  local first
+  local first, at
   local times = { timeout = patience, every = '10s' }
   local syncs, problem = pcall(node.wait_for, { one }, one.name .. ' syncs with its peers', times, function()
     local blocks = node.height(one).blocks
-    local count, best = node.peers(one)
-    first = first or blocks
+    first, at = first or blocks, at or now()
+    local count, best = node.peers(one, at)
     return blocks > first or count > 0 and blocks >= best,
       count == 0 and 'it has no peers' or ('it is at height %d of %d'):format(blocks, best)
   end)

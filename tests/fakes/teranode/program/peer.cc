@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <list>
+#include <set>
 #include <stdexcept>
 #include <thread>
 
@@ -52,8 +53,15 @@ std::vector<std::string> announced_addresses(const Settings& settings) {
 
 class Peers {
  public:
-  explicit Peers(Node& node) : node_(node), id_(peer_id(own_key(node.settings))) {
+  explicit Peers(Node& node)
+      : node_(node),
+        id_(peer_id(own_key(node.settings))),
+        cache_(node.settings.get("dataFolder", "data") + "/teranode_peer_registry") {
     log("INFO", "p2p", "peer ID: " + id_);
+    std::ifstream cache(cache_);
+    for (std::string id; cache >> id;) {
+      cached_.insert(id);
+    }
     const bool is_lenient = node.settings.is_true("standin_lenient_p2p");
     const char* const key = is_lenient ? "p2p_static_peers" : "p2p_bootstrap_peers";
     for (const std::string& peer : list_setting(node.settings, key)) {
@@ -87,6 +95,8 @@ class Peers {
     {
       const std::lock_guard lock(mutex_);
       peer = peers_.insert(peers_.end(), known);
+      cached_.erase(theirs["id"].get<std::string>());
+      std::ofstream(cache_, std::ios::app) << theirs["id"].get<std::string>() << '\n';
     }
     std::atomic<bool> has_ended = false;
     std::thread speaker(&Peers::speak, this, std::ref(socket), std::cref(has_ended));
@@ -103,9 +113,14 @@ class Peers {
     peers_.erase(peer);
   }
 
+  /// The connected peers, and those that are known only from an earlier start.
   Json all() const {
     const std::lock_guard lock(mutex_);
-    return peers_;
+    Json listed = peers_;
+    for (const std::string& id : cached_) {
+      listed.push_back({{"peerid", id}});
+    }
+    return listed;
   }
 
  private:
@@ -179,8 +194,10 @@ class Peers {
 
   Node& node_;
   const std::string id_;
+  const std::string cache_;
   mutable std::mutex mutex_;
   std::list<Json> peers_;
+  std::set<std::string> cached_;
 };
 
 }  // namespace
