@@ -16,7 +16,7 @@ test('three miners come up, and share a block', function()
   local played = miners.cluster()
   local run = test.run('environment.lua', { calls = played.calls })
   test.equal({ run.status, run.outputs.miners }, { 'ok', 'miner1, miner2, miner3' })
-  test.equal({ deployments(played, 'miner3'), played.world.blocks }, { 11, 1 })
+  test.equal({ deployments(played, 'miner3'), played.world.blocks }, { 10, 1 })
 end)
 
 test('a miner more leaves the others as they are, through crashes', function()

@@ -9,7 +9,7 @@ test('a node comes up, makes a block, and is found again, through crashes', func
   local docker = teranode.docker()
   local run = test.run('single_node.lua', teranode.options(docker))
   test.equal({ run.status, docker.state().height, run.outputs.dashboard }, { 'ok', 1, 'http://127.0.0.1:8090' })
-  test.equal(#docker.state().up['teranode-single-regtest'], 11)
+  test.equal(#docker.state().up['teranode-single-regtest'], 10)
   local again = test.run('single_node.lua', { after = run })
   test.equal({ again.status, docker.state().height }, { 'ok', 1 })
 end)
@@ -115,7 +115,7 @@ services:
   test.equal({ run.status, run.outputs.rpc }, { 'ok', 'http://127.0.0.1:9393' })
   local place = run.folder .. PLACE
   local text = fs.read(place .. 'compose.yaml')
-  assert(text:find("[-all=0, -validator=1]\n    ports: ['127.0.0.1:8012:8000']\n    depends_on", 1, true), text)
+  assert(text:find("[-all=0, -validator=1]\n    ports: ['127.0.0.1:8011:8000']\n    depends_on", 1, true), text)
   assert(text:find("'127.0.0.1:9393:9292']\n    env_file: [settings.env, settings.rpc.env, local.env]", 1, true), text)
   test.equal(fs.read(place .. 'settings.rpc.env'), "rpc_max_clients='10'\n")
   assert(fs.read(place .. 'settings.env'):find "\nuseLocalValidator='false'\n")
@@ -130,7 +130,7 @@ end)
 
 test('a failed start shows the last error, and a resume applies the corrected setting', function()
   local text = '12:00 | ERROR | a.go:1 | p2p| UNKNOWN (0): invalid address\n12:01 | INFO  | a.go:2 | p2p| shutdown\n'
-  local told = { unwell = { ['8010'] = 'down' }, log = text }
+  local told = { unwell = { ['8009'] = 'down' }, log = text }
   local docker = teranode.docker(told)
   local run = test.run('single_node.lua', teranode.options(docker, { patience = '2s' }))
   assert(run.error.message:find 'peer of .* Last error: invalid address %(12:00%)', run.error.message)

@@ -1,4 +1,4 @@
--- Runs three Teranode nodes on a private chain, with one container per service (33 in all). The first node generates
+-- Runs three Teranode nodes on a private chain, with one container per service (30 in all). The first node generates
 -- blocks, and the others follow.
 --
 --   runbook run recipes/teranode/three_nodes

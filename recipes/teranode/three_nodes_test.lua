@@ -11,10 +11,10 @@ local function settings_of(run, name)
   return found
 end
 
-test('thirty-three services come up, and all have the block of the first, through crashes', function()
+test('thirty services come up, and all have the block of the first, through crashes', function()
   local docker = teranode.docker()
   local run = test.run('three_nodes.lua', teranode.options(docker))
-  test.equal({ run.status, docker.state().height, #docker.state().up['teranode-three'] }, { 'ok', 1, 33 })
+  test.equal({ run.status, docker.state().height, #docker.state().up['teranode-three'] }, { 'ok', 1, 30 })
 end)
 
 test('one of three is removed, and the others run on, through crashes', function()
@@ -23,7 +23,7 @@ test('one of three is removed, and the others run on, through crashes', function
   local removed = test.run('clean.lua', {
     after = run, params = { node = 'node2' }, answers = { ['remove the nodes'] = true },
   })
-  test.equal({ removed.status, #docker.state().up['teranode-three'] }, { 'ok', 22 })
+  test.equal({ removed.status, #docker.state().up['teranode-three'] }, { 'ok', 20 })
   test.equal({ fs.exists(run.folder .. '/teranode/three/node2'), fs.exists(run.folder .. '/teranode/three/node3') },
     { false, true })
   test.equal(test.run('clean.lua', { after = removed, answers = { ['remove the nodes'] = true } }).status, 'ok')

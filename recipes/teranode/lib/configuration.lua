@@ -16,6 +16,9 @@ local DEFAULT_FILE = 'teranode.yaml'
 local ARCHIVE = { blockpersister = true, utxopersister = true }
 configuration.ARCHIVE = ARCHIVE
 
+local UTXOPERSISTER_WARNING = 'warning: this node runs utxopersister. In Teranode versions from before June 2026, that '
+  .. 'service exits with "unknown magic" at its second UTXO set, and at every start after that'
+
 --- @class teranode.Configuration
 --- @field services teranode.Service[] the services to run
 --- @field custom teranode.Service[] the definitions that the overrides file adds or changes
@@ -47,7 +50,7 @@ function configuration.archive_parameter()
   return param.boolean {
     required = false,
     help = 'run blockpersister and utxopersister, which keep every block and need several more TB on mainnet '
-      .. '(default: only on regtest, and on a node that already runs them)',
+      .. '(default: those that the node already runs, and blockpersister on regtest)',
   }
 end
 
@@ -122,17 +125,19 @@ local function check_shared_process(file, list)
 end
 
 --- Returns the archive services to keep when the `archive` parameter is not set, as a set.
-local function default_archive(list, deployment)
-  if deployment.network == 'regtest' then
-    return ARCHIVE
-  end
+--- utxopersister is not a default, because many versions of it crash; see UTXOPERSISTER_WARNING.
+local function default_archive(list, deployment, custom)
   local kept = {}
+  if deployment.network == 'regtest' then
+    kept.blockpersister = true
+    kept.utxopersister = definitions.named(custom, 'utxopersister') ~= nil
+  end
   for _, name in ipairs(deployment.existing or {}) do
     kept[name] = true
   end
   for _, service in ipairs(list) do
     for _, need in ipairs(service.needs) do
-      if ARCHIVE[need] and not ARCHIVE[service.name] then
+      if ARCHIVE[need] and not ARCHIVE[service.name] and not (deployment.network == 'regtest' and kept[need]) then
         return ARCHIVE
       end
     end
@@ -140,10 +145,10 @@ local function default_archive(list, deployment)
   return kept
 end
 
-local function select_archive(list, archive, deployment)
+local function select_archive(list, archive, deployment, custom)
   local kept = {}
   if archive == nil then
-    kept = default_archive(list, deployment)
+    kept = default_archive(list, deployment, custom)
   elseif archive then
     kept = ARCHIVE
   end
@@ -171,7 +176,10 @@ function configuration.resolve(p, deployment)
   end
   local list = definitions.choose(custom.services, p.services, deployment.network)
   if not p.services then
-    list = select_archive(list, p.archive, deployment)
+    list = select_archive(list, p.archive, deployment, custom.services)
+  end
+  if definitions.named(list, 'utxopersister') then
+    log(UTXOPERSISTER_WARNING)
   end
   if deployment.kind == 'one process' then
     check_shared_process(file, list)

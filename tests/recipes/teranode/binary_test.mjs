@@ -37,7 +37,7 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
 
   const cutOff = machine.recipe(
     'binary',
-    `-p from=program -p nodes=3 -p apart=true -p queue=${settings.KAFKA_HOSTS} -p ports=${machine.ports}`,
+    `-p from=program -p nodes=3 -p apart=true -p archive=true -p queue=${settings.KAFKA_HOSTS} -p ports=${machine.ports}`,
   );
   const [victim] = await eventually('a service', () => running(machine)['regtest1 subtreevalidation']);
   process.kill(victim, 'SIGKILL');
@@ -70,7 +70,7 @@ test('a node keeps its chain when it is stopped, and loses it only when somebody
   const [pid] = running(machine)['regtest blockchain'];
   await does('binary', words);
   assert.deepEqual(running(machine)['regtest blockchain'], [pid]);
-  assert.match(await does('status'), /regtest on regtest: RUNNING, height 1\n( +\w+ +ready\n){11}/);
+  assert.match(await does('status'), /regtest on regtest: RUNNING, height 1\n( +\w+ +ready\n){10}/);
   assert.match(await does('logs', '-p service=rpc -p lines=100'), /regtest\.teranode\n[^]*\| INFO/);
 
   await does('stop');
@@ -231,7 +231,7 @@ sampledTest("the README's overrides file adds a service, and no recipe needs run
   const [pid] = running(machine)['regtest blockchain'];
   const environment = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
   for (const setting of ['logLevel=DEBUG', 'validator_kafkaWorkers=8']) assert.ok(environment.includes(setting), setting);
-  assert.match(await does('status'), /\n( +\w+ +ready\n){11} +validator +ready\n/);
+  assert.match(await does('status'), /\n( +\w+ +ready\n){10} +validator +ready\n/);
   await does('stop');
   assert.deepEqual(running(machine), {});
 });

@@ -118,7 +118,7 @@ async function agree(host) {
   await host.compose('three', 'kill');
   const said = await host.runs('three_nodes');
   assert.match(said, /node2: dashboard http:\/\/127.0.0.1:22090, JSON-RPC http:\/\/127.0.0.1:23292 /);
-  assert.equal((await host.does(`docker ps --quiet --filter ancestor=${image}`)).match(/\n/g).length, 33);
+  assert.equal((await host.does(`docker ps --quiet --filter ancestor=${image}`)).match(/\n/g).length, 30);
   const hash = await host.hash();
   await host.runs('stop');
   await host.compose('three', 'up --detach --wait');

@@ -31,7 +31,7 @@ test('an environment, and what a person does with it', async (t) => {
 
   await t.test(`three miners come up through ${kills} kills`, async () => {
     await does('environment', '-p operator=operator -p image=teranode:v0.11.1', 0, kills);
-    for (const name of miners) assert.equal(cluster.list('deployments', name).length, 11);
+    for (const name of miners) assert.equal(cluster.list('deployments', name).length, 10);
   });
 
   await t.test('the chart of the dependencies works by itself, with all that it can have', async () => {
@@ -95,7 +95,7 @@ test('an environment, and what a person does with it', async (t) => {
   await t.test('a miner is removed only when somebody says so', async () => {
     const out = await does('remove_miner', '-p operator=operator -p miner=miner3', 10);
     assert.match(out, /cluster-storage \(10Gi\)/);
-    assert.equal(cluster.list('deployments', 'miner3').length, 11);
+    assert.equal(cluster.list('deployments', 'miner3').length, 10);
     await does('remove_miner', '-p operator=operator -p miner=miner3', 0, kills, ['--approve', 'remove miner3']);
     assert.throws(() => cluster.kubectl(['get', 'namespace', 'miner3']), /not found/);
     assert.equal(cluster.list('roles', 'miner2').length, 1, 'the operator still watches the others');

@@ -3,10 +3,11 @@ import { strict as assert } from 'node:assert';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { eventually } from '../../fakes/coophive/programs.mjs';
 import { Host } from './host.mjs';
-import { Machine } from './machine.mjs';
+import { Machine, top } from './machine.mjs';
 import { CRASH, checkLogs, clean, height, oneNode, threeNodes, writeLocalSettings } from './scenarios.mjs';
 
 assert(process.env.TERANODE_ISOLATED, 'start this test with real_node.sh, because Teranode may contact public peers');
@@ -21,9 +22,30 @@ function realMachine(t) {
 
 test('one node starts through a kill, and is removed after a crash', (t) => oneNode(realMachine(t)));
 
+test('a node keeps running after its periodic work, and continues from its data after a stop', async (t) => {
+  const machine = realMachine(t);
+  const run = (name, words) => machine.ends(machine.recipe(name, words));
+  const words = `-p from=./program -p ports=${machine.ports}`;
+  await run('binary', words);
+  const pids = machine.processes('teranode.run -all=0');
+  for (const target of [11, 121]) {
+    await sleep(65000); // some services process new blocks only once a minute
+    // One at a time, because a request for many blocks may produce fewer.
+    for (let blocks = 0; blocks < target; blocks = await height(machine, 'regtest')) {
+      assert.match(await machine.ends(machine.start('teranode/regtest/rpc generate 1')), /"error":null/);
+    }
+  }
+  await sleep(65000);
+  assert.match(await run('status'), /RUNNING, height 121\n/);
+  assert.deepEqual(machine.processes('teranode.run -all=0'), pids);
+  await run('stop');
+  await run('binary', words);
+  assert.equal(await height(machine, 'regtest'), 122);
+});
+
 test('three nodes share a block, and a disconnected node is reported', (t) => threeNodes(realMachine(t)));
 
-test('single_node resumes with a corrected setting, and is removed without its database', async (t) => {
+test('single_node resumes with a corrected setting, runs onboard, and is removed without its database', async (t) => {
   if (!images) return t.skip('RUNBOOK_TERANODE_IMAGES is not set');
   const host = await Host.begin(t);
   const node = 'single-regtest';
@@ -34,8 +56,10 @@ test('single_node resumes with a corrected setting, and is removed without its d
   await host.runs('single_node');
   assert.equal(await height(host, node), 1);
   // Teranode's own check of Kafka can time out on a busy machine.
-  assert.match(await eventually('a healthy status', () => host.runs('status')), /RUNNING, height 1\n( +\w+ +ready\n){11}/);
+  assert.match(await eventually('a healthy status', () => host.runs('status')), /RUNNING, height 1\n( +\w+ +ready\n){10}/);
   await checkLogs(host, node);
+  const answers = ['--answer', 'what shall your next block say.text=Hello from my node', '--approve', 'go on with too little'];
+  assert.match(await host.does(['runbook', 'run', `${top}recipes/teranode/onboard.lua`, ...answers]), /Block 3 contains "\/?Hello from my node\/?"/);
   await host.compose(node, 'kill postgres');
   await clean(host, node);
   assert.equal(await host.does('docker ps --all --quiet'), '');

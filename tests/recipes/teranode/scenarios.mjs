@@ -3,6 +3,7 @@ import { strict as assert } from 'node:assert';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { eventually } from '../../fakes/coophive/programs.mjs';
 import { filesWith, top } from './machine.mjs';
 
 /// A setting with which Teranode exits at each start.
@@ -75,4 +76,18 @@ export async function threeNodes(machine) {
   assert.match(failed, /regtest3 \(height 1\) does not have the newest block of regtest1 \(height 2\)/);
   assert.match(await run(machine, 'status', '', 1), /regtest3 is (not connected to the other nodes|stuck at height 1)/);
   assert.deepEqual(await heights(), [2, 2, 1]);
+
+  // A node that restarts alone still lists the peers of its earlier start.
+  await machine.ends(machine.start('runbook cancel teranode/binary'));
+  for (const node of ['regtest1', 'regtest3']) await run(machine, 'stop', `-p node=${node}`);
+  const [pid] = machine.processes('teranode.run -all=0');
+  process.kill(Number(pid));
+  await eventually('a new process', () => machine.processes('teranode.run -all=0').some((other) => other !== pid));
+  const report = await eventually('a ready node', async () => {
+    const status = machine.recipe('status', '-p node=regtest2');
+    await status.ended;
+    return /RUNNING, height 2\n( +\w+ +ready\n){10}/.test(status.out) && status.out;
+  });
+  assert.match(await machine.ends(machine.start('teranode/regtest2/rpc getpeerinfo')), /"peerid"/);
+  assert.match(report, /regtest2 is not connected to the other nodes/);
 }

@@ -133,7 +133,7 @@ test('processes: a copy of a released file works, or the run names it', async (t
     await withCopy(machine, file, async () => {
       await run(...args);
       await run('teranode/feedback');
-      assert.match(read(machine, 'teranode-feedback.txt'), /RUNNING, height \d+.*\n( +\w+ +ready\n){11}/, file);
+      assert.match(read(machine, 'teranode-feedback.txt'), /RUNNING, height \d+.*\n( +\w+ +ready\n){10,11}\nSettings/, file);
     });
   }
 });
