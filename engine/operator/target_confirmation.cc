@@ -3,9 +3,39 @@
 #include <fmt/format.h>
 
 #include <exception>
+#include <functional>
 #include <utility>
+#include <variant>
 
 namespace runbook {
+namespace {
+
+/// Returns the differences between the run's first session and its latest one.
+Task<std::vector<ContextDifference>> earlier_differences(EngineParts& parts) {
+  const RunState& state = parts.journal.state();
+  std::optional<event::SessionStarted> first;
+  std::function<void(Store&)> read = [&first, run = parts.run_id,
+                                      start = state.starts.front()](Store& store) {
+    store.read_events(run, start - 1, [&](StoredEvent& stored) {
+      if (stored.sequence == start) {
+        first = std::get<event::SessionStarted>(decode(std::move(stored)).payload);
+      }
+    });
+  };
+  co_await parts.journal.on_store(std::move(read));
+  const auto original = first ? recorded_context(*first, state.created) : std::nullopt;
+  const auto latest = recorded_context(state);
+  if (!original || !latest) {
+    co_return std::vector<ContextDifference>();
+  }
+  co_return context_differences(*original, *latest);
+}
+
+bool is_changed_variable(const ContextDifference& difference) {
+  return difference.kind == ContextDifference::Kind::variable && !difference.is_unknown;
+}
+
+}  // namespace
 
 TargetConfirmation::TargetConfirmation(OperatorDialog& dialog, lua::Globals& globals)
     : dialog_(dialog) {
@@ -17,20 +47,29 @@ TargetConfirmation::TargetConfirmation(OperatorDialog& dialog, lua::Globals& glo
 }
 
 Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> differences) {
-  std::vector<std::string> changes;
-  for (const ContextDifference& difference : differences) {
-    if (difference.kind == ContextDifference::Kind::variable && !difference.is_unknown) {
-      changes.push_back(difference.sentence());
-    }
-  }
+  std::erase_if(differences, std::not_fn(is_changed_variable));
   const Session& session = dialog_.parts.session;
-  if (changes.empty() || session.state().steps.empty() || !dialog_.reporter.observer.can_ask()) {
+  if (differences.empty() || session.state().steps.empty() || session.state().starts.empty() ||
+      !dialog_.reporter.observer.can_ask()) {
     co_return;
   }
+  // The previous session may be the one that had the wrong value.
+  const std::vector<ContextDifference> earlier = co_await earlier_differences(dialog_.parts);
+  std::vector<std::string> changes;
+  std::vector<std::string> lines;
+  for (const ContextDifference& difference : differences) {
+    changes.push_back(difference.sentence());
+    for (const ContextDifference& first : earlier) {
+      if (is_changed_variable(first) && first.name == difference.name) {
+        lines.push_back(fmt::format("When the run started, {} was {}.", first.name, first.before));
+        changes.back() += fmt::format(" (when the run started: {})", first.before);
+      }
+    }
+  }
   const Error refusal(Code::target_unconfirmed, fmt::format("{}", fmt::join(changes, "; ")),
-                      "restore the earlier value, then repeat the command");
-  const std::vector<std::string> lines{
-      "The rest of the run may act on a different system than its earlier steps. Continue?"};
+                      "set the value that the finished steps used, then repeat the command");
+  lines.emplace_back(
+      "The rest of the run may act on a different system than its earlier steps. Continue?");
   co_await ask(session.root, refusal, lines);
 }
 

@@ -119,6 +119,17 @@ test('at a terminal, resume, undo and cancel ask until a changed variable is con
   assert.deepEqual(project.lines('ledger'), ['staging', 'production']);
 });
 
+test('the question names the original value of a variable that an unattended resume has changed', async (t) => {
+  const project = projectWith(t, `step('export', function() end) step('delete', function() fs.read 'unlocked' end)`, { PGDATABASE: 'a' });
+  await project.exits(1, 'run', 'r.lua');
+  project.env.PGDATABASE = 'b';
+  await project.exits(1, 'resume');
+  project.env.PGDATABASE = 'a';
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.answer(/When the run started, PGDATABASE was a\./, 'n');
+  await terminal.exits(12);
+});
+
 test('handles in and after a loop keep their names and targets on resume', async (t) => {
   const project = projectWith(t, `each('tenant', { 'a', 'b', 'c' }, function(name)
       kubectl.cluster { namespace = name }
