@@ -219,6 +219,28 @@ std::vector<NextStep> steps_if_rolled_back(const RunState& state, const std::str
   return {};
 }
 
+/// Returns the choices if the recipe has called `fail` outside its steps, and a resume has done
+/// nothing but reach it again, because the finished steps keep their results.
+std::vector<NextStep> steps_if_failed_again(const RunState& state, const std::string& run,
+                                            const StepState* failed) {
+  if (failed != nullptr || string_field(state.error, "code") != code_text(Code::recipe_failed) ||
+      state.starts.size() < 2) {
+    return {};
+  }
+  const auto ran_in_this_session = [&state](const StepState& step) {
+    return is_work(step) && step.started > state.starts.back();
+  };
+  if (std::ranges::any_of(state.steps, ran_in_this_session)) {
+    return {};
+  }
+  std::vector<NextStep> steps = {
+      {command_text("cancel", {run}),
+       "ends the run, whose finished steps keep their results; a new run starts over"},
+      {continue_command(state, run), "if you have changed the recipe or the cause of its failure"}};
+  add_undo(steps, state, run);
+  return steps;
+}
+
 void append_new_commands(std::vector<NextStep>& steps, const std::vector<NextStep>& more) {
   for (const NextStep& step : more) {
     if (std::ranges::find(steps, step.command, &NextStep::command) == steps.end()) {
@@ -297,6 +319,9 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
       return steps;
     }
     if (std::vector<NextStep> steps = steps_if_caught(state, run, failed); !steps.empty()) {
+      return steps;
+    }
+    if (std::vector<NextStep> steps = steps_if_failed_again(state, run, failed); !steps.empty()) {
       return steps;
     }
   }

@@ -281,6 +281,12 @@ test('the error of a failed script says that a resume runs all of it again', asy
   assertFiles(project, { ledger: 'charged charged' });
 });
 
+test('a resume that only reaches the same `fail` outside the steps suggests cancelling first', async (t) => {
+  const recipe = `if not step('check', function() return fs.exists 'online' end) then fail 'offline' end`;
+  const { report } = await exits(await failed(t, { recipe }), 1, 'resume');
+  assert.match(report, /Next: +runbook cancel .*\n +runbook resume /);
+});
+
 const RECORDED_FAILURES = {
   'a command with check = false': { body: `if process.sh { 'test -e online', check = false }.code ~= 0 then fail 'offline' end` },
   'a command of an idempotent step': { options: 'idempotent = true', body: `if not once('ls').text:find 'online' then fail 'offline' end` },
