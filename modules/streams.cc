@@ -67,7 +67,8 @@ std::vector<Field> loss_fields() {
   return {
       {"truncated", "boolean?", "true if stdout or stderr was truncated"},
       {"replaced", "boolean?", "true if binary data in stdout or stderr was replaced"},
-      {"stdout_state", "string?", R"(with either flag: "truncated", "replaced" or "complete")"}};
+      {"stdout_state", "string?",
+       R"(with either flag: "truncated", "replaced" or "complete"; with stdout_file: "redirected")"}};
 }
 
 bool Redirection::is_requested(const Call& call) {

@@ -1,10 +1,13 @@
 #include "engine/lua/output_text.h"
 
+#include <fmt/core.h>
+
 #include <array>
 #include <string_view>
 
 #include <lua.hpp>
 
+#include "engine/base/error.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
@@ -14,6 +17,7 @@ namespace {
 
 constexpr std::array kWatchedFields{"stdout",    "text",     "value",
                                     "truncated", "replaced", "stdout_state"};
+constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
 
 char watched_key = 0;   // of the table with the watched fields, in a result
 char listener_key = 0;  // in the registry
@@ -58,7 +62,7 @@ std::string flag_of_stdout(lua_State* L, int table) {
       out.size() >= raw_string_field(L, table, "stderr").size()) {
     return "truncated";
   }
-  if (has_raw_flag(L, table, "replaced") && out.find("\xEF\xBF\xBD") != std::string_view::npos) {
+  if (has_raw_flag(L, table, "replaced") && out.find(kReplacement) != std::string_view::npos) {
     return "replaced";
   }
   return {};
@@ -94,6 +98,12 @@ bool is_indexed_by_project(lua_State* L) {
   return false;
 }
 
+/// Returns whether `value` has all of the output, as it does with the option `bytes`.
+bool has_exact_value(lua_State* L, int fields, const std::string& flag) {
+  const std::string_view value = raw_string_field(L, fields, "value");
+  return flag == "replaced" && !value.empty() && value.find(kReplacement) == std::string_view::npos;
+}
+
 void report_access(lua_State* L, int fields, std::string_view key) {
   lua_pushlightuserdata(L, &listener_key);
   lua_rawget(L, LUA_REGISTRYINDEX);
@@ -103,9 +113,16 @@ void report_access(lua_State* L, int fields, std::string_view key) {
     return;
   }
   const std::string flag = flag_of_stdout(L, fields);
-  if (key == flag || key == "stdout_state") {
+  const bool reads_stdout = key == "stdout" || key == "text";
+  if (flag == "redirected") {
+    if (reads_stdout) {
+      refuse(Code::output_incomplete,
+             fmt::format("the result has no {}, because stdout_file received the output", key),
+             "remove this use of the result, or read the file; then runbook resume");
+    }
+  } else if (key == flag || key == "stdout_state") {
     listener->flag_tested(trimmed_stdout(L, fields));
-  } else if (key == "stdout" || key == "text" || key == "value") {
+  } else if (reads_stdout || (key == "value" && !has_exact_value(L, fields, flag))) {
     // The listener hashes the output, which a loop must not repeat.
     if (!has_raw_flag(L, fields, "was_read")) {
       listener->stdout_read(trimmed_stdout(L, fields), flag, where(L));

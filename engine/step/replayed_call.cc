@@ -9,6 +9,7 @@
 #include "engine/step/applied_plan.h"
 #include "engine/step/changed_field.h"
 #include "engine/step/conflict_details.h"
+#include "engine/step/replay/targets.h"
 #include "engine/step/rollback_watch.h"
 
 namespace runbook {
@@ -37,16 +38,22 @@ bool has_led_to_fail(const replay::Trace& trace, const TracedCall& read) {
 }
 
 /// Returns whether the call would replace a `stdout_file` whose source the step may have changed
-/// since, as in "export the rows, then delete them".
+/// since, as in "export the rows, then delete them". The command may have read any file.
 bool overwrites_export(const replay::Trace& trace, const TracedCall& finished,
                        const Json& arguments) {
+  const std::string path = string_field(arguments, "stdout_file");
   std::error_code absent;
-  if (!std::filesystem::is_regular_file(string_field(arguments, "stdout_file"), absent)) {
+  if (!std::filesystem::is_regular_file(path, absent)) {
     return false;
   }
-  return std::ranges::any_of(trace.calls, [&finished](const TracedCall& later) {
+  const std::string exported = replay::file_target(path);
+  return std::ranges::any_of(trace.calls, [&](const TracedCall& later) {
+    const bool changes_state_key = !later.target.empty() && !replay::is_file_target(later.target);
+    if (changes_state_key || later.source == exported || later.reverts_nothing) {
+      return false;
+    }
     return &later > &finished && later.key != finished.key && later.is_effect() &&
-           later.target.empty() && !later.reverts_nothing && later.end.status != CallStatus::failed;
+           later.end.status != CallStatus::failed;
   });
 }
 

@@ -75,7 +75,8 @@ function M.call(options)
     return { text = '' }
   end
   local value = calls.response(options, result)
-  if result.stdout_state == 'replaced' then -- the engine notices only reads of the command's own result
+  -- The engine notices only reads of the command's own result.
+  if result.stdout_state == 'replaced' or result.stdout_state == 'redirected' then
     result.value = value
     return result
   end

@@ -239,7 +239,7 @@ end
 --- @field value any stdout, parsed as specified by the decode option
 --- @field truncated? boolean true if stdout or stderr was truncated
 --- @field replaced? boolean true if binary data in stdout or stderr was replaced
---- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"; with stdout_file: "redirected"
 --- @field ms integer duration in milliseconds
 
 local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }

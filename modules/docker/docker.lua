@@ -64,7 +64,7 @@ end
 --- @field value any stdout, parsed as specified by the decode option
 --- @field truncated? boolean true if stdout or stderr was truncated
 --- @field replaced? boolean true if binary data in stdout or stderr was replaced
---- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"; with stdout_file: "redirected"
 
 -- With these nothing would be left to tell what became of the command.
 local NOT_ONCE = { ['--rm'] = true, ['--detach'] = true, ['-d'] = true }

@@ -51,7 +51,7 @@ end
 --- @field value any stdout, parsed as the decode option specifies
 --- @field truncated? boolean true if stdout or stderr was truncated
 --- @field replaced? boolean true if binary data in stdout or stderr was replaced
---- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"; with stdout_file: "redirected"
 --- @field ms integer the duration in milliseconds
 
 --- @class ssh.CommandOptions: ssh.HostOptions

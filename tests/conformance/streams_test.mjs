@@ -124,7 +124,7 @@ test('binary files pass through every kind of command, and reach neither log nor
     `docker.command { 'cat'`,
     `require('aws').call { 's3', 'cp'`,
   ];
-  const lines = calls.map((call, index) => `assert(${call}, stdin_file = 'in', stdout_file = 'out${index}' }.text == '')`);
+  const lines = calls.map((call, index) => `assert(${call}, stdin_file = 'in', stdout_file = 'out${index}' }.stdout_state == 'redirected', '${index}')`);
   const project = create(t, inStep(lines.join('\n')));
   for (const name of ['kubectl', 'helm', 'git', 'nix', 'minikube', 'docker', 'aws']) project.install(name, 'cat');
   await run(project);
@@ -149,7 +149,7 @@ test('a command that does not succeed keeps the earlier file', async (t) => {
     assert(process.sh { script, stdout_file = 'out', check = false }.code == 3)
     for _, reads in ipairs { true, false } do
       local result = ssh.sh(script, { host = 'db', stdout_file = 'out', check = false, reads = reads })
-      assert(result.code == 3 and result.stdout == '' and result.stderr == 'why\\n', result.stderr)
+      assert(result.code == 3 and result.stdout_state == 'redirected' and result.stderr == 'why\\n', result.stderr)
     end
     local _, lost = pcall(kubectl.exec, { 'dump', object = 'pod/db', context = 'test', namespace = 'shop', stdout_file = 'out', reads = true })
     assert(lost.code == 'RB0618')
@@ -220,10 +220,11 @@ test('a killed session leaves no part of the output', async (t) => {
   assert.equal(await project.sh('grep -rl CONTENT .runbook || :'), '');
 });
 
-for (const idempotent of [false, true]) {
-  test(`a resume asks before it overwrites an export of deleted rows (idempotent = ${idempotent})`, async (t) => {
-    const project = create(t, inStep(`process.run { 'cat', 'rows', reads = true, stdout_file = 'out' }
-      process.sh { ': >rows', idempotent = ${idempotent} } fs.read 'online'`));
+const DELETIONS = [`process.sh ': >rows'`, `process.sh { ': >rows', idempotent = true }`, `fs.write('rows', '')`, `fs.remove 'rows'`];
+for (const deletion of DELETIONS) {
+  test(`a resume asks before it overwrites an export after ${deletion}`, async (t) => {
+    const project = create(t, inStep(`process.sh { 'cat rows || :', reads = true, stdout_file = 'out' }
+      ${deletion} fs.read 'online'`));
     project.write('rows', 'all rows');
     await run(project, 1);
     project.write('online', '');
@@ -232,6 +233,29 @@ for (const idempotent of [false, true]) {
     assert.equal(project.read('out'), 'all rows');
   });
 }
+
+test('a resume repeats an export that was only copied', async (t) => {
+  const project = create(t, inStep(`process.run { 'cat', 'in', reads = true, stdout_file = 'out' }
+    fs.copy('out', 'copy') fs.read 'online'`));
+  await run(project, 1);
+  project.write('online', '');
+  await project.exits(0, 'resume');
+  assertCopied(project, 'copy');
+});
+
+for (const call of [`process.run { 'cat'`, `ssh.run { 'cat', host = 'db'`]) {
+  test(`the empty stdout of ${call} … } cannot replace its stdout_file`, async (t) => {
+    const project = create(t, inStep(`fs.write('out', ${call}, stdin_file = 'in', stdout_file = 'out' }.stdout)`));
+    assert.match(await run(project, 1), /RB0617[^]*stdout_file received the output/);
+    assertCopied(project, 'out');
+  });
+}
+
+test('the value of a command with bytes = true is complete', async (t) => {
+  const project = create(t, inStep(`fs.write('out', process.run { 'cat', 'in', bytes = true }.value, { bytes = true })`));
+  assert.doesNotMatch(await run(project), /warning/);
+  assertCopied(project, 'out');
+});
 
 test('a plan skips a streamed read, and later calls find its file', async (t) => {
   const project = create(t, inStep(`process.run { 'touch', 'ran', reads = true, stdout_file = 'out' }
@@ -246,7 +270,7 @@ test('a plan skips a streamed read, and later calls find its file', async (t) =>
 test('the stdout of a mock goes into the file, also in crash tests', async (t) => {
   const project = create(t, `step('dump', function() ssh.run { 'dump', host = 'db', reads = true, stdout_file = 'out' } end)
     ${inStep(`local path = fs.temp() .. '/out'
-      assert(process.run { 'dump', reads = true, stdout_file = path }.text == '')
+      assert(process.run { 'dump', reads = true, stdout_file = path }.stdout_state == 'redirected')
       assert(fs.read(path) .. fs.read 'out' == 'ab')`)}`);
   project.write('r_test.lua', `local test = require 'test'
     test('streams', function()

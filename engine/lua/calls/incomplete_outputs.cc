@@ -21,8 +21,9 @@ std::string_view loss_text(const std::string& flag) {
 
 std::string loss_advice(const std::string& flag) {
   return fmt::format(
-      "give that command stdout_file = PATH{}. To accept the loss, test result.{} first",
-      flag == "truncated" ? ", or reads = true (64 MiB) if it only reads" : "", flag);
+      "give that command stdout_file = PATH and use that file instead of its stdout{}. To accept "
+      "the loss, test result.{} first",
+      flag == "truncated" ? ", or set reads = true (64 MiB) if it only reads" : "", flag);
 }
 
 }  // namespace

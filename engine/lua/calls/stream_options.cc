@@ -32,17 +32,24 @@ bool only_writes_stdout_file(const Json& options) {
   return options.contains("stdout_file") && options.value("reads", Json()) == true;
 }
 
-void check_stdout_file(Session& session, const Json& options, const Json& result) {
+void check_stdout_file(Session& session, const Json& options, Json& result) {
   const std::string path = string_field(options, "stdout_file");
-  if (path.empty() || session.dry_run != nullptr || session.settings.replay_only ||
-      (result.contains("stdout") && result.at("stdout") == "")) {
+  if (path.empty()) {
+    return;
+  }
+  const bool was_written = result.contains("stdout") && result.at("stdout") == "";
+  if (result.contains("stdout")) {
+    result["stdout_state"] = "redirected";
+  }
+  if (was_written || session.dry_run != nullptr || session.settings.replay_only) {
     return;
   }
   std::error_code absent;
   if (!std::filesystem::exists(path, absent)) {
     refuse(Code::stream_failed,
            fmt::format("the command counts as done, but its output never reached {}", path),
-           "put the output there yourself, then runbook resume");
+           "put the output there yourself, and repeat your last command. If the command is safe to "
+           "run again: runbook resume --rerun STEP");
   }
   session.warn(
       fmt::format("warning: the command counts as done, but may not have written {}. The run "

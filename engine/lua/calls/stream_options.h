@@ -16,10 +16,10 @@ void check_stream_options(const std::string& primitive, const Json& options);
 /// Returns whether the call's only side effect is its `stdout_file`.
 bool only_writes_stdout_file(const Json& options);
 
-/// Checks a call whose result an operator may have supplied, with `mark` or `--reuse`, so that
-/// nothing has written its `stdout_file`. Throws Error(stream_failed) if the file is then missing,
-/// and warns if it exists.
-void check_stdout_file(Session& session, const Json& options, const Json& result);
+/// Marks the result of a call with `stdout_file` as redirected. If an operator has supplied it,
+/// with `mark` or `--reuse`, nothing has written the file: then this throws Error(stream_failed) if
+/// the file is missing, and warns if it exists.
+void check_stdout_file(Session& session, const Json& options, Json& result);
 
 /// Returns " < in > out", or the parts of it that apply.
 std::string redirection_text(const Json& options, const std::filesystem::path& root);
