@@ -80,15 +80,29 @@ test('05 and provision', async (t) => {
   assert.equal((await checkUpgrade(t, commands, { options: { nodes: 10 } })).transactions, 20);
 });
 
-test('a rerun keeps the jobs that the released version created', (t) => Project.with({ nodes: 10 }, async (project) => {
-  const installation = new Installation(t);
-  const command = ['run', ...recipe('provision', { ...OCTOBER, ...REGISTRY, ...VERIFIERS })];
-  await installation.succeeds(command, project.options);
-  installation.installCurrent();
-  const events = await installation.succeeds(command, project.options);
-  const written = events.filter((event) => /^chainlink\.(create|replace)_job$/.test(event.primitive)).map((event) => event.step);
-  assert.deepEqual(written.filter((step) => !mayReplace(step)), []);
-}));
+const oneDon = (era, files) => [
+  recipe('01_deploy_contracts', { ...files, era, receiver: true }),
+  recipe('02_deploy_jobspecs', { era }),
+  recipe('06_deploy_workflows'),
+];
+
+for (const [era, nodes, commands] of [
+  ['2024-06', 5, oneDon('2024-06', JUNE)],
+  ['2024-10', 5, oneDon('2024-10', OCTOBER)],
+  ['late', 10, [recipe('provision', { ...OCTOBER, ...REGISTRY, ...VERIFIERS })]],
+]) {
+  test(`a rerun keeps the jobs of era ${era} that the released version created`, (t) => Project.with({ nodes }, async (project) => {
+    const installation = new Installation(t);
+    async function stepsThatWriteJobs() {
+      const events = [];
+      for (const command of commands) events.push(...await installation.succeeds(['run', ...command], project.options));
+      return events.filter((event) => /^chainlink\.(create|replace|delete)_job$/.test(event.primitive)).map((event) => event.step);
+    }
+    assert.ok((await stepsThatWriteJobs()).length > nodes);
+    installation.installCurrent();
+    assert.deepEqual((await stepsThatWriteJobs()).filter((step) => !mayReplace(step)), []);
+  }));
+}
 
 /// Sends a report to the mock forwarder from another account, once the last node has the workflow.
 /// The released version of `up` waits for one.
