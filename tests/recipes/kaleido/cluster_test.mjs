@@ -63,14 +63,7 @@ test("a user's manifests are corrected, and their nodes share a block", async (t
   const project = await new Project().begin(t);
   const bootnode = writeKaleidoProject(project.folder);
   writeFileSync(join(project.folder, 'bin/no_9p'), '');
-  // What the ingress of minikube brings.
-  project.kubectl('create', 'namespace', 'ingress-nginx');
-  project.kubectl('--namespace=ingress-nginx', 'create', 'serviceaccount', 'default');
-  const labels = '--labels=app.kubernetes.io/component=controller';
-  assert.equal(project.kubectl('--namespace=ingress-nginx', 'run', 'controller', '--image=controller', labels).status, 0);
-  const played = project.has('statefulset/node-set-5').then((isThere) => {
-    if (isThere) project.play(join(project.folder, 'bin/minikube.state/minikube/machine/data'));
-  });
+  const played = project.expectCustomChain();
   const outputs = await bringUp(t, project, ['manifests=project', 'files=tmp']);
   await played;
   await shareBlock(project, outputs);

@@ -1,4 +1,5 @@
 // A project for the recipe kaleido: its `minikube` leads to a real control plane, and its nodes are played.
+import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -86,6 +87,19 @@ export class Project {
     const reached_at = numbers.map((number) => this.object(`service/node-${number}`).spec.clusterIP);
     writeFileSync(join(folder, 'quorum.json'), JSON.stringify({ ports: this.ports, web: this.web, reached_at }));
     this.start('node', join(top, 'tests/fakes/quorum/quorum.mjs'), folder);
+  }
+
+  /// Prepares for `-p manifests`: creates the pod of the ingress addon, and starts the fake nodes from the files on
+  /// minikube's machine once the manifests are applied. The returned promise resolves then.
+  expectCustomChain() {
+    this.kubectl('create', 'namespace', 'ingress-nginx');
+    this.kubectl('--namespace=ingress-nginx', 'create', 'serviceaccount', 'default');
+    const labels = '--labels=app.kubernetes.io/component=controller';
+    const created = this.kubectl('--namespace=ingress-nginx', 'run', 'controller', '--image=controller', labels);
+    assert.equal(created.status, 0, created.stderr);
+    return this.has('statefulset/node-set-5').then((isThere) => {
+      if (isThere) this.play(join(this.folder, 'bin/minikube.state/minikube/machine/data'));
+    });
   }
 
   /// Begins a run of the recipe, or goes on with it, and kills it when it has said so many lines. Its exit code, null if
