@@ -187,6 +187,10 @@ TEST_CASE("The examples of kubectl's primitives run", "[.kubernetes]") {
   const std::filesystem::path manifests = project.folder.path() / "manifests";
   std::filesystem::create_directory(manifests);
   project.folder.write("manifests/web.yaml", kDeployment);
+  project.folder.write("migrate.yaml",
+                       "apiVersion: batch/v1\nkind: Job\nmetadata: {name: migrate}\n"
+                       "spec: {template: {spec: {restartPolicy: Never, "
+                       "containers: [{name: migrate, image: example.test/web:1}]}}}\n");
   plane.kubectl({"create", "namespace", "web"});
   plane.kubectl({"-n", "web", "create", "secret", "generic", "login",
                  "--from-literal=password=hunter2-hunter2"});
