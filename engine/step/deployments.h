@@ -23,8 +23,9 @@ void record_deployments(Session& session, const DeployingCall& call, const Repla
 void record_deployments(Session& session, const CallState& call, const ReplayTraits& traits,
                         const Json& result);
 /// Returns the deployments that a resume would not repeat, and that a call under the path `failed`
-/// has rolled back since the event `failure`.
-std::vector<Rollback> certain_rollbacks(const RunState& state, const std::string& failed,
-                                        Sequence failure);
+/// has rolled back since the event `failure`. If there are none, returns those whose rollback is
+/// unfinished, without `is_certain`. Such a call lists its IDs in its intent, as `rolls_back`.
+std::vector<Rollback> module_rollbacks(const RunState& state, const std::string& failed,
+                                       Sequence failure);
 
 }  // namespace runbook

@@ -107,8 +107,7 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
   if (causes.empty() || is_ending(attempt.path)) {
     return;
   }
-  std::vector<Rollback> found =
-      certain_rollbacks(state, attempt.path, causes.front()->end.sequence);
+  std::vector<Rollback> found = module_rollbacks(state, attempt.path, causes.front()->end.sequence);
   for (auto cause = causes.rbegin(); cause != causes.rend() && found.empty(); ++cause) {
     const Reaction reaction = reaction_to(state, attempt.path, trace, **cause);
     if (reaction.ends_with_effect || !outcome.rethrown.empty()) {
@@ -136,7 +135,7 @@ void RollbackWatch::update_failed_run() {
   if (!run_failure_) {
     return;
   }
-  std::vector<Rollback> found = certain_rollbacks(session_.state(), "", *run_failure_);
+  std::vector<Rollback> found = module_rollbacks(session_.state(), "", *run_failure_);
   if (found.empty()) {
     found = possible_rollback("", *run_failure_, changes_.since(*run_failure_));
   }
@@ -173,7 +172,7 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
       std::ranges::any_of(recorded_rollbacks(state), is_known)) {
     return;
   }
-  std::vector<Rollback> found = certain_rollbacks(state, attempt.path, failure);
+  std::vector<Rollback> found = module_rollbacks(state, attempt.path, failure);
   const Reaction reaction = reaction_to(state, attempt.path, trace, earlier);
   if (found.empty() && !attempt.replay->conflicts.is_decided_by_recipe() &&
       (has_failed || reaction.ends_with_effect)) {
@@ -196,7 +195,10 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
     return;
   }
   const bool can_ask = is_open || session_.settings.has_operator;
-  if (rollback.is_certain || (can_ask && !conflicts.is_decided_by_recipe())) {
+  const bool is_by_module =
+      rollback.is_certain ||
+      !module_rollbacks(session_.state(), rollback.failed, rollback.failure).empty();
+  if (is_by_module || (can_ask && !conflicts.is_decided_by_recipe())) {
     record(Status::asked);
     const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
     conflicts.ask_about_rollback({.kind = kRollbackKind,

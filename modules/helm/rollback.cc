@@ -112,6 +112,7 @@ Task<Intent> prepare_rollback(Call& call) {
     target = co_await target_of(call, std::move(history));
   }
   intent["result"] = {{"from", before}, {"to", target}};
+  intent["rolls_back"] = rolled_back_ids(call.options(), intent.at("result"));
   intent["text"] = fmt::format("helm rollback of {} from revision {} to {}", call.text("release"),
                                before, target);
   co_return Intent{std::move(intent), {}};

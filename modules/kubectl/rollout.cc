@@ -89,6 +89,12 @@ std::optional<std::int64_t> wanted_revision(const Call& call) {
 }
 
 // The revision is chosen here: without its number a second undo would undo the first.
+Json undone(Json identity, const Json& intent) {
+  identity["from"] = intent.at("from");
+  identity["to"] = intent.at("to");
+  return identity;
+}
+
 Task<Intent> prepare_undo(Call& call) {
   const Json object = co_await object_to_roll(call, "rollout_undo");
   tool::Command command =
@@ -115,19 +121,14 @@ Task<Intent> prepare_undo(Call& call) {
   }
   co_await note_rollback(call, object, before->print);
   const std::int64_t now = all.back().number;
-  co_return Intent{{{"from", now},
-                    {"to", before->number},
-                    {"from_print", template_print(at_path(object, "/spec/template"))},
-                    {"to_print", before->print},
-                    {"text", fmt::format("{} from revision {} back to {}", object_of(call), now,
-                                         before->number)}},
-                   {}};
-}
-
-Json undone(Json identity, const Json& intent) {
-  identity["from"] = intent.at("from");
-  identity["to"] = intent.at("to");
-  return identity;
+  Json intent{{"from", now},
+              {"to", before->number},
+              {"from_print", template_print(at_path(object, "/spec/template"))},
+              {"to_print", before->print},
+              {"text", fmt::format("{} from revision {} back to {}", object_of(call), now,
+                                   before->number)}};
+  intent["rolls_back"] = rolled_back_ids(call.options(), undone(identity_of(object), intent));
+  co_return Intent{std::move(intent), {}};
 }
 
 Task<Json> undo(Call& call) {

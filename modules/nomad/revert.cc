@@ -59,6 +59,9 @@ Task<Json> begin_revert(Call& call, Agent& agent) {
   intent["to"] = number_in(wanted, "Version");
   intent["digest"] = digest_of(wanted);
   intent["sends"] = digest_of(versions.front()) != digest_of(wanted);
+  Json expected = intent;
+  expected["changed"] = intent.at("sends");
+  intent["rolls_back"] = rolled_back_ids(call.options(), expected);
   co_return intent;
 }
 

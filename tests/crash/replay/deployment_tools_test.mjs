@@ -17,6 +17,11 @@ async function assertStopsAtRollback(project) {
   await startOver(project, await asks(project, 'rollback', 'resume --reuse s'));
 }
 
+/** Makes a tool kill runbook as soon as it has run this subcommand. */
+function killAfter(project, tool, subcommand) {
+  project.install(tool, `${cache}/bin/${tool} "$@" || exit\ncase " $* " in *' ${subcommand} '*) kill -9 $PPID ;; esac`);
+}
+
 test('kubectl and helm', async (suite) => {
   const plane = new Project(suite, { CONTROL_PLANE: 'api', PATH });
   await plane.serve(['sh', join(top, 'tests/real/control_plane.sh'), plane.root], () => plane.exists('ready'));
@@ -44,13 +49,31 @@ test('kubectl and helm', async (suite) => {
     await check(prepare(project, { recipe, files }, onReplay), kubectl);
   });
 
+  const TAG = 'get configmap shop -o jsonpath={.data.tag}';
   for (const [where, steps] of Object.entries({
     'in the step': step('s', `upgrade 'v2' ${rolledBack(`h:rollback 'shop'`)}`),
     'in on_fail': `on_fail(function() h:rollback 'shop' end) ${step('new', `upgrade 'v2'`)} ${step('s', 'verify()')}`,
   })) {
-    await scenario(`helm.rollback ${where} stops a resume`, `${step('old', `upgrade 'v1'`)} ${steps}`, 'repeat', async (project, kubectl) => {
+    const recipe = `${step('old', `upgrade 'v1'`)} ${steps}`;
+    await scenario(`helm.rollback ${where} stops a resume`, recipe, 'repeat', async (project, kubectl) => {
       await assertStopsAtRollback(project);
-      assert.equal(await kubectl('get configmap shop -o jsonpath={.data.tag}'), 'v2');
+      assert.equal(await kubectl(TAG), 'v2');
+    });
+    await scenario(`an interrupted helm.rollback ${where} stops a resume`, recipe, 'repeat', async (project, kubectl) => {
+      killAfter(project, 'helm', 'rollback');
+      await failAndRepair(project, { exit: null });
+      await startOver(project, await asks(project, 'rollback'));
+      assert.equal(await kubectl(TAG), 'v2');
+    });
+    await scenario(`a helm.rollback ${where} that fails after its change stops a resume`, recipe, 'repeat', async (project, kubectl) => {
+      const metadata = { name: 'INVALID', annotations: { 'helm.sh/hook': 'post-rollback' } };
+      project.write('chart/templates/hook.yaml', JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }));
+      await failAndRepair(project);
+      assert.equal(await kubectl(TAG), 'v1');
+      const question = await asks(project, 'rollback');
+      await kubectl('delete secret sh.helm.release.v1.shop.v3'); // helm leaves that revision pending
+      await startOver(project, question);
+      assert.equal(await kubectl(TAG), 'v2');
     });
   }
 
@@ -59,6 +82,13 @@ test('kubectl and helm', async (suite) => {
   const IMAGE = 'get deployment web -o jsonpath={..image}';
   await scenario('rollout_undo of a finished step stops a resume', OLD + step('new', `deploy 'v2'`) + step('s', UNDO), null, async (project, kubectl) => {
     await assertStopsAtRollback(project);
+    assert.equal(await kubectl(IMAGE), 'v2');
+  });
+  const UNDO_ON_FAIL = `on_fail(function() k:rollout_undo 'deployment/web' end) ${OLD} ${step('new', `deploy 'v2'`)} ${step('s', 'verify()')}`;
+  await scenario('an interrupted rollout_undo in on_fail stops a resume', UNDO_ON_FAIL, null, async (project, kubectl) => {
+    killAfter(project, 'kubectl', 'undo');
+    await failAndRepair(project, { exit: null });
+    await startOver(project, await asks(project, 'rollback'));
     assert.equal(await kubectl(IMAGE), 'v2');
   });
   await scenario('rollout_undo of an apply that is repeated does not', OLD + step('s', `deploy 'v2' ${UNDO}`), null, async (project, kubectl) => {
@@ -115,6 +145,18 @@ test('nomad', async (suite) => {
     const project = withJobs(t, step('old', `n:run_job 'v1.json'`) + step('s', `n:run_job 'v2.json' ${rolledBack('n:revert { id, version = 0 }')}`));
     await assertStopsAtRollback(project);
     assert.equal((await (await fetch(`${address}/v1/job/${project.id}`)).json()).Meta.tag, 'v2');
+  });
+
+  await suite.test('a revert whose version fails stops a resume', async (t) => {
+    const steps = step('old', `pcall(n.run_job, n, 'v1.json')`) + step('s', `n:run_job 'v2.json' ${rolledBack('n:revert { id, version = 0 }')}`);
+    const project = withJobs(t, steps);
+    const once = { RestartPolicy: { Attempts: 0, Mode: 'fail' }, ReschedulePolicy: { Attempts: 0, Unlimited: false } };
+    for (const [tag, command] of [['v1', '/bin/false'], ['v2', '/bin/true']]) {
+      const TaskGroups = [{ Name: 'work', ...once, Tasks: [{ Name: 'work', Driver: 'raw_exec', Config: { command } }] }];
+      project.write(`${tag}.json`, JSON.stringify({ Job: { ID: project.id, Type: 'batch', TaskGroups } }));
+    }
+    await failAndRepair(project);
+    assert.match((await asks(project, 'rollback')).report, /nomad.revert .* may have rolled back/);
   });
 
   await suite.test('a plan whose job was registered is kept', async (t) => {
