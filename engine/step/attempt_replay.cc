@@ -20,6 +20,15 @@ bool takes_details(const Error& error) {
   return error.detail.is_null() || error.detail.is_object();
 }
 
+/// Returns whether an attempt before the last one has used an earlier result and then ended.
+bool has_ended_after_reuse(const replay::Trace& trace) {
+  return std::ranges::any_of(trace.calls, [&trace](const replay::TracedCall& call) {
+    return call.is_own() && call.is_skipped && call.attempt + 1 < trace.attempts.size() &&
+           trace.attempts[call.attempt].has_ended &&
+           (call.type != replay::CallClass::once || call.end.status == replay::CallStatus::failed);
+  });
+}
+
 /// Returns whether a probe may have failed for lack of a secret that the enclosing step's body
 /// declares, or of a library that a called recipe loads.
 bool probe_may_need_body(const RunState& state, const std::string& enclosing,
@@ -180,6 +189,9 @@ void AttemptReplay::review_failure(Error& error) {
   }
   if (!conflicts.is_decided_by_recipe() && takes_details(error)) {
     list_repeated_changes(whole, error);
+    if (conflicts.has_reused() && has_ended_after_reuse(whole)) {
+      error.detail["reused_in"] = attempt.path;  // the same answer may never help
+    }
   }
 }
 

@@ -268,7 +268,7 @@ void add_alternatives(std::vector<NextStep>& steps, const RunState& state, const
     }
   }
   if (is_stuck(state, failed)) {
-    steps.push_back({command_text("cancel", {run}), "cancels the run"});
+    append_new_commands(steps, {{command_text("cancel", {run}), "cancels the run"}});
   }
 }
 
@@ -332,10 +332,17 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
     return steps;
   }
   std::vector<NextStep> steps = {first_after_failure(state, run, failed)};
-  if (failed != nullptr && Error::from_json(state.error).detail.contains("replayed")) {
+  const Json detail = Error::from_json(state.error).detail;
+  if (failed != nullptr && detail.contains("replayed")) {
     steps.front().meaning = "continues after you fix the recipe";
     steps.insert(steps.begin(),
                  rerun_suggestion(state, run, {failed->path}, "starts the step over"));
+  }
+  if (const std::string& path = string_field(detail, "reused_in"); is_of_recipe && !path.empty()) {
+    steps = {{command_text("cancel", {run}), "ends the run, which has failed again after --reuse"},
+             {continue_command(state, run, "--repeat " + shell_word(path)),
+              "if the reused result causes the failure: makes the calls again"},
+             {continue_command(state, run), "if you have fixed another cause"}};
   }
   if (is_being_undone(state)) {
     steps.push_back({command_text("undo", {run}, "--accept-changes"),

@@ -138,9 +138,7 @@ void add_resume_notes(Card& card, const Error& error, bool is_partly_done) {
   const Json& detail = error.detail;
   if (detail.contains("replayed")) {
     card.block("note",
-               "this attempt used only recorded results, so a resume fails in the same way. To get "
-               "new results, add --rerun " +
-                   shell_word(error.path));
+               "this attempt used only recorded results, so a resume fails in the same way");
   }
   if (detail.contains("script") && !is_partly_done) {
     card.block("note",

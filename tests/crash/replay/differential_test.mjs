@@ -52,6 +52,7 @@ function judge(shape, trial, reference, plan) {
   const { onReplay } = plan;
   const { sessions, ending } = trial;
   const isWarned = sessions.some(hasWarned);
+  if (trial.isEndless) return 'FAILED: the suggested commands loop';
   if (![0, 1, 11, 12].includes(ending.code)) return `FAILED: exit code ${ending.code}`;
   if (sessions.length === 1 && trial.injected.length === 0) return 'FAILED: no fault was injected';
   if (onReplay && isWarned) return 'FAILED: a warning instead of a question';
@@ -60,6 +61,7 @@ function judge(shape, trial, reference, plan) {
   if (!onReplay && first && !first.args.includes('--reuse')) return 'FAILED: a question in an unattended run';
   if (sessions.some(({ conflict }) => conflict === 'rollback')) return 'FAILED: a question about a rollback in an unattended run';
   if (isDeepStrictEqual(ending, reference.ending)) return 'same ending';
+  if (plan.takesFirst && shape !== 'random' && ending.code !== 0) return 'cancelled, as suggested';
   if (shape === 'alert') return 'FAILED: an alert changed the ending';
   if (shape === 'rollback') return judgeRollback(trial, plan);
   if (isWarned) return 'different, with a warning';
@@ -98,12 +100,16 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
     const { shape, steps } = generated;
     const random = new Random(SEED, 'case', number);
     const plan = { onReplay: number % 2 === 0 ? 'ask' : undefined, ...generatePlan(random, generated, reference.reached) };
+    // A `fail` that no call has caused looks like the effect of a reused result, for which the advice is conditional.
+    const hasCauses = plan.faults.every(({ at }) => !at.startsWith('point'));
+    plan.takesFirst = random.below(3) === 0 && hasCauses && !plan.startsOver;
     const isShared = random.below(100) < POSTGRES_PERCENT;
     const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}`);
     const verdict = judge(shape, trial, reference, plan);
 
     count(`${shape}, on_replay ${plan.onReplay ?? 'not set'}: ${verdict}`);
     count(`cases on ${isShared ? 'PostgreSQL' : 'SQLite'}`);
+    count('cases that take the first suggestion', Number(plan.takesFirst));
     count('cases with retry', Number(plan.retry !== 'none'));
     for (const { kind } of trial.injected) count(`faults: ${kind}`);
     for (const { code, conflict, warnings } of trial.sessions) {

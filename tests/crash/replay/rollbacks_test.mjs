@@ -1,9 +1,10 @@
 // A recipe's own commands roll a change back, and the run is resumed.
 import assert from 'node:assert/strict';
 
+import { serve, status } from '../../engine/web/server.mjs';
 import { sampledTest as test } from '../../support/share.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
-import { asks, assertFiles, create, exits, failAndRepair, follow, startOver } from './session.mjs';
+import { asks, assertFiles, create, exits, failAndRepair, follow, startOver, suggestions } from './session.mjs';
 
 const DEPLOY = `process.sh 'echo v2 >live'`;
 const UNDO = `process.sh 'echo v1 >live'`;
@@ -78,6 +79,23 @@ for (const [kind, check] of [['changed_read', `query('ls'):find 'online'`], ['ca
   });
 }
 
+const FAILS_AFTER_REUSE = {
+  'logs are collected before fail': { body: `if not query('ls'):find 'online' then idempotent ': >alert' query 'true' fail 'offline' end` },
+  'a token has expired': {
+    files: { token: 'old' }, repair: 'echo new >token', body: `local token = query 'cat token' idempotent('test ' .. token .. ' = new')`,
+  },
+};
+
+for (const [name, situation] of Object.entries(FAILS_AFTER_REUSE)) {
+  test(`after a second failure with --reuse, the first suggestion is cancel and the second helps: ${name}`, async (t) => {
+    const project = await failed(t, situation, 'ask');
+    assert.match(suggestions((await exits(project, 1, 'resume --reuse s')).report)[0], /^resume/);
+    const ended = await exits(project, 1, 'resume --reuse s');
+    assert.match(ended.report, /Next: +runbook cancel .*\n +runbook resume \S+ --repeat s/);
+    await follow(project, ended, /--repeat/);
+  });
+}
+
 test('starting over reaches a deployment that another change has followed', async (t) => {
   const project = await failed(t, { recipe: step('deploy', DEPLOY) + step('tag', `idempotent ':'`) + step('check', guarded('verify()', UNDO)) });
   await startOver(project, await leaveOpen(project));
@@ -106,6 +124,29 @@ test('a retry at a terminal asks', async (t) => {
   await terminal.answer(/may have rolled back/, 'rerun');
   await terminal.exits(0);
   assertFiles(project, { live: 'v2' });
+});
+
+test('a resume from the web UI asks', async (t) => {
+  const project = await failed(t, RETHROWN);
+  const { run } = await status(project);
+  const server = await serve(project);
+  assert.match((await server.form(run, 'resume')).html.replaceAll('&gt;', '>'), NAMES_BOTH);
+  await server.act(run, 'resume');
+  await server.shows(run, /Rerun…/);
+  await server.act(run, 'resume', '', { 'c.1': '--rerun' });
+  await server.shows(run, /Succeeded/);
+  assertFiles(project, { live: 'v2' });
+});
+
+test('undo and cancel do not ask about a rollback', async (t) => {
+  const recipe = `finally(function() fs.write('ended', 'x') end)
+    step('s', function() step('deploy', { undo = function() once ': >undone' end }, function() ${DEPLOY} end) ${guarded('verify()', UNDO)} end)`;
+  for (const [command, undone] of [['undo @last --yes', ''], ['cancel @last', null]]) {
+    const project = await failed(t, { recipe });
+    await leaveOpen(project);
+    await project.exits(0, ...command.split(' '));
+    assertFiles(project, { ended: 'x', undone });
+  }
 });
 
 test('on_replay replaces the question with a warning', async (t) => {

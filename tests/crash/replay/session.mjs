@@ -64,10 +64,12 @@ export async function reuseAll(project, question) {
   assert.equal(ended.code, 0, ended.report);
 }
 
+/** Returns the arguments of each command that an error report suggests, as printed. */
+export const suggestions = (report) => report.slice(report.lastIndexOf('Next:')).match(/(?<=runbook )[^#\n]*/g) ?? [];
+
 /** Runs the first of a session's suggested commands that matches `pattern`. It must succeed. Returns its output. */
 export function follow(project, { report }, pattern, flags = '') {
-  const commands = report.slice(report.lastIndexOf('Next:')).match(/(?<=runbook )[^#\n]*/g);
-  const command = commands.find((line) => pattern.test(line));
+  const command = suggestions(report).find((line) => pattern.test(line));
   assert.ok(command, report);
   return project.sh(`'${runbook}' ${command} ${flags} 2>&1`);
 }

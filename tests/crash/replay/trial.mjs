@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 
 import { INITIAL_FILES, recipeText } from './generator.mjs';
-import { filesUnder, session } from './session.mjs';
+import { filesUnder, session, suggestions } from './session.mjs';
 
 const COMMAND = readFileSync(new URL('command.sh', import.meta.url));
 const KUBECTL = readFileSync(new URL('kubectl.sh', import.meta.url));
@@ -29,8 +29,17 @@ function takeInjected(project, pending, { events }) {
   });
 }
 
+/** Follows the first suggestion, whatever it is. Returns the flags of the next resume, or null after `cancel`. */
+async function takeFirstSuggestion(project, { report }) {
+  const [command, run, ...flags] = suggestions(report)[0].trim().split(' ');
+  if (command === 'resume') return flags;
+  await project.exits(0, command, run, ...flags);
+  return command === 'cancel' ? null : [];
+}
+
 /** The operator's reaction to a session's end: the flags of the next resume, or null if nothing can help. */
 async function react(project, plan, ended, wasInjected) {
+  if (plan.takesFirst && (ended.conflict || [1, 12].includes(ended.code))) return takeFirstSuggestion(project, ended);
   if (ended.conflict) {
     const answer = plan.failsCheck ? /runbook resume \S+ ([^#\n]*--(?:repeat|new) \S+)/ : /runbook resume \S+ ([^#\n]*--reuse \S+)/;
     return answer.exec(ended.report)?.[1].split(' ') ?? null;
@@ -72,11 +81,12 @@ export async function runTrial(project, steps, plan) {
     const finishesReaction = plan.failsCheck && sessions.filter(({ code }) => code === 1).length <= injected.length;
     const flags = await react(project, plan, ended, faults.length > 0 || finishesReaction);
     if (flags === null) break;
-    const isInAdvance = plan.onReplay === 'ask' && plan.answersInAdvance && ended.code === 1;
+    const isInAdvance = plan.onReplay === 'ask' && plan.answersInAdvance && !plan.takesFirst && ended.code === 1;
     args = ['resume', ...(isInAdvance ? ['--reuse', ended.error.path] : flags)];
   }
 
   const { code, outputs: { reached, results, keys } = {} } = sessions.at(-1);
   const files = Object.fromEntries(filesUnder(project, 'data').map((name) => [name, project.read(name)]));
-  return { sessions, injected, reached, hiddenReads: project.lines('hidden_reads'), ending: { code, results, keys, ...files } };
+  const isEndless = sessions.length === MAX_SESSIONS;
+  return { sessions, isEndless, injected, reached, hiddenReads: project.lines('hidden_reads'), ending: { code, results, keys, ...files } };
 }
