@@ -108,7 +108,7 @@ std::vector<std::string> expected_steps(const RunState& finished, const RunState
   }
   for (std::size_t i = last->index + 1; i < finished.steps.size(); ++i) {
     const StepState& step = finished.steps[i];
-    if (step.kind != Kind::item && !is_done(state, step.path)) {
+    if (step.kind != Kind::item && !is_under(step.path, "on_fail") && !is_done(state, step.path)) {
       expected.push_back(step.path);
     }
   }

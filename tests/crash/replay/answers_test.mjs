@@ -287,6 +287,16 @@ test('a resume that only reaches the same `fail` outside the steps suggests canc
   assert.match(report, /Next: +runbook cancel .*\n +runbook resume /);
 });
 
+test('a resume does not announce the on_fail steps of the last finished run', async (t) => {
+  const project = await failed(t, { recipe: `on_fail(function() end) step('s', function() verify() end) step('last', function() end)` });
+  await exits(project, 0, 'resume');
+  await project.sh('rm online');
+  await failAndRepair(project);
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.exits(0);
+  assert.match(terminal.screen, /then +last \(as in/);
+});
+
 const RECORDED_FAILURES = {
   'a command with check = false': { body: `if process.sh { 'test -e online', check = false }.code ~= 0 then fail 'offline' end` },
   'a command of an idempotent step': { options: 'idempotent = true', body: `if not once('ls').text:find 'online' then fail 'offline' end` },
