@@ -36,8 +36,10 @@ void reopen_question(Session& session, const std::string& path, std::string reas
 void review_changed_question(Session& session, const StepState& step, const Question& question,
                              const event::GateOpened& asked) {
   const RunState& state = session.state();
+  // A value may have become a secret after it was shown, so both questions are masked alike.
   const auto shown_here = [&session](const event::GateOpened& opened) {
-    return session.locations.present_form(Json::array({opened.text, opened.shown}));
+    return session.locations.present_form(
+        recordable(session.vault, Json::array({opened.text, opened.shown})));
   };
   const bool shows_other_values = shown_here(question.asked) != shown_here(asked);
   const bool is_unused = step.state == State::ok && !step.marked && !has_begun_since(state, step);

@@ -108,6 +108,19 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     assert.match(await exits(project, 0, 'resume', '--rerun', 'reserve', '--may-change', 'token'), /send has changed.*10 -> 99/);
   });
 
+  test('a value that became a secret after the approval has not changed', async (t) => {
+    const project = new Project(t);
+    project.write('key', 'public-key-7Hq2');
+    project.write('r.lua', `local fs, process = require 'fs', require 'process'
+      local key = step('read', function() return fs.read 'key' end)
+      gate('use', { text = 'Use ' .. key, show = { key = key, setting = 'key = ' .. key } })
+      step('keep', function() process.run { 'cat', 'key', reads = true, keep = 'key' } end)
+      step('pay', function() error 'declined' end)`);
+    await exits(project, 1, 'run', 'r.lua', '--approve', 'use');
+    edit(project, "error 'declined'", '');
+    assert.doesNotMatch(await exits(project, 0, 'resume'), /use has changed/);
+  });
+
   test('reworded instructions do not repeat a manual step', async (t) => {
     const project = await approvedPayment(t, { gate: "manual('send', { text = 'Call the bank' })" });
     edit(project, 'Call', 'Phone');
