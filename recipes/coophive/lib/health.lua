@@ -41,7 +41,7 @@ local function lacks_docker(host)
     if host then
       return loopback.get(host, BACALHAU_PORT, '/node_info')
     end
-    return http.get(('http://127.0.0.1:%d/node_info'):format(BACALHAU_PORT), { timeout = '10s' }).body
+    return http.get { url = ('http://127.0.0.1:%d/node_info'):format(BACALHAU_PORT), timeout = '10s' }.body
   end)
   local engines = responds and body:match '"ExecutionEngines":(%b[])'
   if not engines then
