@@ -74,6 +74,11 @@ export async function runTrial(project, steps, plan) {
     // One at a time, so that the second fault can come earlier in the step. A retry or rollback needs both within one session.
     arm(project, plan.retry === 'none' && !plan.failsCheck ? pending.slice(0, 1) : pending);
     const ended = await session(project, args);
+    // A kill before the first commit, and so before any side effect, leaves no run to resume.
+    if (sessions.length === 1 && args[0] === 'resume' && ended.report.includes('RB0104')) {
+      args = ['run', 'a.lua'];
+      continue;
+    }
     const faults = takeInjected(project, pending, ended);
     injected.push(...faults);
     sessions.push({ ...ended, args, faults });
