@@ -136,6 +136,9 @@ std::string conflict_command(const OpenConflict& conflict, const ConflictAnswer&
 }
 
 std::string conflict_advice(const OpenConflict& conflict) {
+  if (conflict.prefers_repeat && conflict.kind == "repeated_change") {
+    return "Choose repeat if the later work rolled this change back after the failure.";
+  }
   if (conflict.prefers_repeat) {
     return "Choose repeat if the step failed because of this result, which reuse would keep.";
   }

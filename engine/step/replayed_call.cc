@@ -57,6 +57,21 @@ bool overwrites_export(const replay::Trace& trace, const TracedCall& finished,
   });
 }
 
+/// Returns whether the only finished work after the change was the reaction to a failure that ended
+/// the attempt. That work may be a rollback, which skipping the change would leave in place.
+bool precedes_only_reaction(const replay::Trace& trace, const TracedCall& change) {
+  const replay::AttemptOutcome& outcome = trace.attempts[change.attempt];
+  if (!outcome.called_fail && outcome.rethrown.empty()) {
+    return false;
+  }
+  const auto next = std::ranges::find_if(trace.calls, [&change](const TracedCall& call) {
+    return &call > &change && call.attempt == change.attempt &&
+           (call.end.status == CallStatus::failed || call.type == CallClass::once ||
+            !call.is_own());
+  });
+  return next != trace.calls.end() && next->end.status == CallStatus::failed;
+}
+
 /// Returns whether an attempt has reused this result, and reached `fail` without any new one.
 bool has_failed_after_reuse(const replay::Trace& trace, const TracedCall* latest) {
   if (latest == nullptr || !latest->is_skipped || !trace.attempts[latest->attempt].called_fail) {
@@ -268,6 +283,8 @@ bool ReplayedCall::resolve(const char* kind, const std::string& subject, const T
     conflict.earlier = short_result(session, earlier);
     conflict.present = short_result(session, call_);
     conflict.prefers_repeat = has_led_to_fail(replay_.trace, earlier);
+  } else if (conflict.kind == "repeated_change" && subject != kOverwrittenExport) {
+    conflict.prefers_repeat = precedes_only_reaction(replay_.trace, earlier);
   }
   if (earlier_ != nullptr && (call_.type == CallClass::read || &earlier == earlier_->caught)) {
     conflict.prefers_repeat |= has_failed_after_reuse(replay_.trace, earlier_->latest);

@@ -161,6 +161,12 @@ test('neither a rerun of the check nor a rename hides a rollback', async (t) => 
   assert.match((await exits(await failed(t, { ...RETHROWN, repair }), 0, 'resume')).report, NAMES_BOTH);
 });
 
+test('the first answer makes an idempotent change again that only a rollback has followed', async (t) => {
+  const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('verify()', step('revert', UNDO))}` }, 'ask');
+  await follow(project, await asks(project, 'repeated_change'), /./);
+  assertFiles(project, { live: 'v2' });
+});
+
 const NO_ROLLBACKS = {
   'an on_fail function that only reads': `on_fail(function() log(query 'ls') end) ${step('s', `${DEPLOY} verify()`)}`,
   'an alert without an earlier change': `${step('list', `query 'ls'`)} ${step('s', guarded('verify()', UNDO))}`,
