@@ -59,6 +59,12 @@ return {
         sources[result] = string_function(program, call) or false
       end
     end
+    for _, call in ipairs(program.calls) do
+      local callee = call.tree[1]
+      if callee and callee.tag == 'Id' and callee[1] == 'type' and call.arguments[1] then
+        sources[shapes.root(call.arguments[1])] = false -- the recipe expects more than one type here
+      end
+    end
     local methods = program.vocabulary.classes.string.fields
     for _, read in ipairs(program.reads) do
       local base, field = shapes.root(read.base), read.tree[1]

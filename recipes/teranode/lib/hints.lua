@@ -51,7 +51,7 @@ local function folder_of(one)
 end
 
 local function is_miner(one)
-  return one.way == nil and one.place ~= nil
+  return type(one.place) == 'table'
 end
 
 --- Returns the command that shows the state of a local node or a miner.

@@ -13,6 +13,7 @@ const CASES = [
   ["return web:write('a', 'b', { details = true }).changed", null],
   ["local options = { details = true } return web:write('a', 'b', options).changed", null],
   ["return web:write('a', 'b'):upper()", null],
+  ["local x = web:read 'a' return type(x) == 'table' and x.name", null],
   ["local function name(x) return x.name or x end return { name(web:read 'a'), name { name = 'b' } }", null],
 ];
 
