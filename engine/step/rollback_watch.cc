@@ -43,6 +43,18 @@ Reaction reaction_to(const RunState& state, const std::string& step, const repla
   return reaction;
 }
 
+/// Returns whether the latest attempt has met this failure. That of a nested step, or one that was
+/// reused, is only replayed, so an earlier attempt may have reacted to it.
+bool is_current_failure(const replay::Trace& trace, const replay::TracedCall& failed) {
+  const std::size_t latest = trace.attempts.size() - 1;
+  if (failed.attempt == latest || failed.type == replay::CallClass::failed_step) {
+    return true;
+  }
+  return std::ranges::any_of(trace.calls, [&](const replay::TracedCall& call) {
+    return call.attempt == latest && call.is_skipped && call.key == failed.key;
+  });
+}
+
 }  // namespace
 
 RollbackWatch::RollbackWatch(Session& session) : session_(session), changes_(session.state()) {
@@ -95,11 +107,8 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
   const replay::AttemptOutcome& outcome = trace.attempts.back();
   std::vector<const replay::TracedCall*> causes;  // of the attempt's error
   for (const replay::TracedCall& call : trace.calls) {
-    // A nested step's failure is replayed, so an earlier attempt may have reacted to it.
-    const bool is_current =
-        call.attempt + 1 == trace.attempts.size() || call.type == replay::CallClass::failed_step;
-    if (is_current && call.is_own() && &call != &trace.calls.back() &&
-        call.end.status == replay::CallStatus::failed &&
+    if (call.is_own() && &call != &trace.calls.back() &&
+        call.end.status == replay::CallStatus::failed && is_current_failure(trace, call) &&
         (outcome.called_fail || std::ranges::count(outcome.rethrown, call.key) > 0)) {
       causes.push_back(&call);
     }

@@ -167,6 +167,15 @@ test('the first answer makes an idempotent change again that only a rollback has
   assertFiles(project, { live: 'v2' });
 });
 
+test('an interrupted rollback is reported after its failure has been reused', async (t) => {
+  const check = guarded(`process.sh 'test -e online'`, `process.sh 'echo v1 >live; kill -9 $$'`);
+  const project = await failed(t, { recipe: `${step('a', DEPLOY)} ${step('s', check)}`, exit: 11 }, 'ask');
+  await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
+  await asks(project, 'caught_failure');
+  await exits(project, 1, 'resume --reuse s');
+  assert.match((await exits(project, 0, 'resume')).report, /may have rolled back/);
+});
+
 const NO_ROLLBACKS = {
   'an on_fail function that only reads': `on_fail(function() log(query 'ls') end) ${step('s', `${DEPLOY} verify()`)}`,
   'an alert without an earlier change': `${step('list', `query 'ls'`)} ${step('s', guarded('verify()', UNDO))}`,
