@@ -251,7 +251,8 @@ TEST_CASE("Work that cannot write ends the journal", "[journal]") {
 TEST_CASE("A blob is kept with the events that follow it", "[journal]") {
   Fixture f;
   FaultyStore store(*f.store, 1);
-  Journal journal(f.loop, store, kRun, Journal::Writer::thread);
+  // A writer thread could commit between the two calls, if this thread is descheduled.
+  Journal journal(f.loop, store, kRun, Journal::Writer::on_loop);
   const std::string hash = journal.put_blob("content");
   journal.append(event::AttachmentAdded{.name = "a", .blob = hash, .size = 7});
   journal.close();
