@@ -22,15 +22,10 @@ namespace {
 
 // In an intent
 constexpr const char* kStuck = "stuck";  // the selector of what is to be forgotten
-constexpr const char* kCall = "call";    // of which call it is, whatever the attempt
 /// true: it ended while it waited for what it had deployed; false: this attempt waits on
 constexpr const char* kCutOff = "cut_off";
 /// Runbook itself stopped helm because a pod exceeded a limit: a failure, not an interruption.
 constexpr const char* kGaveUp = "gave_up";
-/// The probe has found that the call's hooks have completed. It lists those to be deleted.
-constexpr const char* kFinishedHooks = "finished_hooks";
-/// That list in the next attempt, which runs no hooks. After a real failure, they run again.
-constexpr const char* kSkippedHooks = "skipped_hooks";
 
 /// Half-way, made by an attempt of this step that was examined since.
 bool is_left_by_attempt(Call& call, const std::vector<Revision>& history, const char* label) {
@@ -201,12 +196,6 @@ Json begin_change(Call& call, const std::vector<Revision>& history, const char* 
               {"mark", fmt::format("{}-{}", call.host().run_id, own)},
               {kCall, name_of_call(call)},
               {"before", newest.revision}};
-  if (const std::vector<Json> failed = call.failed_intents();
-      !failed.empty() && failed.back().contains(kFinishedHooks) &&
-      failed.back().at(kCall) == intent.at(kCall) &&
-      (newest.is_pending() || newest.status == "failed")) {
-    intent[kSkippedHooks] = failed.back().at(kFinishedHooks);
-  }
   if (is_left_by_attempt(call, history, label)) {
     intent["before"] = history.size() == 1 ? 0 : (history.end() - 2)->revision;
     intent[kStuck] = selector_of(newest, label);
@@ -272,10 +261,6 @@ bool waits_on(const Call& call) {
   return call.intent().contains(kCutOff);
 }
 
-bool skips_hooks(const Call& call) {
-  return call.intent().contains(kSkippedHooks);
-}
-
 bool is_left_by_run(Call& call, const std::vector<Revision>& history) {
   if (history.empty() || !history.back().is_pending()) {
     return false;
@@ -319,7 +304,7 @@ Task<Outcome> probe_change(Call& call) {
   if (hooks) {
     intent[kFinishedHooks] = *hooks;
     co_await call.amend(std::move(intent));
-    Outcome rest = Outcome::partly_done("the chart's hooks have completed, and do not run again");
+    Outcome rest = Outcome::partly_done("the chart's hooks have completed");
     rest.evidence = evidence_of_end(change.record);
     co_return rest;
   }

@@ -7,6 +7,9 @@
 
 namespace runbook::helm {
 
+/// The field of an intent that identifies its call in every attempt.
+inline constexpr const char* kCall = "call";
+
 /// Returns the intent of a change that begins now, to which the caller adds `result` and `text`.
 /// `label` is kUpgradeLabel or kRollbackLabel. Throws Error(Code::helm_pending), transient, if the
 /// release is half-way, but for two cases. A rollback may take back what an upgrade of this run has
@@ -53,8 +56,5 @@ Json change_identity(Call& call);
 void add_wait_options(std::vector<Option>& options);
 /// Adds to `words` the flags that helm has for them. `version` is the major version of helm.
 void add_wait(const Call& call, int version, std::vector<std::string>& words);
-
-/// Returns whether an interrupted attempt of this call has completed the chart's hooks.
-bool skips_hooks(const Call& call);
 
 }  // namespace runbook::helm

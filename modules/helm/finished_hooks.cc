@@ -1,11 +1,15 @@
 #include "modules/helm/finished_hooks.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "engine/base/clock.h"
+#include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/json_exchange.h"
+#include "engine/base/sha256_stream.h"
+#include "modules/helm/change.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/record.h"
 #include "modules/kubectl/progress.h"
@@ -13,6 +17,29 @@
 
 namespace runbook::helm {
 namespace {
+
+constexpr const char* kChartDigest = "chart_digest";
+
+/// Returns a digest of the chart's archive or directory. It is the same for all remote charts.
+std::string chart_digest(Call& call) {
+  const std::filesystem::path chart = call.host().root / call.text("chart");
+  Sha256Stream digest;
+  std::error_code missing;
+  try {
+    if (std::filesystem::is_regular_file(chart, missing)) {
+      digest.add(read_file(chart));
+    } else if (std::filesystem::exists(chart / "Chart.yaml", missing)) {
+      for (const std::string& name : glob_files(chart, "**/*")) {
+        if (std::filesystem::is_regular_file(chart / name, missing)) {
+          digest.add(name + '\0' + read_file(chart / name) + '\0');
+        }
+      }
+    }
+  } catch (const Error& error) {  // .helmignore may exclude the file; otherwise helm reports it
+    call.log(Stream::err, "cannot check the whole chart for edits: " + error.message);
+  }
+  return digest.hex();
+}
 
 std::string hook_object(const Json& hook) {
   return kubectl::kind_name_of(hook) + "/" + kubectl::text_at(hook, "/name");
@@ -74,6 +101,23 @@ Task<std::optional<std::vector<std::string>>> finished_hooks(Call& call, Json re
     }
   }
   co_return obsolete;
+}
+
+void skip_finished_hooks(Call& call, const std::vector<Revision>& history, Json& intent) {
+  intent[kChartDigest] = chart_digest(call);
+  const std::vector<Json> failed = call.failed_intents();
+  if (failed.empty() || !failed.back().contains(kFinishedHooks) || history.empty() ||
+      !(history.back().is_pending() || history.back().status == "failed")) {
+    return;
+  }
+  const Json& previous = failed.back();
+  if (previous.at(kCall) == intent.at(kCall) &&
+      previous.value(kChartDigest, Json()) == intent.at(kChartDigest)) {
+    intent[kSkippedHooks] = previous.at(kFinishedHooks);
+  } else {
+    call.announce(
+        "the chart or its values have changed since the interruption, so its hooks run again");
+  }
 }
 
 }  // namespace runbook::helm

@@ -14,6 +14,7 @@
 #include "modules/helm/crds.h"
 #include "modules/helm/deployment_ids.h"
 #include "modules/helm/describe.h"
+#include "modules/helm/finished_hooks.h"
 #include "modules/helm/preview.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
@@ -32,6 +33,7 @@ Task<Intent> prepare_upgrade(Call& call) {
     co_return std::move(*cut_off);
   }
   Json intent = begin_change(call, history, kUpgradeLabel);
+  skip_finished_hooks(call, history, intent);
   intent = co_await retry_as_install(call, history, std::move(intent));
   const bool is_first = std::ranges::none_of(history, [](const Revision& release) {
     return release.status == "deployed" || release.status == "superseded";
@@ -98,7 +100,7 @@ Task<Json> upgrade(Call& call) {
     }
   }
   add_wait(call, version, more);
-  if (skips_hooks(call)) {
+  if (call.intent().contains(kSkippedHooks)) {
     more.emplace_back("--no-hooks");
   }
   co_await warn_of_changed_defaults(call);

@@ -188,8 +188,9 @@ describe('resumed deployments', { concurrency: 4 }, () => {
   });
 
   /** Kills runbook and helm during a hook, and returns the project after the question that a resume asks. */
-  async function interruptedHook(t) {
+  async function interruptedHook(t, editChart = () => {}) {
     const project = await release(t, HELD_WORK);
+    editChart(project);
     project.install('helm', `echo $$ >helm.pid; exec ${cache}/bin/helm "$@"`);
     project.step(upgrade());
     const session = project.start(runbook, 'run', 'r.lua');
@@ -217,6 +218,41 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     assert.equal(await liveTag(project), '3');
     assert.equal(await project.kubectl('get jobs -o name'), '');
     project.assertWork(1);
+  });
+
+  test('completed hooks run again if the chart was edited after the interruption', async (t) => {
+    const project = await interruptedHook(t);
+    await project.completeJob();
+    project.write('chart/files/migrations/2.sql', 'select 2;\n');
+    assert.match(await project.exits(0, 'runbook resume'), /its hooks run again/);
+    assert.equal(await liveTag(project), '3');
+    project.assertWork(2);
+  });
+
+  test('completed hooks run again after the resumed upgrade has failed', async (t) => {
+    const project = await interruptedHook(t);
+    await project.completeJob();
+    project.write('immutable.json', '{"immutable": true}');
+    await project.kubectl('patch configmap/shop --patch-file immutable.json');
+    await project.exits(1, 'runbook resume');
+    project.assertWork(1);
+    await project.kubectl('delete configmap/shop');
+    await project.exits(0, 'runbook resume');
+    assert.equal(await liveTag(project), '3');
+    project.assertWork(2);
+  });
+
+  test('a completed hook that is a CustomResourceDefinition is not deleted', async (t) => {
+    const annotations = { 'helm.sh/hook': 'pre-upgrade', 'helm.sh/hook-weight': '-1', 'helm.sh/hook-delete-policy': 'hook-succeeded' };
+    const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }];
+    const spec = { group: 'hooks.example.com', scope: 'Namespaced', names: { plural: 'carts', kind: 'Cart' }, versions };
+    const name = 'carts.hooks.example.com';
+    const crd = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata: { name, annotations }, spec };
+    const project = await interruptedHook(t, (edited) => edited.write('chart/templates/crd.yaml', JSON.stringify(crd)));
+    await project.completeJob();
+    await project.exits(0, 'runbook resume');
+    project.assertWork(1);
+    assert.match(await project.kubectl(`delete crd/${name}`), /deleted/);
   });
 
   test("reuse_values warns of the chart's new defaults, and the flag keeps the old ones", async (t) => {
