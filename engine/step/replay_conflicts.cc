@@ -116,6 +116,12 @@ OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse)
   return policy;
 }
 
+bool ReplayConflicts::is_waived(const std::string& subject) const {
+  const OnReplay policy = policy_for(subject, true);
+  return answer_for(subject) == OnReplay::unset &&
+         (policy == OnReplay::reuse || policy == OnReplay::repeat);
+}
+
 bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subject,
                               const std::function<std::string()>& details) {
   conflict.step = attempt_.path;

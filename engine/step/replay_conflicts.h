@@ -34,6 +34,9 @@ class ReplayConflicts {
   OnReplay answer_for(const std::string& subject) const;
   /// Returns `reuse`, `repeat`, `ask`, or `unset` for a repeat with a warning.
   OnReplay policy_for(const std::string& subject, bool can_reuse) const;
+  /// Returns whether a conflict without a result to reuse needs only a warning, because the recipe
+  /// has chosen 'reuse' or 'repeat' over a question.
+  bool is_waived(const std::string& subject) const;
   /// Returns true to reuse the earlier result and false to repeat the call, or throws SessionStop.
   /// `details` is called only if the conflict is shown.
   bool resolve(ReplayConflict conflict, const std::string& subject,

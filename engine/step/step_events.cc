@@ -12,33 +12,25 @@
 namespace runbook {
 namespace {
 
-/// If a JSON-RPC error response left the outcome unknown, the question quotes it. Its detail keeps
-/// the response for later sessions.
-void quote_error_response(const StepState& step, Error& question) {
-  if (step.value.empty() || has_result(step.state) || question.code != Code::outcome_unknown ||
-      !question.detail.empty()) {
-    return;
-  }
-  const Error last = Error::from_json(step.value.parse());
-  const std::string response =
-      last.code == Code::jsonrpc_error ? last.message : string_field(last.detail, "error_response");
-  if (!response.empty()) {
-    question.detail["error_response"] = response;
-    question.message = fmt::format(
-        "the outcome of {} is unknown, because the server's error does not show whether the call "
-        "took effect: {}",
-        step.path, response);
-  }
-}
-
-/// Keeps the error of the call for the question, which otherwise has only the probe's findings.
-void keep_failure(const StepState& step, Error& question) {
+/// Adds the error that left the outcome unknown to the question, which otherwise has only the
+/// probe's findings. The question's detail keeps that error for later sessions.
+void add_earlier_error(const StepState& step, Error& question) {
   if (step.value.empty() || has_result(step.state) || question.code != Code::outcome_unknown ||
       question.detail.contains("error_response") ||
       !(question.detail.is_null() || question.detail.is_object())) {
     return;
   }
   const Error last = Error::from_json(step.value.parse());
+  const std::string response =
+      last.code == Code::jsonrpc_error ? last.message : string_field(last.detail, "error_response");
+  if (!response.empty() && question.detail.empty()) {
+    question.detail["error_response"] = response;
+    question.message = fmt::format(
+        "the outcome of {} is unknown, because the server's error does not show whether the call "
+        "took effect: {}",
+        step.path, response);
+    return;
+  }
   const bool is_failure = step.state == State::interrupted && last.code != Code::outcome_unknown &&
                           last.code != Code::cancelled;
   const std::string failure = is_failure ? last.message : string_field(last.detail, "failure");
@@ -113,8 +105,7 @@ void stop_at(const std::string& path, Error error) {
 
 void stop_unknown(Session& session, const std::string& path, std::uint32_t number, Error error) {
   error.path = path;
-  quote_error_response(*session.state().find_step(path), error);
-  keep_failure(*session.state().find_step(path), error);
+  add_earlier_error(*session.state().find_step(path), error);
   if (session.state().find_step(path)->state != State::unknown) {
     record_error(session, path, number, State::unknown, error);
   }

@@ -95,6 +95,10 @@ std::vector<Event> events_before_continuing(const RunState& state, Timestamp now
 
 std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state,
                                              const RunOptions& options) {
+  const GitState here = read_git_head(options.root);
+  if (here.commit.empty()) {
+    return std::nullopt;
+  }
   std::vector<RecordedCommand> commands = recorded_commands(store, options.run, state);
   if (commands.empty() && state.submission) {
     const Json git = JobRequest::from_json(state.submission->request).git;
@@ -109,7 +113,6 @@ std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state
       own.push_back(command.last_commit);
     }
   }
-  const GitState here = read_git_head(options.root);
   const auto is_other = [&here](const std::string& commit) {
     return std::ranges::any_of(
         context_differences({.git = GitState{.commit = commit}}, {.git = here}),

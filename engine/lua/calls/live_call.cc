@@ -136,9 +136,7 @@ bool LiveCall::resolve_conflict(const ReplayConflict& conflict) {
   RB_CHECK(scope_ != nullptr);
   ReplayConflicts& conflicts = AttemptReplay::of(session_, *scope_->attempt).conflicts;
   const std::string subject = conflict.kind + " " + fingerprint(Json(conflict.call));
-  const OnReplay policy = conflicts.policy_for(subject, true);
-  if (!conflict.can_reuse && conflicts.answer_for(subject) == OnReplay::unset &&
-      (policy == OnReplay::reuse || policy == OnReplay::repeat)) {
+  if (!conflict.can_reuse && conflicts.is_waived(subject)) {
     announce("warning: " + conflict.text);
     return false;
   }

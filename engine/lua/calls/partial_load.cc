@@ -31,14 +31,11 @@ void check_partial_load(Session& session, const Scope& scope, const CallSpec& sp
       .details = {},
       .can_reuse = false};
   ReplayConflicts& conflicts = AttemptReplay::of(session, *scope.attempt).conflicts;
-  const std::string subject = conflict.kind;
-  // A policy of 'reuse' cannot apply, and means that the recipe wants no question.
-  if (conflicts.answer_for(subject) == OnReplay::unset &&
-      conflicts.policy_for(subject, true) == OnReplay::reuse) {
+  if (conflicts.is_waived(conflict.kind)) {
     session.warn("warning: " + conflict.text);
     return;
   }
-  conflicts.resolve(conflict, subject, [] { return std::string(); });
+  conflicts.resolve(conflict, conflict.kind, [] { return std::string(); });
 }
 
 }  // namespace runbook::lua
