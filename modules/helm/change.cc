@@ -58,7 +58,7 @@ Task<void> forget_stuck(Call& call) {
     std::vector<std::string> words{"delete", "secrets", "--selector=" + selector};
     co_await ask_kubectl(call, std::move(words));
   }
-  const Json hooks = call.intent().value(kSkippedHooks, Json::array());
+  const Json hooks = call.intent().value(kObsoleteHooks, Json::array());
   for (const Json& hook : hooks) {
     std::vector<std::string> words{"delete", hook.get<std::string>(), "--ignore-not-found"};
     co_await ask_kubectl(call, std::move(words));
@@ -295,8 +295,8 @@ Task<Outcome> probe_change(Call& call) {
   Change change = co_await change_now(call);
   Json intent = call.intents().back();
   std::optional<std::vector<std::string>> hooks;
-  if (intent.contains(kSkippedHooks) && change.outcome.kind == Outcome::Kind::not_done) {
-    hooks = intent.at(kSkippedHooks).get<std::vector<std::string>>();
+  if (intent.contains(kSkipsHooks) && change.outcome.kind == Outcome::Kind::not_done) {
+    hooks = intent.at(kObsoleteHooks).get<std::vector<std::string>>();
   } else if (awaits_hook(change.outcome) && change.is_newest &&
              intent.at("label") == kUpgradeLabel) {
     hooks = co_await finished_hooks(call, change.record, intent.at("before") == 0);

@@ -111,9 +111,10 @@ void skip_finished_hooks(Call& call, const std::vector<Revision>& history, Json&
     return;
   }
   const Json& previous = failed.back();
+  intent[kObsoleteHooks] = previous.at(kFinishedHooks);
   if (previous.at(kCall) == intent.at(kCall) &&
       previous.value(kChartDigest, Json()) == intent.at(kChartDigest)) {
-    intent[kSkippedHooks] = previous.at(kFinishedHooks);
+    intent[kSkipsHooks] = true;
   } else {
     call.announce(
         "the chart or its values have changed since the interruption, so its hooks run again");

@@ -100,7 +100,7 @@ Task<Json> upgrade(Call& call) {
     }
   }
   add_wait(call, version, more);
-  if (call.intent().contains(kSkippedHooks)) {
+  if (call.intent().contains(kSkipsHooks)) {
     more.emplace_back("--no-hooks");
   }
   co_await warn_of_changed_defaults(call);
