@@ -87,10 +87,9 @@ Task<Intent> prepare_patch(Call& call) {
 }
 
 // The cluster refuses the first operation if the object is another by now.
-Json bound(Json patch, const Json& intent) {
-  patch.insert(patch.begin(), Json{{"op", "replace"},
-                                   {"path", "/metadata/resourceVersion"},
-                                   {"value", intent.at("resource_version")}});
+Json bound(Json patch, const std::string& version) {
+  patch.insert(patch.begin(),
+               Json{{"op", "replace"}, {"path", "/metadata/resourceVersion"}, {"value", version}});
   return patch;
 }
 
@@ -123,19 +122,43 @@ Task<Preview> preview_patch(Call& call) {
   co_return preview;
 }
 
-Task<Json> patch(Call& call) {
-  Json content = patch_of(call);
-  tool::Command command = patch_command(call);
-  if (type_of(call.options()) == "json") {
-    command.arguments.push_back("--field-manager=" +
-                                call.intent().at("manager").get<std::string>());
-    content = bound(std::move(content), call.intent());
+Error error_of(const tool::Output& ran) {
+  return diagnose({"kubectl patch", ran.out, ran.err, ran.exit});
+}
+
+/// Binds the patch to the object's new version if only its status has changed in the meantime, as
+/// during a rollout. Any other change may be this patch, sent by an interrupted attempt.
+Task<tool::Output> run_json_patch(Call& call, tool::Command& command) {
+  constexpr int kAttempts = 10;
+  command.arguments.push_back("--field-manager=" + call.intent().at("manager").get<std::string>());
+  auto version = call.intent().at("resource_version").get<std::string>();
+  for (int attempt = 1;; ++attempt) {
+    command.input = dump_json(bound(patch_of(call), version));
+    tool::Output ran = co_await run(call, command);
+    if (ran.exit == 0 || attempt == kAttempts || error_of(ran).code != Code::kubernetes_conflict) {
+      co_return ran;
+    }
+    const Json object = co_await object_to_patch(call);
+    if (object.is_null() || call.intent().at("print") != print_of(object)) {
+      co_return ran;
+    }
+    version = text_at(object, "/metadata/resourceVersion");
   }
-  command.input = dump_json(content);
+}
+
+Task<Json> patch(Call& call) {
+  const Json content = patch_of(call);
+  tool::Command command = patch_command(call);
   command.accepted = {0, 1};
-  const tool::Output ran = co_await run(call, command);
+  tool::Output ran;
+  if (type_of(call.options()) == "json") {
+    ran = co_await run_json_patch(call, command);
+  } else {
+    command.input = dump_json(content);
+    ran = co_await run(call, command);
+  }
   if (ran.exit != 0) {
-    const Error error = diagnose({"kubectl patch", ran.out, ran.err, ran.exit});
+    const Error error = error_of(ran);
     if (error.effect == EffectDone::none) {
       co_await note_rejected_change(call, std::move(command));
     }

@@ -111,6 +111,7 @@ TEST_CASE("A JSON patch is bound to the object that was looked at, and examined 
               {"type", "json"},
               {"patch", {{{"op", "add"}, {"path", "/metadata/annotations/a"}, {"value", "b"}}}}});
   calls.kubectl.play("before", look, web.dump());
+  calls.kubectl.play("conflict", look, "");  // read after the rejected patch
   web["metadata"]["resourceVersion"] = "2";
   web["status"] = {{"replicas", 1}};
   calls.kubectl.play("status", look, web.dump());

@@ -50,6 +50,20 @@ step('change', function() ${body} end)`);
     assert.deepEqual(await live('edited'), before);
   });
 
+  for (const [field, change, exit, names] of [
+    ['status', `--subresource=status -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`, 0, ['first', 'added']],
+    ['labels', `-p '{"metadata":{"labels":{"by":"other"}}}'`, 1, ['first']],
+  ]) {
+    await t.test(`a JSON patch exits with ${exit} after a concurrent change of the ${field}`, async () => {
+      await project.sh(`kubectl create ingress ${field} --rule=first/=web:80`);
+      const real = join(cache, 'bin/kubectl');
+      project.install('kubectl', `case "$*" in *--type=json*) ${real} patch ingress/${field} ${change} >/dev/null;; esac; exec ${real} "$@"`);
+      write(`k:patch { 'ingress/${field}', { { op = 'add', path = '/spec/rules/-', value = { host = 'added' } } }, type = 'json' }`);
+      await project.exits(exit, 'run', 'r.lua', '--fresh');
+      assert.equal((await project.sh(`kubectl get ingress/${field} -o jsonpath={.spec.rules[*].host}`)).trim(), names.join(' '));
+    });
+  }
+
   await t.test('a plan builds a kustomization, unless it has skipped a write to its base', async () => {
     project.write('base/kustomization.yaml', 'configMapGenerator: [{name: app, literals: [color=blue]}]\n');
     project.write('prod/kustomization.yaml', 'resources: [../base]\nnamePrefix: prod-\n');
