@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -301,6 +302,20 @@ void answer(const std::string& line) {
   close(STDOUT_FILENO);
 }
 
+/// Returns false if the lock stays taken, or the engine no longer waits for the answer. A session
+/// that is killed while its reaper starts leaves one that takes the lock late, and only briefly.
+bool begin_when_unlocked(ReaperProcess& reaper, const std::string& lock_path) {
+  constexpr int kPauseMs = 20;
+  constexpr int kAttempts = 150;
+  for (int attempt = 1; !reaper.begin(lock_path); ++attempt) {
+    pollfd engine{.fd = STDOUT_FILENO, .events = 0, .revents = 0};  // reports only a hang-up
+    if (attempt == kAttempts || poll(&engine, 1, kPauseMs) > 0) {
+      return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 int reaper_main(const std::vector<std::string>& arguments, AdoptLease adopt) {
@@ -314,7 +329,7 @@ int reaper_main(const std::vector<std::string>& arguments, AdoptLease adopt) {
   prepare_process();
   ReaperProcess reaper(arguments[1], milliseconds(grace), std::move(adopt));
   try {
-    if (!reaper.begin(arguments[0])) {
+    if (!begin_when_unlocked(reaper, arguments[0])) {
       answer(fmt::format("{} is held by {}\n", arguments[0],
                          process_text(FileLock::holder_pid(arguments[0]))));
       return 1;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <thread>
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
@@ -301,6 +302,21 @@ TEST_CASE_METHOD(ReaperFixture, "A second reaper on the same lock is refused, an
   kill(program.pid(), SIGKILL);
   wait_for_previous();
   CHECK_FALSE(is_alive(child));
+}
+
+TEST_CASE_METHOD(ReaperFixture, "A reaper waits for a lock that is held only briefly", "[reaper]") {
+  FileLock late = FileLock::try_acquire(lock(), "");
+  REQUIRE(late.held());
+  {
+    const std::jthread releasing([&late] {
+      std::this_thread::sleep_for(300ms);
+      late.release();
+    });
+    Reaper reaper(lock(), run_id, PROCESS_PROGRAM);
+    CHECK(reaper.socket() >= 0);
+  }
+  wait_for_previous();
+  collect_children();
 }
 
 TEST_CASE_METHOD(ReaperFixture, "A reaper whose lock cannot be made says why", "[reaper]") {
