@@ -44,14 +44,17 @@ Reaction reaction_to(const RunState& state, const std::string& step, const repla
 }
 
 /// Returns whether the latest attempt has met this failure. That of a nested step, or one that was
-/// reused, is only replayed, so an earlier attempt may have reacted to it.
+/// reused, is only replayed, so an earlier attempt may have reacted to it. So may an interrupted
+/// attempt in which the same call failed, and whose reaction has not been examined yet.
 bool is_current_failure(const replay::Trace& trace, const replay::TracedCall& failed) {
   const std::size_t latest = trace.attempts.size() - 1;
   if (failed.attempt == latest || failed.type == replay::CallClass::failed_step) {
     return true;
   }
+  const bool was_interrupted = !trace.attempts[failed.attempt].has_ended;
   return std::ranges::any_of(trace.calls, [&](const replay::TracedCall& call) {
-    return call.attempt == latest && call.is_skipped && call.key == failed.key;
+    const bool fails_again = was_interrupted && call.end.status == replay::CallStatus::failed;
+    return call.attempt == latest && call.key == failed.key && (call.is_skipped || fails_again);
   });
 }
 
@@ -73,6 +76,10 @@ RollbackWatch& RollbackWatch::of(Session& session) {
 void RollbackWatch::note_effect(const Attempt& attempt, std::string name) {
   changes_.add(attempt.path, std::move(name));
   update_failed_run();  // now, because no later session continues an interrupted on_fail
+}
+
+void RollbackWatch::note_skipped_change(const Attempt& attempt, const replay::TracedCall& change) {
+  changes_.add_skipped(attempt.path, change.name(), change.sequence);
 }
 
 std::vector<Rollback> RollbackWatch::possible_rollback(

@@ -20,6 +20,8 @@ class RollbackWatch {
 
   /// Notes that a side effect is about to begin. `name` has no arguments.
   void note_effect(const Attempt& attempt, std::string name);
+  /// Notes that an idempotent change is skipped, so that a rollback of it would remain in place.
+  void note_skipped_change(const Attempt& attempt, const replay::TracedCall& change);
   /// Records a rollback inside an attempt that has failed. `trace` includes that attempt.
   void note_failed_attempt(const Attempt& attempt, const replay::Trace& trace);
   /// Notes the error that has escaped the recipe, before `on_fail` runs.

@@ -36,7 +36,14 @@ void StepChanges::add(const std::string& step, std::string name) {
   last_effects_[state_.find_step(step)->index] = std::move(name);
 }
 
+void StepChanges::add_skipped(const std::string& step, std::string name, Sequence made) {
+  skipped_.try_emplace(state_.find_step(step)->index, SkippedChange{std::move(name), made});
+}
+
 std::string StepChanges::other_effect(const StepState& step) const {
+  if (const auto found = skipped_.find(step.index); found != skipped_.end()) {
+    return found->second.name;
+  }
   if (const auto found = last_effects_.find(step.index); found != last_effects_.end()) {
     return found->second;
   }
@@ -62,6 +69,8 @@ std::optional<Rollback> StepChanges::latest_before(Sequence failure,
       change = calls.back()->begun;
     } else if (has_result(step.state) && step.finished <= failure && !other_effect(step).empty()) {
       change = step.finished;
+    } else if (skipped_.contains(step.index) && skipped_.at(step.index).made <= failure) {
+      change = skipped_.at(step.index).made;
     }
     if (change != 0 && first == nullptr) {
       first = &step;

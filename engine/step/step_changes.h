@@ -20,6 +20,8 @@ class StepChanges {
 
   /// Notes that a side effect begins. `name` has no arguments.
   void add(const std::string& step, std::string name);
+  /// Notes an idempotent change of an earlier attempt that the step does not make again.
+  void add_skipped(const std::string& step, std::string name, Sequence made);
 
   /// Returns the last changes before the failure that a resume would not repeat, as a rollback
   /// without `effects`. Ignores the other items of the loops around `failed`.
@@ -28,11 +30,17 @@ class StepChanges {
   std::vector<std::string> since(Sequence failure) const;
 
  private:
+  struct SkippedChange {
+    std::string name;
+    Sequence made = 0;
+  };
+
   /// Returns an empty string if the step had no side effect, apart from once calls.
   std::string other_effect(const StepState& step) const;
 
   const RunState& state_;
   std::unordered_map<std::uint32_t, std::string> last_effects_;  ///< by the index of the step
+  std::unordered_map<std::uint32_t, SkippedChange> skipped_;  ///< the first one, by the same index
 };
 
 /// Returns the outermost step or loop that contains `path` but not `excluded`; else `path`.

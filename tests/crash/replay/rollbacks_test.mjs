@@ -176,6 +176,26 @@ test('an interrupted rollback is reported after its failure has been reused', as
   assert.match((await exits(project, 0, 'resume')).report, /may have rolled back/);
 });
 
+const KILLED_UNDO = `once 'echo v1 >live; kill -9 $$'`;
+const MARKED_ROLLBACKS = {
+  'of a once call': `${DEPLOY} ${guarded('verify()', KILLED_UNDO)}`,
+  'of an idempotent call': `idempotent 'echo v2 >live' ${guarded('verify()', KILLED_UNDO)}`,
+  'after a failed change': `idempotent 'echo v2 >live' ${guarded(`idempotent 'test -e online'`, KILLED_UNDO)}`,
+};
+
+for (const [name, body] of Object.entries(MARKED_ROLLBACKS)) {
+  for (const failures of [1, 2]) {
+    test(`an interrupted rollback ${name} is reported after it was marked as done, and failure ${failures} of the check`, async (t) => {
+      const project = create(t, { body });
+      await exits(project, 11, 'run a.lua');
+      await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
+      if (failures === 2) await exits(project, 1, 'resume');
+      project.write('online', '');
+      assert.match((await exits(project, 0, 'resume')).report, /echo v1 >live.* may have rolled back.*Check that/);
+    });
+  }
+}
+
 const NO_ROLLBACKS = {
   'an on_fail function that only reads': `on_fail(function() log(query 'ls') end) ${step('s', `${DEPLOY} verify()`)}`,
   'an alert without an earlier change': `${step('list', `query 'ls'`)} ${step('s', guarded('verify()', UNDO))}`,
