@@ -49,18 +49,19 @@ std::string selector_of(const Revision& release, const char* label) {
                      release.revision, release.status, label, release.mark(label));
 }
 
-/// Removes what an interrupted attempt has left in the way.
+/// Deletes the hooks and the record of an interrupted attempt. The record is deleted last, because
+/// another attempt looks for such hooks only while it exists.
 Task<void> forget_stuck(Call& call) {
+  const Json hooks = call.intent().value(kObsoleteHooks, Json::array());
+  for (const Json& hook : hooks) {
+    std::vector<std::string> words{"delete", hook.get<std::string>(), "--ignore-not-found"};
+    co_await ask_kubectl(call, std::move(words));
+  }
   const std::string selector = call.intent().value(kStuck, "");
   if (!selector.empty()) {
     call.log(Stream::out,
              "deleting the record of an unfinished revision from an earlier attempt: " + selector);
     std::vector<std::string> words{"delete", "secrets", "--selector=" + selector};
-    co_await ask_kubectl(call, std::move(words));
-  }
-  const Json hooks = call.intent().value(kObsoleteHooks, Json::array());
-  for (const Json& hook : hooks) {
-    std::vector<std::string> words{"delete", hook.get<std::string>(), "--ignore-not-found"};
     co_await ask_kubectl(call, std::move(words));
   }
 }

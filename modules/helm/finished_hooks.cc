@@ -2,41 +2,74 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <utility>
 
 #include "engine/base/clock.h"
 #include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
+#include "engine/base/id.h"
 #include "engine/base/json_exchange.h"
 #include "engine/base/sha256_stream.h"
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/record.h"
+#include "modules/helm/settle.h"
 #include "modules/kubectl/progress.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
 namespace {
 
+namespace fs = std::filesystem;
+
 constexpr const char* kChartDigest = "chart_digest";
+
+void add_file(Sha256Stream& digest, const fs::path& file) {
+  try {
+    digest.add(read_file(file));
+  } catch (const Error& error) {  // .helmignore excludes the file, or helm will fail as well
+    digest.add(error.message);
+  }
+}
+
+/// Follows links to directories, as helm does.
+void add_directory(Sha256Stream& digest, const fs::path& directory, std::set<fs::path>& visited) {
+  std::error_code missing;
+  if (!visited.insert(fs::canonical(directory, missing)).second) {
+    return;
+  }
+  for (const char* pattern : {".helmignore", "**/*"}) {
+    for (const std::string& name : glob_files(directory, pattern)) {
+      const fs::path path = directory / name;
+      if (fs::is_regular_file(path, missing)) {
+        digest.add('\0' + name + '\0');
+        add_file(digest, path);
+      } else if (fs::is_symlink(path, missing) && fs::is_directory(path, missing)) {
+        add_directory(digest, path, visited);
+      }
+    }
+  }
+}
 
 /// Returns a digest of the chart's archive or directory. It is the same for all remote charts.
 std::string chart_digest(Call& call) {
-  const std::filesystem::path chart = call.host().root / call.text("chart");
+  const fs::path chart = call.host().root / call.text("chart");
   Sha256Stream digest;
   std::error_code missing;
-  try {
-    if (std::filesystem::is_regular_file(chart, missing)) {
-      digest.add(read_file(chart));
-    } else if (std::filesystem::exists(chart / "Chart.yaml", missing)) {
-      for (const std::string& name : glob_files(chart, "**/*")) {
-        if (std::filesystem::is_regular_file(chart / name, missing)) {
-          digest.add(name + '\0' + read_file(chart / name) + '\0');
-        }
-      }
+  if (fs::is_regular_file(chart, missing)) {
+    add_file(digest, chart);
+  } else if (fs::exists(chart / "Chart.yaml", missing)) {
+    std::set<fs::path> visited;
+    try {
+      add_directory(digest, chart, visited);
+    } catch (const Error& error) {
+      call.log(Stream::err,
+               "cannot check the chart for edits, so it counts as edited after an "
+               "interruption: " +
+                   error.message);
+      return new_uuid();
     }
-  } catch (const Error& error) {  // .helmignore may exclude the file; otherwise helm reports it
-    call.log(Stream::err, "cannot check the whole chart for edits: " + error.message);
   }
   return digest.hex();
 }
@@ -106,11 +139,17 @@ Task<std::optional<std::vector<std::string>>> finished_hooks(Call& call, Json re
 void skip_finished_hooks(Call& call, const std::vector<Revision>& history, Json& intent) {
   intent[kChartDigest] = chart_digest(call);
   const std::vector<Json> failed = call.failed_intents();
-  if (failed.empty() || !failed.back().contains(kFinishedHooks) || history.empty() ||
+  if (failed.empty() || history.empty() ||
       !(history.back().is_pending() || history.back().status == "failed")) {
     return;
   }
   const Json& previous = failed.back();
+  if (!previous.contains(kFinishedHooks)) {
+    if (previous.contains(kObsoleteHooks) && !own_revision(history, previous)) {
+      intent[kObsoleteHooks] = previous.at(kObsoleteHooks);  // it may not have deleted them
+    }
+    return;
+  }
   intent[kObsoleteHooks] = previous.at(kFinishedHooks);
   if (previous.at(kCall) == intent.at(kCall) &&
       previous.value(kChartDigest, Json()) == intent.at(kChartDigest)) {

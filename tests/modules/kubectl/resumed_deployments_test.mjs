@@ -190,7 +190,7 @@ describe('resumed deployments', { concurrency: 4 }, () => {
   /** Kills runbook and helm during a hook, and returns the project after the question that a resume asks. */
   async function interruptedHook(t, editChart = () => {}) {
     const project = await release(t, HELD_WORK);
-    editChart(project);
+    await editChart(project);
     project.install('helm', `echo $$ >helm.pid; exec ${cache}/bin/helm "$@"`);
     project.step(upgrade());
     const session = project.start(runbook, 'run', 'r.lua');
@@ -225,6 +225,30 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     await project.completeJob();
     project.write('chart/files/migrations/2.sql', 'select 2;\n');
     assert.match(await project.exits(0, 'runbook resume'), /its hooks run again/);
+    assert.equal(await liveTag(project), '3');
+    project.assertWork(2);
+  });
+
+  test('an edit of the chart is noticed behind a link, and after a file that cannot be read', async (t) => {
+    const project = await interruptedHook(t, async (edited) => {
+      edited.write('chart/.helmignore', '*.dump\n');
+      await edited.sh('truncate -s 1G chart/a.dump && mkdir sql && ln -s ../sql chart/migrations');
+    });
+    await project.completeJob();
+    project.write('sql/2.sql', 'select 2;\n');
+    assert.match(await project.exits(0, 'runbook resume'), /its hooks run again/);
+    project.assertWork(2);
+  });
+
+  test('completed hooks run again after a kill that has prevented their deletion', async (t) => {
+    const project = await interruptedHook(t);
+    await project.completeJob();
+    project.write('chart/files/migrations/2.sql', 'select 2;\n');
+    project.install('kubectl', `case "$*" in *'delete job/'*) mkdir killed && kill -KILL $PPID && exit 1 ;; esac
+exec ${cache}/bin/kubectl "$@"`);
+    await project.start(runbook, 'resume').ended;
+    assert.ok(project.exists('killed'));
+    await project.exits(0, 'runbook resume');
     assert.equal(await liveTag(project), '3');
     project.assertWork(2);
   });
