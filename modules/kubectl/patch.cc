@@ -128,12 +128,12 @@ Error error_of(const tool::Output& ran) {
 
 /// Binds the patch to the object's new version if only its status has changed in the meantime, as
 /// during a rollout. Any other change may be this patch, sent by an interrupted attempt.
-Task<tool::Output> run_json_patch(Call& call, tool::Command& command) {
+Task<tool::Output> run_json_patch(Call& call, tool::Command& command, Json content) {
   constexpr int kAttempts = 10;
   command.arguments.push_back("--field-manager=" + call.intent().at("manager").get<std::string>());
   auto version = call.intent().at("resource_version").get<std::string>();
   for (int attempt = 1;; ++attempt) {
-    command.input = dump_json(bound(patch_of(call), version));
+    command.input = dump_json(bound(content, version));
     tool::Output ran = co_await run(call, command);
     if (ran.exit == 0 || attempt == kAttempts || error_of(ran).code != Code::kubernetes_conflict) {
       co_return ran;
@@ -152,7 +152,7 @@ Task<Json> patch(Call& call) {
   command.accepted = {0, 1};
   tool::Output ran;
   if (type_of(call.options()) == "json") {
-    ran = co_await run_json_patch(call, command);
+    ran = co_await run_json_patch(call, command, content);
   } else {
     command.input = dump_json(content);
     ran = co_await run(call, command);
