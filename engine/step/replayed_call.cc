@@ -199,7 +199,7 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
                     "make that change again, resume with --repeat {}",
                     replay_.attempt.path, call_.name(), earlier.follower->name(),
                     shell_word(replay_.attempt.path)));
-    RollbackWatch::of(replay_.session).note_skipped_change(replay_.attempt, finished);
+    RollbackWatch::of(replay_.session).resolve_skipped_change(replay_.attempt, finished);
     return reuse(finished);
   }
   const bool may_be_inserted =
@@ -209,6 +209,7 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
                earlier.follower)) {
     return std::nullopt;
   }
+  RollbackWatch::of(replay_.session).resolve_skipped_change(replay_.attempt, finished);
   call_.key = finished.key;
   return reuse(finished);
 }

@@ -9,6 +9,7 @@
 #include "engine/journal/records/replay_warning.h"
 #include "engine/step/attempt_replay.h"
 #include "engine/step/deployments.h"
+#include "engine/step/trace_history.h"
 
 namespace runbook {
 namespace {
@@ -19,8 +20,9 @@ struct Reaction {
   bool ends_with_effect = false;     ///< so no later read can have caused a `fail`
 };
 
-Reaction reaction_to(const RunState& state, const std::string& step, const replay::Trace& trace,
-                     const replay::TracedCall& cause) {
+Reaction reaction_to(const RunState& state, const StepChanges& changes, const std::string& step,
+                     const replay::Trace& trace, const replay::TracedCall& cause) {
+  const bool skips_change = changes.has_skipped(step);
   Reaction reaction;
   replay::Targets rewritten;  // a new attempt writes these again, so restoring them does no harm
   for (const replay::TracedCall& call : trace.calls) {
@@ -28,7 +30,7 @@ Reaction reaction_to(const RunState& state, const std::string& step, const repla
       continue;
     }
     if (&call <= &cause) {
-      if (call.is_own() && call.is_effect() && !call.target.empty()) {
+      if (call.is_own() && call.is_effect() && !call.target.empty() && !skips_change) {
         rewritten.insert(call.target);
       }
       continue;
@@ -58,6 +60,12 @@ bool is_current_failure(const replay::Trace& trace, const replay::TracedCall& fa
   });
 }
 
+bool has_rollback_since(const RunState& state, const std::string& failed, Sequence failure) {
+  return std::ranges::any_of(recorded_rollbacks(state), [&](const Rollback& rollback) {
+    return rollback.failed == failed && rollback.failure >= failure;
+  });
+}
+
 }  // namespace
 
 RollbackWatch::RollbackWatch(Session& session) : session_(session), changes_(session.state()) {
@@ -78,8 +86,20 @@ void RollbackWatch::note_effect(const Attempt& attempt, std::string name) {
   update_failed_run();  // now, because no later session continues an interrupted on_fail
 }
 
-void RollbackWatch::note_skipped_change(const Attempt& attempt, const replay::TracedCall& change) {
+void RollbackWatch::resolve_skipped_change(Attempt& attempt, const replay::TracedCall& change) {
   changes_.add_skipped(attempt.path, change.name(), change.sequence);
+  const RunState& state = session_.state();
+  const replay::Trace& trace = attempt.replay->trace;
+  const replay::TracedCall* failed = ending_failure_after(trace, change);
+  if (failed == nullptr || is_ending(attempt.path) ||
+      has_rollback_since(state, attempt.path, failed->end.sequence)) {
+    return;
+  }
+  const Sequence failure = failed->end.sequence;
+  const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, *failed);
+  add_inside_step(possible_rollback(attempt.path, failure, reaction.effects), attempt.path,
+                  failure);
+  resolve(attempt);
 }
 
 std::vector<Rollback> RollbackWatch::possible_rollback(
@@ -125,7 +145,7 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
   }
   std::vector<Rollback> found = module_rollbacks(state, attempt.path, causes.front()->end.sequence);
   for (auto cause = causes.rbegin(); cause != causes.rend() && found.empty(); ++cause) {
-    const Reaction reaction = reaction_to(state, attempt.path, trace, **cause);
+    const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, **cause);
     if (reaction.ends_with_effect || !outcome.rethrown.empty()) {
       found = possible_rollback(attempt.path, (*cause)->end.sequence, reaction.effects);
     }
@@ -181,15 +201,12 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
   const replay::Trace& trace = attempt.replay->trace;
   const Sequence failure = earlier.end.sequence;
   const bool has_failed = earlier.end.status == replay::CallStatus::failed;
-  const auto is_known = [&](const Rollback& rollback) {
-    return rollback.failed == attempt.path && rollback.failure >= failure;
-  };
   if ((!has_failed && !trace.attempts[earlier.attempt].called_fail) || is_ending(attempt.path) ||
-      std::ranges::any_of(recorded_rollbacks(state), is_known)) {
+      has_rollback_since(state, attempt.path, failure)) {
     return;
   }
   std::vector<Rollback> found = module_rollbacks(state, attempt.path, failure);
-  const Reaction reaction = reaction_to(state, attempt.path, trace, earlier);
+  const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, earlier);
   if (found.empty() && !attempt.replay->conflicts.is_decided_by_recipe() &&
       (has_failed || reaction.ends_with_effect)) {
     found = possible_rollback(attempt.path, failure, reaction.effects);

@@ -20,8 +20,6 @@ class RollbackWatch {
 
   /// Notes that a side effect is about to begin. `name` has no arguments.
   void note_effect(const Attempt& attempt, std::string name);
-  /// Notes that an idempotent change is skipped, so that a rollback of it would remain in place.
-  void note_skipped_change(const Attempt& attempt, const replay::TracedCall& change);
   /// Records a rollback inside an attempt that has failed. `trace` includes that attempt.
   void note_failed_attempt(const Attempt& attempt, const replay::Trace& trace);
   /// Notes the error that has escaped the recipe, before `on_fail` runs.
@@ -34,6 +32,9 @@ class RollbackWatch {
   /// Does the same when a read has a new result or a caught failure is retried, so that the attempt
   /// may leave the branch that followed `earlier`, which is in the attempt's trace.
   void resolve_new_branch(Attempt& attempt, const replay::TracedCall& earlier);
+  /// Does the same when the attempt skips an idempotent change from its trace. From then on, the
+  /// change counts as one that can be rolled back.
+  void resolve_skipped_change(Attempt& attempt, const replay::TracedCall& change);
 
  private:
   std::vector<Rollback> possible_rollback(const std::string& failed, Sequence failure,

@@ -40,6 +40,10 @@ void StepChanges::add_skipped(const std::string& step, std::string name, Sequenc
   skipped_.try_emplace(state_.find_step(step)->index, SkippedChange{std::move(name), made});
 }
 
+bool StepChanges::has_skipped(const std::string& step) const {
+  return skipped_.contains(state_.find_step(step)->index);
+}
+
 std::string StepChanges::other_effect(const StepState& step) const {
   if (const auto found = skipped_.find(step.index); found != skipped_.end()) {
     return found->second.name;

@@ -22,6 +22,7 @@ class StepChanges {
   void add(const std::string& step, std::string name);
   /// Notes an idempotent change of an earlier attempt that the step does not make again.
   void add_skipped(const std::string& step, std::string name, Sequence made);
+  bool has_skipped(const std::string& step) const;
 
   /// Returns the last changes before the failure that a resume would not repeat, as a rollback
   /// without `effects`. Ignores the other items of the loops around `failed`.

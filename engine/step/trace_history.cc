@@ -51,6 +51,15 @@ bool overwrites_export(const replay::Trace& trace, const TracedCall& finished,
   });
 }
 
+const TracedCall* ending_failure_after(const replay::Trace& trace, const TracedCall& change) {
+  const TracedCall* next = next_failure_or_kept_work(trace, change);
+  if (next == nullptr || next->end.status != CallStatus::failed) {
+    return nullptr;
+  }
+  const replay::AttemptOutcome& outcome = trace.attempts[change.attempt];
+  return outcome.called_fail || !outcome.rethrown.empty() ? next : nullptr;
+}
+
 bool precedes_only_reaction(const replay::Trace& trace, const TracedCall& change) {
   bool has_reaction = false;
   for (const TracedCall& made : trace.calls) {
@@ -62,8 +71,7 @@ bool precedes_only_reaction(const replay::Trace& trace, const TracedCall& change
     if (next->end.status != CallStatus::failed) {
       return false;
     }
-    const replay::AttemptOutcome& outcome = trace.attempts[made.attempt];
-    has_reaction |= outcome.called_fail || !outcome.rethrown.empty();
+    has_reaction |= ending_failure_after(trace, made) != nullptr;
   }
   return has_reaction;
 }

@@ -17,6 +17,11 @@ bool has_led_to_fail(const replay::Trace& trace, const replay::TracedCall& read)
 bool overwrites_export(const replay::Trace& trace, const replay::TracedCall& finished,
                        const Json& arguments);
 
+/// Returns the first failure after the change, if the recipe then ended the attempt with an error
+/// and no kept work lies between the two. Otherwise returns null.
+const replay::TracedCall* ending_failure_after(const replay::Trace& trace,
+                                               const replay::TracedCall& change);
+
 /// Returns whether, in all attempts, the only finished work after the change was the reaction to a
 /// failure that ended the attempt. That work may be a rollback, which skipping the change would
 /// leave in place.

@@ -176,6 +176,18 @@ test('an interrupted rollback is reported after its failure has been reused', as
   assert.match((await exits(project, 0, 'resume')).report, /may have rolled back/);
 });
 
+test('a rollback is reported if --reuse has skipped the idempotent change', async (t) => {
+  const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('finish()', step('revert', UNDO))}` }, 'ask');
+  await asks(project, 'repeated_change');
+  assert.match((await exits(project, 0, 'resume --reuse s')).report, /may have rolled back fs.write.*Check that/);
+});
+
+test("a rollback is reported if on_replay = 'reuse' has skipped the idempotent change", async (t) => {
+  const revert = step('revert', `fs.write('live', 'v1')`);
+  const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('verify()', revert)}` }, 'reuse');
+  assert.match((await exits(project, 0, 'resume')).report, /may have rolled back fs.write.*Check that/);
+});
+
 const KILLED_UNDO = `once 'echo v1 >live; kill -9 $$'`;
 const MARKED_ROLLBACKS = {
   'of a once call': `${DEPLOY} ${guarded('verify()', KILLED_UNDO)}`,

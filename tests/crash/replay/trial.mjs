@@ -33,7 +33,7 @@ function takeInjected(project, pending, { events }) {
 async function takeFirstSuggestion(project, { report }) {
   const [command, run, ...flags] = suggestions(report)[0].trim().split(' ');
   if (command === 'resume') return flags;
-  await project.exits(0, command, run, ...flags);
+  await project.exits(0, command, run, ...flags, ...(command === 'rewind' ? ['--yes'] : []));
   return command === 'cancel' ? null : [];
 }
 
