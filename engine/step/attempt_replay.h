@@ -67,6 +67,8 @@ class AttemptReplay {
   bool has_change = false;  ///< an idempotent call has finished
   bool has_reader =
       false;  ///< it has made a call that a new attempt repeats, and that may read any file
+  /// The call in `trace` whose mark as done has made this attempt skip a change; else null.
+  const replay::TracedCall* marked_call = nullptr;
   std::string failed_script;  ///< the error message of the last failed once script
 
   /// The outermost primitive written in Lua that is running. Its inner calls are not compared.

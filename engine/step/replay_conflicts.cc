@@ -100,6 +100,12 @@ OnReplay ReplayConflicts::answer_for(const std::string& subject) const {
   return OnReplay::unset;
 }
 
+void ReplayConflicts::reuse_by_default(const std::string& subject) {
+  if (answer_for(subject) == OnReplay::unset) {
+    answers_.by_subject[subject] = OnReplay::reuse;
+  }
+}
+
 OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse) const {
   OnReplay policy = answer_for(subject);
   if (policy == OnReplay::unset) {

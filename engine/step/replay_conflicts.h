@@ -32,6 +32,8 @@ class ReplayConflicts {
 
   /// Returns the operator's answer, or `unset`.
   OnReplay answer_for(const std::string& subject) const;
+  /// Answers with `reuse` for the rest of the attempt, unless the operator has given an answer.
+  void reuse_by_default(const std::string& subject);
   /// Returns `reuse`, `repeat`, `ask`, or `unset` for a repeat with a warning.
   OnReplay policy_for(const std::string& subject, bool can_reuse) const;
   /// Returns whether a conflict without a result to reuse needs only a warning, because the recipe

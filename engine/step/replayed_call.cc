@@ -199,6 +199,7 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
                     "make that change again, resume with --repeat {}",
                     replay_.attempt.path, call_.name(), earlier.follower->name(),
                     shell_word(replay_.attempt.path)));
+    replay_.marked_call = earlier.follower;
     RollbackWatch::of(replay_.session).resolve_skipped_change(replay_.attempt, finished);
     return reuse(finished);
   }

@@ -390,3 +390,21 @@ test('without on_replay, a change before a call that was marked as done is not r
   assert.match((await exits(project, 0, 'resume')).report, /is not repeated, because the later process.run/);
   assertFiles(project, { b: 'alpha' });
 });
+
+for (const read of [`query 'test -e new'`, `assert(fs.exists 'new')`, `fs.read 'new'`]) {
+  test(`a read between a skipped change and the marked call is reused: ${read}`, async (t) => {
+    const project = await failed(t, { body: `fs.write('new', 'x') ${read} once 'mv new c; kill -9 $$'`, exit: 11 });
+    await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'moved');
+    await exits(project, 0, 'resume');
+    assertFiles(project, { new: null, c: 'x' });
+  });
+}
+
+test('if that read leads to a rollback and a failure, the suggestions do not loop', async (t) => {
+  const body = `idempotent 'echo v2 >live' if not query('ls'):find 'online' then once 'echo v1 >live; kill -9 $$' fail 'unhealthy' end`;
+  const project = await failed(t, { body, exit: 11 });
+  await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
+  await exits(project, 1, 'resume');
+  await follow(project, await exits(project, 1, 'resume'), /--repeat/);
+  assertFiles(project, { live: 'v2' });
+});
