@@ -207,8 +207,9 @@ void AttemptReplay::list_repeated_changes(const replay::Trace& whole, Error& err
     const replay::PresentCall next{.is_temporary = call.primitive == "fs.temp",
                                    .target_stamp = earlier.target_left,
                                    .source_stamp = earlier.source_left};
-    const bool is_skipped = attempt.on_replay == OnReplay::unset &&
-                            was_marked_done(session.state(), attempt.path, earlier.follower);
+    const bool is_skipped =
+        attempt.on_replay == OnReplay::unset &&
+        marked_call_after(session.state(), attempt.path, whole, call) != nullptr;
     if (is_skipped || judge_change(earlier, next) != replay::Verdict::repeated_change) {
       continue;
     }

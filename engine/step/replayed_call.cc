@@ -192,14 +192,14 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
   const TracedCall& finished = *earlier.finished;
   const bool is_identical = &earlier == earlier_;
   const bool is_undecided = replay_.conflicts.policy_for(kAllChanges, true) == OnReplay::unset;
-  if (is_undecided && is_identical && finished.end.has_value &&
-      was_marked_done(replay_.session.state(), replay_.attempt.path, earlier.follower)) {
-    replay_.session.warn(
-        fmt::format("warning: {}: {} is not repeated, because the later {} was marked as done. To "
-                    "make that change again, resume with --repeat {}",
-                    replay_.attempt.path, call_.name(), earlier.follower->name(),
-                    shell_word(replay_.attempt.path)));
-    replay_.marked_call = earlier.follower;
+  const TracedCall* marked =
+      marked_call_after(replay_.session.state(), replay_.attempt.path, replay_.trace, finished);
+  if (is_undecided && is_identical && finished.end.has_value && marked != nullptr) {
+    replay_.session.warn(fmt::format(
+        "warning: {}: {} is not repeated, because the later {} was marked as done. To "
+        "make that change again, resume with --repeat {}",
+        replay_.attempt.path, call_.name(), marked->name(), shell_word(replay_.attempt.path)));
+    replay_.marked_call = marked;
     RollbackWatch::of(replay_.session).resolve_skipped_change(replay_.attempt, finished);
     return reuse(finished);
   }

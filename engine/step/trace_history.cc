@@ -24,6 +24,18 @@ const TracedCall* next_failure_or_kept_work(const replay::Trace& trace, const Tr
   return next == trace.calls.end() ? nullptr : &*next;
 }
 
+bool is_marked_done(const RunState& state, const std::string& step, const TracedCall& call) {
+  if (!call.is_own() || call.type != CallClass::once || call.end.status == CallStatus::ok) {
+    return false;
+  }
+  for (const CallState* recorded : state.calls_of(*state.find_step(step))) {
+    if (recorded->begun > call.sequence) {
+      return recorded->said_done.value_or(false);
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 bool has_led_to_fail(const replay::Trace& trace, const TracedCall& read) {
@@ -87,16 +99,19 @@ bool has_failed_after_reuse(const replay::Trace& trace, const TracedCall* latest
   });
 }
 
-bool was_marked_done(const RunState& state, const std::string& step, const TracedCall* call) {
-  if (call == nullptr || !call->is_own() || call->type != CallClass::once) {
-    return false;
-  }
-  for (const CallState* recorded : state.calls_of(*state.find_step(step))) {
-    if (recorded->begun > call->sequence) {
-      return recorded->said_done.value_or(false);
+const TracedCall* marked_call_after(const RunState& state, const std::string& step,
+                                    const replay::Trace& trace, const TracedCall& change) {
+  const TracedCall* made = nullptr;
+  const TracedCall* marked = nullptr;
+  for (const TracedCall& call : trace.calls) {
+    if (call.is_own() && call.key == change.key) {
+      made = &call;
+    } else if (made != nullptr && made->attempt == call.attempt &&
+               is_marked_done(state, step, call)) {
+      marked = &call;
     }
   }
-  return false;
+  return marked;
 }
 
 }  // namespace runbook

@@ -30,9 +30,10 @@ bool precedes_only_reaction(const replay::Trace& trace, const replay::TracedCall
 /// Returns whether an attempt has reused this result, and reached `fail` without any new one.
 bool has_failed_after_reuse(const replay::Trace& trace, const replay::TracedCall* latest);
 
-/// Returns whether this is a once call of the step that an operator has marked as done. `call` may
-/// be null.
-bool was_marked_done(const RunState& state, const std::string& step,
-                     const replay::TracedCall* call);
+/// Returns the step's last once call that an operator has marked as done, and that followed the
+/// change in some attempt. Returns null if there is none.
+const replay::TracedCall* marked_call_after(const RunState& state, const std::string& step,
+                                            const replay::Trace& trace,
+                                            const replay::TracedCall& change);
 
 }  // namespace runbook

@@ -391,6 +391,13 @@ test('without on_replay, a change before a call that was marked as done is not r
   assertFiles(project, { b: 'alpha' });
 });
 
+test('a change is also skipped if another once call lies between it and the marked call', async (t) => {
+  const project = await failed(t, { body: `idempotent 'rm -f job' once ':' idempotent 'echo v2 >job' once 'kill -9 $$'`, exit: 11 });
+  await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
+  await exits(project, 0, 'resume');
+  assertFiles(project, { job: 'v2' });
+});
+
 for (const read of [`query 'test -e new'`, `assert(fs.exists 'new')`, `fs.read 'new'`]) {
   test(`a read between a skipped change and the marked call is reused: ${read}`, async (t) => {
     const project = await failed(t, { body: `fs.write('new', 'x') ${read} once 'mv new c; kill -9 $$'`, exit: 11 });
