@@ -69,7 +69,8 @@ const TracedCall* ending_failure_after(const replay::Trace& trace, const TracedC
     return nullptr;
   }
   const replay::AttemptOutcome& outcome = trace.attempts[change.attempt];
-  return outcome.called_fail || !outcome.rethrown.empty() ? next : nullptr;
+  const bool is_rethrown = std::ranges::count(outcome.rethrown, next->key) > 0;
+  return outcome.called_fail || is_rethrown ? next : nullptr;
 }
 
 bool precedes_only_reaction(const replay::Trace& trace, const TracedCall& change) {

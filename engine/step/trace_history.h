@@ -17,8 +17,8 @@ bool has_led_to_fail(const replay::Trace& trace, const replay::TracedCall& read)
 bool overwrites_export(const replay::Trace& trace, const replay::TracedCall& finished,
                        const Json& arguments);
 
-/// Returns the first failure after the change, if the recipe then ended the attempt with an error
-/// and no kept work lies between the two. Otherwise returns null.
+/// Returns the first failure after the change, if no kept work lies between the two and the recipe
+/// then raised it again or called `fail`. Otherwise returns null.
 const replay::TracedCall* ending_failure_after(const replay::Trace& trace,
                                                const replay::TracedCall& change);
 
