@@ -252,6 +252,7 @@ bool Analysis::supersedes(const Observation& change, std::size_t index) const {
 void Analysis::protect_kept_changes() {
   std::vector<Targets> kept(trace_.attempts.size());
   std::vector<bool> has_kept_copy(trace_.attempts.size());
+  std::vector<bool> has_kept_command(trace_.attempts.size());
   for (std::size_t index = trace_.calls.size(); index-- > 0;) {
     const TracedCall& call = trace_.calls[index];
     if (call.type != CallClass::idempotent || call.end.status != CallStatus::ok ||
@@ -261,6 +262,7 @@ void Analysis::protect_kept_changes() {
     if (call.target.empty()) {  // a command may change any file
       if (call.is_own() && has_kept_copy[call.attempt]) {
         calls_[call.key].precedes_kept_change = true;
+        has_kept_command[call.attempt] = true;
       }
       continue;
     }
@@ -272,6 +274,7 @@ void Analysis::protect_kept_changes() {
       EarlierCall& earlier = calls_[call.key];
       earlier.precedes_kept_change |=
           earlier.target_was_changed && overlaps_any(kept[call.attempt], call.target);
+      earlier.precedes_kept_change |= earlier.has_foreign_change && has_kept_command[call.attempt];
       may_be_skipped |= earlier.precedes_kept_change ||
                         (earlier.follower != nullptr && earlier.has_foreign_change);
     }

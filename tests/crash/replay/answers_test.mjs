@@ -415,3 +415,17 @@ test('if that read leads to a rollback and a failure, the suggestions do not loo
   await follow(project, await exits(project, 1, 'resume'), /--repeat/);
   assertFiles(project, { live: 'v2' });
 });
+
+test('a fallback before an unrelated failure does not make --repeat the first suggestion', async (t) => {
+  const body = `fs.write('f', '1') if not pcall(once, 'false') then once 'echo transfer >>ledger' end once 'echo 2 >>f' verify()`;
+  const project = await failed(t, { body }, 'ask');
+  await follow(project, await asks(project, 'repeated_change'), /./);
+  assertFiles(project, { f: '12', ledger: 'transfer' });
+});
+
+test('a change is not repeated alone if --reuse skips the command that has overwritten it', async (t) => {
+  const body = `fs.copy('b', 'a') idempotent 'echo edited >a' fs.copy('a', 'c') fs.copy('b', 'a') verify()`;
+  const project = await failed(t, { files: { b: 'original' }, body }, 'ask');
+  await exits(project, 0, 'resume --reuse s');
+  assertFiles(project, { a: 'original', c: 'edited' });
+});
