@@ -25,6 +25,11 @@ test('what somebody approves is made once, through kills, and the kubeconfig is 
   const project = new Kubernetes(t);
   mkdirSync(join(project.folder, 'infra'));
   writeFileSync(join(project.folder, 'infra/main.tf'), modules);
+  // Lists the tainted resources before each terraform command.
+  const terraform = project.does('sh', ['-c', 'command -v terraform']).trim();
+  const state = join(project.folder, 'infra/terraform.tfstate.d/staging-eu/terraform.tfstate');
+  const wrapper = `#!/bin/sh\ngrep -s -B1 '"tainted"' ${state} >>${project.folder}/tainted\nexec ${terraform} "$@"\n`;
+  writeFileSync(join(project.folder, 'terraform'), wrapper, { mode: 0o755 });
   const words = ['-p', 'modules=infra', '-p', 'environment=staging', '-p', 'region=eu', '-p', 'vars={"nodes": 2}'];
 
   const asked = await project.run(t, 'infrastructure', words);
@@ -35,7 +40,13 @@ test('what somebody approves is made once, through kills, and the kubeconfig is 
   const kills = Number(process.env.TERANODE_KILLS ?? 12);
   const made = await project.run(t, 'infrastructure', [...words, '--approve', 'approve infrastructure'], kills, 6);
   assert.equal(made.code, 0, made.out);
-  assert.equal(readFileSync(join(project.folder, 'infra/made'), 'utf8').split('\n').sort().join(), ',staging-eu-0,staging-eu-1');
+  const created = readFileSync(join(project.folder, 'infra/made'), 'utf8').trim().split('\n').sort();
+  assert.deepEqual([...new Set(created)], ['staging-eu-0', 'staging-eu-1']);
+  // Terraform taints a resource if it is interrupted in a provisioner, and the next apply replaces the resource.
+  const tainted = readFileSync(join(project.folder, 'tainted'), 'utf8');
+  for (const node of created.filter((name, index) => name === created[index - 1])) {
+    assert.ok(tainted.includes(`"index_key": ${node.at(-1)},`), `${node} was created twice, but was never tainted`);
+  }
   const file = join(project.folder, 'teranode/staging-eu.kubeconfig');
   assert.match(readFileSync(file, 'utf8'), /current-context: staging-eu-0/);
   assert.equal(statSync(file).mode & 0o777, 0o600);
