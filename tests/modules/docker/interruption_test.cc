@@ -3,6 +3,7 @@
 
 #include <signal.h>
 
+#include "tests/engine/cli/killing.h"
 #include "tests/modules/docker/docker_project.h"
 #include "tests/support/catch.h"
 
@@ -34,7 +35,7 @@ int start_paying(const DockerProject& project, const std::string& call) {
 
 /// Returns once no client of the run is left that could forward a signal.
 void wait_for_reaper(const DockerProject& project) {
-  run_program({"sh", "-c", "flock .runbook/runs/*/children.lock true"}, project.folder.path());
+  REQUIRE(eventually([&] { return reaper_of(project.folder) == 0; }));
 }
 
 }  // namespace

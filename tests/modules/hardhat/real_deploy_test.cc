@@ -2,6 +2,7 @@
 #include <signal.h>
 
 #include "engine/base/file.h"
+#include "tests/engine/cli/killing.h"
 #include "tests/modules/hardhat/real_project.h"
 
 using namespace runbook;
@@ -22,12 +23,14 @@ bool waits_for(const RealProject& project, const std::string& word) {
   return project.read("deployments/local/.pendingTransactions").find(word) != std::string::npos;
 }
 
-/// Kills the engine while Hardhat waits for its first transaction to be mined.
+/// Kills the engine while Hardhat waits for its first transaction to be mined. Returns when the
+/// reaper has stopped Hardhat, which would otherwise record a transaction that the test mines.
 void kill_while_waiting(const RealProject& project) {
   const int pid = project.start();
   REQUIRE(eventually([&] { return waits_for(project, "nonce"); }));
   ::kill(pid, SIGKILL);
   wait_for(pid);
+  REQUIRE(eventually([&] { return reaper_of(project.folder()) == 0; }));
 }
 
 /// Makes it a package of a workspace, with its configuration in TypeScript.

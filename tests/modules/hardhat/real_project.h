@@ -45,6 +45,8 @@ class RealProject {
   std::string url = "http://127.0.0.1:1";
   std::string key = kFirstKey;
 
+  const Folder& folder() const { return folder_; }
+
  private:
   Environment environment() const {
     return {{"RPC", url}, {"KEY", key}, {"HOME", folder_.path().string()}};
