@@ -8,7 +8,6 @@
 #include "engine/base/clock.h"
 #include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/id.h"
 #include "engine/base/json_exchange.h"
 #include "engine/base/sha256_stream.h"
 #include "modules/helm/change.h"
@@ -25,30 +24,25 @@ namespace fs = std::filesystem;
 
 constexpr const char* kChartDigest = "chart_digest";
 
-void add_file(Sha256Stream& digest, const fs::path& file) {
-  try {
-    digest.add(read_file(file));
-  } catch (const Error& error) {  // .helmignore excludes the file, or helm will fail as well
-    digest.add(error.message);
-  }
-}
-
-/// Follows links to directories, as helm does.
-void add_directory(Sha256Stream& digest, const fs::path& directory, std::set<fs::path>& visited) {
+/// Adds a file or a directory tree. Follows links, as helm does. `name` is relative to the chart,
+/// so that the digest is the same in every checkout.
+void add_path(Sha256Stream& digest, const fs::path& path, const std::string& name,
+              std::set<fs::path>& visited) {
   std::error_code missing;
-  if (!visited.insert(fs::canonical(directory, missing)).second) {
-    return;
-  }
-  for (const char* pattern : {".helmignore", "**/*"}) {
-    for (const std::string& name : glob_files(directory, pattern)) {
-      const fs::path path = directory / name;
-      if (fs::is_regular_file(path, missing)) {
-        digest.add('\0' + name + '\0');
-        add_file(digest, path);
-      } else if (fs::is_symlink(path, missing) && fs::is_directory(path, missing)) {
-        add_directory(digest, path, visited);
+  try {
+    if (fs::is_regular_file(path, missing)) {
+      digest.add('\0' + name + '\0');
+      digest.add(read_file(path));
+    } else if (fs::is_directory(path, missing) &&
+               visited.insert(fs::canonical(path, missing)).second) {
+      for (const char* pattern : {".helmignore", "*"}) {
+        for (const std::string& entry : glob_files(path, pattern)) {
+          add_path(digest, path / entry, (fs::path(name) / entry).string(), visited);
+        }
       }
     }
+  } catch (const Error&) {  // .helmignore excludes the path, or helm will report it
+    digest.add('\0' + name + " is unreadable");
   }
 }
 
@@ -57,19 +51,9 @@ std::string chart_digest(Call& call) {
   const fs::path chart = call.host().root / call.text("chart");
   Sha256Stream digest;
   std::error_code missing;
-  if (fs::is_regular_file(chart, missing)) {
-    add_file(digest, chart);
-  } else if (fs::exists(chart / "Chart.yaml", missing)) {
+  if (fs::is_regular_file(chart, missing) || fs::exists(chart / "Chart.yaml", missing)) {
     std::set<fs::path> visited;
-    try {
-      add_directory(digest, chart, visited);
-    } catch (const Error& error) {
-      call.log(Stream::err,
-               "cannot check the chart for edits, so it counts as edited after an "
-               "interruption: " +
-                   error.message);
-      return new_uuid();
-    }
+    add_path(digest, chart, "", visited);
   }
   return digest.hex();
 }

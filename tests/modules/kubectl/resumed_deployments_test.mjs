@@ -240,6 +240,19 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     project.assertWork(2);
   });
 
+  test('an unreadable directory that helm ignores is not an edit of the chart', async (t) => {
+    const project = await interruptedHook(t, async (edited) => {
+      edited.write('chart/.helmignore', 'private\n');
+      await edited.sh('mkdir --mode 0 chart/private');
+      const start = edited.start.bind(edited);  // Root can otherwise read any directory.
+      edited.start = (...argv) => start('setpriv', '--bounding-set=-dac_override,-dac_read_search', ...argv);
+    });
+    await project.completeJob();
+    await project.exits(0, 'runbook resume');
+    assert.equal(await liveTag(project), '3');
+    project.assertWork(1);
+  });
+
   test('completed hooks run again after a kill that has prevented their deletion', async (t) => {
     const project = await interruptedHook(t);
     await project.completeJob();
