@@ -109,14 +109,16 @@ export class Installation {
     assert.ok(before.killed || before.exit === 0, `the released version failed: ${before.stderr}`);
     this.installCurrent();
     const [status] = await this.succeeds(['status', before.events[0].run], options);
-    if (status.state === 'ok') return before.events; // the run ended before the signal arrived
+    // A killed process may have recorded events that it has not printed.
+    const readJournal = () => this.succeeds(['show', status.run], options);
+    if (status.state === 'ok') return readJournal(); // the run ended before the signal arrived
 
     const after = await this.runbook(['resume', status.run, ...resumeArgs], options);
     const where = `run ${args[0]}, killed at event ${killAt}, RUNBOOK_SEED=${seed}`;
     assert.equal(after.exit, 0, `${where}: ${after.stderr}`);
     const finished = new Set(status.steps.filter((step) => step.state === 'ok').map((step) => step.path));
     assert.deepEqual(stepPaths(after.events).filter((path) => finished.has(path)), [], `${where}: finished steps ran again`);
-    const events = [...before.events, ...after.events];
+    const events = await readJournal();
     assert.deepEqual(repeatedCalls(events), [], `${where}: once calls were repeated`);
     return events;
   }
