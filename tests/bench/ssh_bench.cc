@@ -31,10 +31,13 @@ class Fleet {
     const std::filesystem::path source = SOURCE_FOLDER;
     std::filesystem::copy(source / "tests/bench/ssh", project_.path());
     std::filesystem::create_directory(project_.path() / "sockets");
+    // pyinfra logs in to all hosts at once. By default, sshd drops logins beyond ten.
     server_ =
         test::start_program({"setpriv", "--pdeathsig", "TERM", "sh",
                              (source / "tests/real/ssh_server.sh").string(), host_.path().string()},
-                            host_.path(), {{"RUNBOOK_REAL_CACHE", test::real_cache().string()}});
+                            host_.path(),
+                            {{"RUNBOOK_REAL_CACHE", test::real_cache().string()},
+                             {"RUNBOOK_TEST_MAX_STARTUPS", "100"}});
     if (!test::eventually([this] { return std::filesystem::exists(host_.path() / "ready"); })) {
       throw std::runtime_error("sshd did not start: " + host_.read("background.out"));
     }

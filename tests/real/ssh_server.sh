@@ -3,6 +3,7 @@
 #   sh tests/real/ssh_server.sh FOLDER
 # It lets in whoever started it, with FOLDER/key: ssh -F FOLDER/config server COMMAND. What lies in FOLDER/bin comes first
 # on the PATH of logins. Started by root, their home is FOLDER/home.
+# RUNBOOK_TEST_MAX_STARTUPS replaces the default of MaxStartups.
 set -eu
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname -- "$0")/server.sh"
@@ -37,6 +38,7 @@ PasswordAuthentication no
 KbdInteractiveAuthentication no
 StrictModes no
 UsePAM yes
+MaxStartups ${RUNBOOK_TEST_MAX_STARTUPS:-10:30:100}
 SetEnv "PATH=$folder/bin:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 Subsystem sftp internal-sftp
 EOF
