@@ -1,4 +1,6 @@
 // The module as recipes meet it: by the real program, on a stand-in of a cluster.
+#include <algorithm>
+
 #include "engine/lua/module.h"
 #include "modules/modules.h"
 #include "tests/modules/example.h"
@@ -9,6 +11,17 @@
 
 using namespace runbook;
 using namespace runbook::test;
+
+namespace {
+
+bool have_allocations_failed(const NomadProject& project) {
+  const Json allocations = project.cluster.ask("job/web/allocations");
+  return std::all_of(allocations.begin(), allocations.end(), [](const Json& allocation) {
+    return allocation.at("ClientStatus") == "failed";
+  });
+}
+
+}  // namespace
 
 TEST_CASE("A job is deployed, found as it was, changed, taken back and stopped",
           "[nomad][cluster]") {
@@ -62,6 +75,8 @@ TEST_CASE("A job that fails says why, and is tried again once it is mended", "[n
   const bool is_real = std::getenv("RUNBOOK_TEST_NOMAD") != nullptr;  // that job has no check
   CHECK((failed.err.find("failing health check: service: \"b-g\" check: nomad: Get") ==
          std::string::npos) == is_real);
+  // A replacement that has started before the fix would fail the next deployment as well.
+  REQUIRE((!is_real || eventually([&project] { return have_allocations_failed(project); })));
   project.mend();
   const Ran resumed = project.type({"resume"});
   INFO(resumed.err);
