@@ -68,12 +68,13 @@ async function ends(run) {
   assert.equal(run.exit, 0, run.out);
 }
 
-/// Kills the session once it is at a step, and goes on.
+/// Kills the session when a step starts, and resumes the run. Call it before the run can reach the step: a resumed
+/// session does not start a completed step again.
 async function killAt(site, run, step) {
   await eventually(`it is at ${step}`, () => run.exit !== undefined || run.out.includes(`running     ${step}`));
   run.child.kill('SIGKILL');
   await run.ended;
-  assert.equal(run.exit, 'killed', run.out);
+  assert.equal(run.exit, 'killed', `the session exited with ${run.exit} before the kill at "${step}":\n${run.out}`);
   return session(site, 'resume', '@last');
 }
 
@@ -144,9 +145,11 @@ test('a cluster of generation C is made by OpenTofu in a new account, with the l
   const file = '../ours/clusters/infra/production/default.nix';
   site.write(file, site.read(file).replace('amis = {', `amis = { us-east-2 = "${elsewhere}";`));
   run = session(site, 'resume', '@last');
-  await startServers(t, site);
+  // The run needs the servers only after these two steps, so it can pass both while the servers start.
+  const serving = startServers(t, site);
   run = await killAt(site, run, 'apply core');
   run = await killAt(site, run, 'switch the configuration/core-1');
+  await serving;
   run = await killAt(site, run, 'sign the vault intermediate CA');
   await ends(run);
   isWhole(site);
