@@ -25,10 +25,10 @@ test('what somebody approves is made once, through kills, and the kubeconfig is 
   const project = new Kubernetes(t);
   mkdirSync(join(project.folder, 'infra'));
   writeFileSync(join(project.folder, 'infra/main.tf'), modules);
-  // Lists the tainted resources before each terraform command.
+  // Lists the index and the ID of each tainted resource before each terraform command.
   const terraform = project.does('sh', ['-c', 'command -v terraform']).trim();
   const state = join(project.folder, 'infra/terraform.tfstate.d/staging-eu/terraform.tfstate');
-  const wrapper = `#!/bin/sh\ngrep -s -B1 '"tainted"' ${state} >>${project.folder}/tainted\nexec ${terraform} "$@"\n`;
+  const wrapper = `#!/bin/sh\ngrep -s -B1 -A3 '"tainted"' ${state} >>${project.folder}/tainted\nexec ${terraform} "$@"\n`;
   writeFileSync(join(project.folder, 'terraform'), wrapper, { mode: 0o755 });
   const words = ['-p', 'modules=infra', '-p', 'environment=staging', '-p', 'region=eu', '-p', 'vars={"nodes": 2}'];
 
@@ -44,8 +44,10 @@ test('what somebody approves is made once, through kills, and the kubeconfig is 
   assert.deepEqual([...new Set(created)], ['staging-eu-0', 'staging-eu-1']);
   // Terraform taints a resource if it is interrupted in a provisioner, and the next apply replaces the resource.
   const tainted = readFileSync(join(project.folder, 'tainted'), 'utf8');
-  for (const node of created.filter((name, index) => name === created[index - 1])) {
-    assert.ok(tainted.includes(`"index_key": ${node.at(-1)},`), `${node} was created twice, but was never tainted`);
+  for (const node of new Set(created)) {
+    const times = created.filter((name) => name === node).length;
+    const taints = new Set(tainted.match(new RegExp(`"index_key": ${node.at(-1)},[^]*?"id": ".+"`, 'g'))).size;
+    assert.ok(times <= 1 + taints, `${node} was created ${times} times, but tainted ${taints} times`);
   }
   const file = join(project.folder, 'teranode/staging-eu.kubeconfig');
   assert.match(readFileSync(file, 'utf8'), /current-context: staging-eu-0/);
