@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { runbook } from '../../conformance/project.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
 import { HOST, IMAGE, Site, kill, runIn, startDatabase } from './kubernetes.mjs';
-import { startChain } from './payments.mjs';
+import { finishPayments, startChain } from './payments.mjs';
 
 const CONCURRENCY = 10;
 const RUNS = Math.max(CONCURRENCY, Number(process.env.RUNBOOK_SHARE ?? 100));
@@ -41,7 +41,8 @@ test(`${RUNS} runs with random kills finish, and make each payment once (seed ${
     for (const number of numbers) {
       const follower = site.project.start(runbook, 'run', 'payments.lua', ...chain.batch({ count: 6 }), '--on', 'prod');
       kills[await injectFault(site, follower, number)]++;
-      const { code, output } = await follower.ended;
+      const resume = () => site.project.start(runbook, 'resume', runIn(follower.output));
+      const { code, output } = await finishPayments(t, follower, resume);
       if (code !== 0) failures.push(output);
     }
   }));

@@ -9,6 +9,7 @@ import { runbook } from '../../conformance/project.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
 import { allocations, api, waitForAllocation } from './nomad.mjs';
 import { DRIVERS, kill, runIn, Site } from './nomad_site.mjs';
+import { finishPayments } from './payments.mjs';
 
 const CONCURRENCY = 10;
 const PAYMENTS = 4;
@@ -36,12 +37,13 @@ test(`${RUNS} runs with random kills finish, and make each payment once (seed ${
   const kills = { engine: 0, task: 0, missed: 0 };
   const failures = [];
   const numbers = Array(RUNS).keys();
+  const follow = (...args) => alice.start('timeout', '-s', 'KILL', '600', runbook, ...args);
 
   await Promise.all(Array.from({ length: CONCURRENCY }, async () => {
     for (const number of numbers) {
-      const follower = alice.start('timeout', '-s', 'KILL', '600', runbook, 'run', 'payments.lua', ...chain.batch({ count: PAYMENTS }), '--on', 'prod');
+      const follower = follow('run', 'payments.lua', ...chain.batch({ count: PAYMENTS }), '--on', 'prod');
       kills[await injectFault(follower, number)]++;
-      const { code, output } = await follower.ended;
+      const { code, output } = await finishPayments(t, follower, () => follow('resume', runIn(follower.output)));
       if (code !== 0) failures.push(output);
     }
   }));

@@ -76,6 +76,19 @@ class Chain {
   }
 }
 
+/**
+ * Waits for `follower`, and returns the run's last result. Concurrent runs take turns with the payer's nonce, and on an
+ * overloaded machine a turn can take longer than a run waits. `resume` then starts the command that the error suggests.
+ */
+export async function finishPayments(t, follower, resume) {
+  let result = await follower.ended;
+  for (let left = 3; left > 0 && result.code === 20 && result.output.includes('cannot reserve a nonce'); left--) {
+    t.diagnostic('resuming a run that timed out waiting for a nonce (RB1014)');
+    result = await resume().ended;
+  }
+  return result;
+}
+
 /** Starts anvil on an address of this machine. It has a chain ID of its own, and ends with test `t`. */
 export async function startChain(t, host = '127.0.0.1') {
   const packages = join(top, 'examples/node_modules/@foundry-rs');
