@@ -16,9 +16,8 @@ namespace {
 
 bool have_allocations_failed(const NomadProject& project) {
   const Json allocations = project.cluster.ask("job/web/allocations");
-  return std::all_of(allocations.begin(), allocations.end(), [](const Json& allocation) {
-    return allocation.at("ClientStatus") == "failed";
-  });
+  const auto has_failed = [](const Json& one) { return one.at("ClientStatus") == "failed"; };
+  return !allocations.empty() && std::all_of(allocations.begin(), allocations.end(), has_failed);
 }
 
 }  // namespace
