@@ -31,7 +31,7 @@ class Fleet {
     const std::filesystem::path source = SOURCE_FOLDER;
     std::filesystem::copy(source / "tests/bench/ssh", project_.path());
     std::filesystem::create_directory(project_.path() / "sockets");
-    // pyinfra logs in to all hosts at once. By default, sshd drops logins beyond ten.
+    // pyinfra logs in to all hosts at once. By default, sshd may drop logins beyond ten.
     server_ =
         test::start_program({"setpriv", "--pdeathsig", "TERM", "sh",
                              (source / "tests/real/ssh_server.sh").string(), host_.path().string()},
