@@ -9,6 +9,8 @@ const top = fileURLToPath(new URL('../../..', import.meta.url));
 
 /// A cluster of this name in a region of its own, with clients in another one, and the project that prepares it.
 export class Account {
+  env = {};
+
   constructor(aws, name, region, other) {
     Object.assign(this, { aws, name, region, other, project: join(aws.folder, name) });
     mkdirSync(this.project);
@@ -17,7 +19,7 @@ export class Account {
 
   /// { child, out, exit }: what runbook has said until now, and its exit code once it has ended.
   runbook(...words) {
-    const env = { ...process.env, HOME: this.aws.folder, ...this.aws.environment };
+    const env = { ...process.env, HOME: this.aws.folder, ...this.aws.environment, ...this.env };
     const child = spawn(join(top, 'build/runbook'), [...words, '--output', 'plain'], { cwd: this.project, env });
     const run = { child, out: '' };
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (run.out += text));
@@ -87,6 +89,12 @@ export class Account {
     assert.deepEqual(ids, [found[1]]);
     assert.equal(statSync(file).mode & 0o777, 0o600);
     const words = ['-rlF', '--exclude=secrets.json*', found[2], join(this.project, '.runbook')];
-    assert.equal(String(spawnSync('grep', words).stdout), '');
+    const copies = String(spawnSync('grep', words).stdout).split('\n').filter(Boolean);
+    // Only a CI job saves the credentials file, so that a resume in a new checkout can restore it.
+    assert.equal(copies.length, this.env.CI ? 1 : 0, copies.join('\n'));
+    for (const copy of copies) {
+      assert.match(copy, /\/files\/edits-\d+$/);
+      assert.equal(statSync(copy).mode & 0o777, 0o600);
+    }
   }
 }

@@ -34,6 +34,7 @@ async function ends(run, exit = 0) {
 
 test('an account is prepared, though AWS hears late of a new user; run again nothing changes', async () => {
   const ada = new Account(aws, 'ada', 'eu-west-3', 'us-west-2');
+  ada.env.CI = 'true';
   aws.tell({ takes: { iam: 3600 } });
   const first = ada.prepare();
   const isExplained = () => /a newly created principal is not visible to KMS yet/.test(first.out);
