@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 
-import { Project, runbook } from '../conformance/project.mjs';
+import { Project, runbook } from '../support/project.mjs';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 5);
 const BYTES = Number(process.env.MEGABYTES ?? 2000) * 1e6;

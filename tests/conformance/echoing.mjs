@@ -2,8 +2,8 @@
 // A mock that receives the secret appends the name of the current case (the file `case`) to the file `received`.
 import { appendFileSync } from 'node:fs';
 
-import { KUBECONFIG } from './project.mjs';
-import { listen } from './traps.mjs';
+import { KUBECONFIG } from '../support/project.mjs';
+import { listen } from '../support/traps.mjs';
 
 /** A test secret repeats this marker every few characters, so a leaked part of the secret is found too. */
 export const MARKER = 'Zq8kXv7w';

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { Project, runbook, waitUntil } from './project.mjs';
+import { Project, runbook } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 import { fundAccount, start as startAnvil } from './systems/eth.mjs';
-import { effect, hold, trapRequest } from './traps.mjs';
+import { effect, hold, trapRequest } from '../support/traps.mjs';
 
 const EXIT_UNKNOWN = 11;
 const CONCURRENT = { concurrency: 4 };

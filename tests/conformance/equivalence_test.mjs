@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, cache, runbook } from './project.mjs';
+import { Project, cache, runbook } from '../support/project.mjs';
 
 const PATH = `${join(cache, 'bin')}:${process.env.PATH}`;
 const selected = new RegExp(process.env.CONFORMANCE_CASES ?? '');

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 
-import { runbook, waitUntil } from './project.mjs';
+import { runbook } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 
 const EXIT_UNKNOWN = 11;
 

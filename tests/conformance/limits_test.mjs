@@ -4,9 +4,9 @@ import { readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, runbook, top } from './project.mjs';
+import { Project, runbook, top } from '../support/project.mjs';
 import { sampled } from '../support/share.mjs';
-import { listen } from './traps.mjs';
+import { listen } from '../support/traps.mjs';
 
 const MIB = 1 << 20;
 const ULIMIT = 'ulimit -v 1572864; ulimit -t 20'; // 1.5 GiB of address space, and CPU seconds

@@ -1,5 +1,5 @@
 // A mock kubectl whose ConfigMap has credentials, and a recipe that uses them before and after a gate.
-import { KUBECONFIG } from './project.mjs';
+import { KUBECONFIG } from '../support/project.mjs';
 
 export const DATA = {
   apiKey: 'sk-live-4711',

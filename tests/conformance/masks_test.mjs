@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { CLUSTER, CREDENTIALS, DATA, RECIPE, installKubectl } from './live_config.mjs';
-import { Project } from './project.mjs';
+import { Project } from '../support/project.mjs';
 
 function projectFor(t, recipe) {
   const project = new Project(t);

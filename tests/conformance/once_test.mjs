@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import test from 'node:test';
 
 import { checkInterruption, interruptions, pressCtrlC } from './interruptions.mjs';
-import { Project, declarations } from './project.mjs';
+import { Project, declarations } from '../support/project.mjs';
 import { sampled } from '../support/share.mjs';
 
 const WITHOUT_ROW = {

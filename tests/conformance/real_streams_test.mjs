@@ -6,7 +6,8 @@ import { test } from 'node:test';
 
 import { startHost } from '../modules/ssh/planning.mjs';
 import { startPostgres } from '../support/postgres.mjs';
-import { cache, Project, runbook, waitUntil } from './project.mjs';
+import { cache, Project, runbook } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 import { assertCopied, HOLD, writeRecipe } from './streams.mjs';
 import * as docker from './systems/docker.mjs';
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { Project } from './project.mjs';
+import { Project } from '../support/project.mjs';
 import { fundAccount, rpc, start } from './systems/eth.mjs';
 
 /** Runs a step that fails after its once call, edits the recipe, and checks that the resume replays the call. */

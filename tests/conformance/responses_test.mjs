@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 
-import { Project } from './project.mjs';
+import { Project } from '../support/project.mjs';
 
 /** A project whose step can call `url`. Every response has the JSON text `member`. */
 async function projectFor(t, member, body) {

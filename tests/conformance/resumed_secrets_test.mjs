@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import test from 'node:test';
 
-import { Project, runbook, waitUntil } from './project.mjs';
+import { Project, runbook } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 
 const VALUE = 'hunter2-first';
 const ROTATED = 'hunter2-second';

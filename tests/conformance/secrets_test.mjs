@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { FORMS, MARKER, installEchoingTools, startEchoingServer } from './echoing.mjs';
-import { Project, declarations } from './project.mjs';
+import { Project, declarations } from '../support/project.mjs';
 import { secretCalls } from './secret_calls.mjs';
 import { sampled } from '../support/share.mjs';
 

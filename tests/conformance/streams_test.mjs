@@ -4,7 +4,8 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { declarations, Project, runbook, top, waitUntil } from './project.mjs';
+import { declarations, Project, runbook, top } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 import { assertCopied, HOLD, writeRecipe } from './streams.mjs';
 
 function create(t, source) {

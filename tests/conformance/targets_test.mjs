@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import test from 'node:test';
 
 import { TerminalRun } from '../support/terminal_run.mjs';
-import { KUBECONFIG, Project } from './project.mjs';
+import { KUBECONFIG, Project } from '../support/project.mjs';
 import { fundAccount, start as startAnvil } from './systems/eth.mjs';
 
 /** A project whose kubectl prints `kubeconfig.json`, and whose terraform logs its workspace. */

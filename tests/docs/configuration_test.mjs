@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { runbook } from '../conformance/project.mjs';
+import { runbook } from '../support/project.mjs';
 import { emptyProject, manualPages, parse, read } from './pages.mjs';
 
 const UNKNOWN = { zzzzzzzz: 1 };

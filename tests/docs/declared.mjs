@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 
-import { runbook } from '../conformance/project.mjs';
+import { runbook } from '../support/project.mjs';
 import { read } from './pages.mjs';
 
 export function output(...args) {

@@ -7,7 +7,8 @@ import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
 
-import { runbook, top, waitUntil } from '../conformance/project.mjs';
+import { runbook, top } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 import { manualPages, parse, read, updating, write } from './pages.mjs';
 import { missingLines } from './transcript.mjs';
 

@@ -6,7 +6,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { runbook } from '../conformance/project.mjs';
+import { runbook } from '../support/project.mjs';
 import { languageWords } from './language.mjs';
 import { anchors, emptyProject, read } from './pages.mjs';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { runbook, top } from '../conformance/project.mjs';
+import { runbook, top } from '../support/project.mjs';
 import { anchors, links, manualPages, markdownFiles, parse, read } from './pages.mjs';
 
 /** The page that explains each term that readers search for. */

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { runbook, top } from '../conformance/project.mjs';
+import { runbook, top } from '../support/project.mjs';
 import { modulePage, modules, output } from './declared.mjs';
 import { emptyProject, markdownFiles, parse, read, updating, write } from './pages.mjs';
 

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { top } from '../conformance/project.mjs';
+import { top } from '../support/project.mjs';
 
 /** True if the tests should rewrite stale parts of the manual instead of failing. */
 export const updating = process.env.UPDATE_DOCS !== undefined;

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, top } from '../conformance/project.mjs';
+import { Project, top } from '../support/project.mjs';
 
 const source = (path) => readFileSync(join(top, path), 'utf8');
 

@@ -2,7 +2,7 @@
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
 
-import { Project, runbook, top } from '../conformance/project.mjs';
+import { Project, runbook, top } from '../support/project.mjs';
 
 /** Runs shell commands as CTest tests, and returns the exit status and the report. */
 async function runSuite(t, commands, { files = {}, properties = '' } = {}) {

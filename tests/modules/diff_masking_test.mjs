@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../conformance/project.mjs';
+import { Project } from '../support/project.mjs';
 import { assertMasked, diffSamples } from './diff_samples.mjs';
 import { plan } from './ssh/planning.mjs';
 

@@ -4,7 +4,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { createServer } from 'node:http';
-import { Project, runbook, waitUntil } from '../conformance/project.mjs';
+import { Project, runbook } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 
 export const sha256 = (bytes) => createHash('sha256').update(bytes).digest('hex');
 export const FILE = randomBytes(300_000);

@@ -5,7 +5,8 @@ import * as fs from 'node:fs';
 import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runbook, waitUntil } from '../conformance/project.mjs';
+import { runbook } from '../support/project.mjs';
+import { waitUntil } from '../support/wait.mjs';
 import { CUT, DownloadProject, FILE, OTHER, PART, VERIFIED, send, sha256 } from './download_project.mjs';
 
 const hangsOnce = (request, response, count) => send(request, response, { stop: count === 0 && 'hang' });

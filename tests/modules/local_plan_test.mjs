@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { Project } from '../conformance/project.mjs';
+import { Project } from '../support/project.mjs';
 
 const MODULES = ['fs', 'template', 'process', 'http', 'jsonrpc', 'service', 'crypto'];
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { cache } from '../conformance/project.mjs';
+import { cache } from '../support/project.mjs';
 import { startPostgres } from '../support/postgres.mjs';
 import { RecipeProject, pattern } from '../support/recipe_project.mjs';
 

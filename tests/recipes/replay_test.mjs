@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Project, runbook, top } from '../conformance/project.mjs';
+import { Project, runbook, top } from '../support/project.mjs';
 
 /** Returns the Lua files below a directory of the repository, without tests. */
 function luaFiles(directory) {

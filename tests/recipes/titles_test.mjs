@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, top } from '../conformance/project.mjs';
+import { Project, top } from '../support/project.mjs';
 
 function luaSources(directory) {
   return fs.readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 
-import { Project, runbook } from '../conformance/project.mjs';
+import { Project, runbook } from './project.mjs';
 
 /** Supports properties, strings, ==, !=, &&, || and the status functions. Without one of those, `if` implies success(). */
 function evaluate(expression, contexts) {

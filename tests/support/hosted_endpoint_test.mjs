@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project, waitUntil } from '../conformance/project.mjs';
+import { Project } from './project.mjs';
+import { waitUntil } from './wait.mjs';
 import { rpc, start } from '../conformance/systems/eth.mjs';
 import { startHostedEndpoint } from './hosted_endpoint.mjs';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 
-import { cache } from '../conformance/project.mjs';
+import { cache } from './project.mjs';
 
 // moto ignores MessageType=DIGEST and hashes the digest again, so its signatures recover to the wrong address.
 const SERVER = `

@@ -1,7 +1,7 @@
 // Real PostgreSQL for tests of the shared store. Install it with `sh tests/real/setup.sh postgres`.
 //
 //   const db = await startPostgres(t);         a server that ends with test `t`, even if the test is killed
-//   const a = db.checkout(t, 'alice');         a fresh Project (tests/conformance/project.mjs) that uses the server
+//   const a = db.checkout(t, 'alice');         a fresh Project (tests/support/project.mjs) that uses the server
 //   await a.runbook('run', 'deploy.lua');
 //
 // To share a server among the tests of a file, pass `{ after }` from node:test as `t` at the top level, and give each
@@ -37,7 +37,7 @@ import { once } from 'node:events';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { Project, runbook } from '../conformance/project.mjs';
+import { Project, runbook } from './project.mjs';
 import { Proxy } from './postgres_proxy.mjs';
 import { Server } from './postgres_server.mjs';
 

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { cache, waitUntil } from '../conformance/project.mjs';
+import { cache } from './project.mjs';
+import { waitUntil } from './wait.mjs';
 
 const UNPACKED = join(cache, 'debian/postgres');
 const PROGRAMS = 'usr/lib/postgresql/15/bin';

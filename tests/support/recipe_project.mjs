@@ -1,7 +1,7 @@
 // A project with one recipe, and an operator who follows the commands that runbook prints.
 import assert from 'node:assert/strict';
 
-import { Project, cache, runbook } from '../conformance/project.mjs';
+import { Project, cache, runbook } from './project.mjs';
 import { parse, read } from '../docs/pages.mjs';
 
 /** Returns the recipe of this name in docs/deployment-patterns.md. */

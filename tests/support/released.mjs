@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { cache, top } from '../conformance/project.mjs';
+import { cache, top } from './project.mjs';
 
 const script = readFileSync(join(top, 'tests/real/released.sh'), 'utf8');
 const commitOf = (variable) => process.env.RUNBOOK_RELEASED || new RegExp(`^${variable}=(\\w+)$`, 'm').exec(script)[1];

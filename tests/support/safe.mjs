@@ -2,7 +2,8 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-import { cache, waitUntil } from '../conformance/project.mjs';
+import { cache } from './project.mjs';
+import { waitUntil } from './wait.mjs';
 import { start as startAnvil } from '../conformance/systems/eth.mjs';
 
 export const packages = join(cache, 'safe/node_modules');

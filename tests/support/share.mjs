@@ -1,8 +1,12 @@
 // Selects the cases of a long test: RUNBOOK_SHARE percent of them, chosen by RUNBOOK_SEED. share.h does the same in C++.
 import { test } from 'node:test';
 
+import { seed } from './random.mjs';
+
 const stride = Math.floor(100 / Math.min(Math.max(Number(process.env.RUNBOOK_SHARE ?? 100), 1), 100));
-const seed = Number(process.env.RUNBOOK_SEED ?? 1);
+
+/** The number of times that a test kills a run: RUNBOOK_KILLS, or else the test's own number. */
+export const killCount = (usual) => Number(process.env.RUNBOOK_KILLS ?? usual);
 
 /** Returns the selected cases: at least one, unless the list is empty. */
 export function sampled(cases) {

@@ -1,7 +1,8 @@
 // Runs runbook in a tmux terminal, and answers its prompts.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { runbook, waitUntil } from '../conformance/project.mjs';
+import { runbook } from './project.mjs';
+import { waitUntil } from './wait.mjs';
 
 export class TerminalRun {
   static #count = 0;

@@ -5,7 +5,7 @@ import http from 'node:http';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 import { largeRun } from '../../engine/cli/report_runs.mjs';
 import { launchChromium } from '../../engine/report/chromium.mjs';
 import { serve, servedJob, startJob, status, writeJob } from '../../engine/web/server.mjs';

@@ -1,8 +1,8 @@
 // The real AWS CLI against moto, a mock of AWS.
 import { join } from 'node:path';
 
-import { cache } from '../project.mjs';
-import { trapRequest } from '../traps.mjs';
+import { cache } from '../../support/project.mjs';
+import { trapRequest } from '../../support/traps.mjs';
 
 export const isReal = true;
 export const seconds = 8;

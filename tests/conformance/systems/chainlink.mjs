@@ -1,8 +1,8 @@
 // The mock Chainlink node of examples/demo/chainlink, which counts its writes.
 import { dirname, join } from 'node:path';
 
-import { runbook } from '../project.mjs';
-import { trapRequest } from '../traps.mjs';
+import { runbook } from '../../support/project.mjs';
+import { trapRequest } from '../../support/traps.mjs';
 
 const MOCK = join(dirname(runbook), 'mock-chainlink-node');
 

@@ -4,8 +4,8 @@ import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { release } from '../interruptions.mjs';
-import { KUBECONFIG, top } from '../project.mjs';
-import { effect, trapTool } from '../traps.mjs';
+import { KUBECONFIG, top } from '../../support/project.mjs';
+import { effect, trapTool } from '../../support/traps.mjs';
 
 const ledger = (project) => () => project.lines('ledger').length;
 

@@ -3,8 +3,8 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 
 import { release } from '../interruptions.mjs';
-import { cache } from '../project.mjs';
-import { effect } from '../traps.mjs';
+import { cache } from '../../support/project.mjs';
+import { effect } from '../../support/traps.mjs';
 
 export const isReal = true;
 export const seconds = 4;

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { top } from '../project.mjs';
-import { trapRequest } from '../traps.mjs';
+import { top } from '../../support/project.mjs';
+import { trapRequest } from '../../support/traps.mjs';
 
 export async function rpc(url, method, ...params) {
   const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });

@@ -2,8 +2,8 @@
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { cache, top } from '../project.mjs';
-import { effect, trapRequest } from '../traps.mjs';
+import { cache, top } from '../../support/project.mjs';
+import { effect, trapRequest } from '../../support/traps.mjs';
 import { fundAccount } from './eth.mjs';
 
 export { start } from './eth.mjs';

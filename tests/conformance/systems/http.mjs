@@ -1,6 +1,6 @@
 // Primitives that send a request of the recipe's own. The server counts the requests that it has carried out.
 import { release } from '../interruptions.mjs';
-import { listen, trapRequest } from '../traps.mjs';
+import { listen, trapRequest } from '../../support/traps.mjs';
 import { loseRunFiles } from './commands.mjs';
 
 /** Responds to a JSON-RPC request or batch in kind, and to any other request with an empty object. */

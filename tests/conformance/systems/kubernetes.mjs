@@ -2,8 +2,8 @@
 // deploys with the real helm.
 import { join } from 'node:path';
 
-import { cache } from '../project.mjs';
-import { effect, trapTool } from '../traps.mjs';
+import { cache } from '../../support/project.mjs';
+import { effect, trapTool } from '../../support/traps.mjs';
 
 export const isReal = true;
 export const seconds = 4;

@@ -1,8 +1,8 @@
 // The real nix, offline, with a flake whose program writes the ledger.
 import { join } from 'node:path';
 
-import { cache } from '../project.mjs';
-import { effect } from '../traps.mjs';
+import { cache } from '../../support/project.mjs';
+import { effect } from '../../support/traps.mjs';
 
 export const isReal = true;
 export const seconds = 3;

@@ -1,6 +1,6 @@
 // A real Nomad agent. Each case has a job of its own, whose versions count the changes.
-import { trapRequest } from '../traps.mjs';
-import { waitUntil } from '../project.mjs';
+import { trapRequest } from '../../support/traps.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 export const isReal = true;
 export const seconds = 2;

@@ -1,5 +1,5 @@
 // A real Safe on anvil, with a mock of the Transaction Service. The owners execute each proposal at once.
-import { trapRequest } from '../traps.mjs';
+import { trapRequest } from '../../support/traps.mjs';
 
 export const isReal = true;
 export const seconds = 3;

@@ -1,6 +1,6 @@
 // A real sshd on this machine, one for each case, so that a case can break it.
 import { release } from '../interruptions.mjs';
-import { effect } from '../traps.mjs';
+import { effect } from '../../support/traps.mjs';
 
 export const isReal = true;
 export const seconds = 2;

@@ -1,8 +1,8 @@
 // The real terraform with local state. Provisioners write the ledger.
 import { join } from 'node:path';
 
-import { cache } from '../project.mjs';
-import { trapTool } from '../traps.mjs';
+import { cache } from '../../support/project.mjs';
+import { trapTool } from '../../support/traps.mjs';
 
 export const isReal = true;
 export const seconds = 4;

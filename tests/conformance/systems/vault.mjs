@@ -1,5 +1,5 @@
 // A real Vault. The versions of a secret count the writes.
-import { trapRequest } from '../traps.mjs';
+import { trapRequest } from '../../support/traps.mjs';
 
 export const isReal = true;
 

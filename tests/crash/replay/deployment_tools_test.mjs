@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, cache, top } from '../../conformance/project.mjs';
+import { Project, cache, top } from '../../support/project.mjs';
 import { asks, assertFiles, exits, failAndRepair, prepare, reuseAll, startOver } from './session.mjs';
 
 const PATH = `${join(cache, 'bin')}:${process.env.PATH}`;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
 import { Random, generatePlan, generateRecipe, recipeText } from './generator.mjs';
 import { runTrial } from './trial.mjs';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
 import { PRIVATE, PRIVATE_STEP, SECRET } from './private_data.mjs';
 import { asks, assertFiles, exits, failAndRepair, prepare, reuseAll } from './session.mjs';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 // Every session syncs files, which is slow on a disk.
 if (fs.existsSync('/dev/shm')) process.env.TMPDIR = '/dev/shm';

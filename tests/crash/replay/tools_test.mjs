@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, cache, top } from '../../conformance/project.mjs';
+import { Project, cache, top } from '../../support/project.mjs';
 import { fundAccount, rpc, start as startAnvil } from '../../conformance/systems/eth.mjs';
 import { asks, assertFiles, create, exits, failAndRepair, prepare, reuseAll, session } from './session.mjs';
 

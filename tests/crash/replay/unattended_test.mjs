@@ -1,5 +1,5 @@
 // Unattended recipes end as they do with the released version, without a question.
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { testUnattendedRecipes } from './unattended.mjs';
 
 testUnattendedRecipes(runbook);

@@ -1,7 +1,7 @@
 // check, doctor and typed step paths follow the calls of run_recipe. check also knows the options of a rolling change.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 function projectWith(t, files) {
   const project = new Project(t);

@@ -1,7 +1,7 @@
 // check warns about steps that may end differently when they are resumed. `--!` marks each line with a warning.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 const PRELUDE = `local fs, process, state, crypto = require 'fs', require 'process', require 'state', require 'crypto'
 local cluster = require('kubectl').cluster { context = 'test' }

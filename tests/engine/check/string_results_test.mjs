@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 const CASES = [
   ["return web:write('a', 'b').changed", /ssh.write returns a string[^]*details = true/],

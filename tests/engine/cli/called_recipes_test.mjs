@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 async function exits(project, code, ...args) {
   const ran = await project.runbook(...args);

@@ -1,5 +1,5 @@
 // A Git repository whose commands run as CI jobs do: each in a fresh clone, with the store outside it.
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 export const GITHUB_JOB = {
   GITHUB_ACTIONS: 'true', GITHUB_ACTOR: 'carol', GITHUB_RUN_ID: '77123',

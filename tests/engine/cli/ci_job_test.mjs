@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { serve } from '../web/server.mjs';
 import { GITHUB_JOB, Repository } from './checkouts.mjs';
 

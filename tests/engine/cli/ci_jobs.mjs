@@ -1,7 +1,7 @@
 // A Git repository whose runs are executed by CI jobs, each in a fresh clone at the same path.
 import assert from 'node:assert/strict';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 const PRELUDE = `local fs, process = require 'fs', require 'process'
 local sh = process.sh

@@ -1,7 +1,8 @@
 // What a session records about its context, and what the next one keeps or reports.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { expectExit } from '../cluster/manual_cluster.mjs';
 import { serve, startJob, status, writeJob } from '../web/server.mjs';
 

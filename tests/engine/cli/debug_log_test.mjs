@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 const TOKEN = 'hunter-two-secret';
 const COMMAND = "step('say', function() return require('process').run { 'sh', '-c', 'echo ${RUNBOOK_LOG:-unset} >seen' } end)";

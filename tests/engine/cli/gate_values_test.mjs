@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { describe, test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
 const READ = "step('read', function() return tonumber(fs.read 'amount') end)";

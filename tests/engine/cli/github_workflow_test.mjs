@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cache, Project, runbook, top, waitUntil } from '../../conformance/project.mjs';
+import { cache, Project, runbook, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { GitHub } from '../../support/github_actions.mjs';
 import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
 import { COMMIT } from './checkouts.mjs';

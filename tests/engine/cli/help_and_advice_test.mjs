@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { expectExit } from '../cluster/manual_cluster.mjs';
 

@@ -1,7 +1,7 @@
 // A resume in another working directory compares the files that steps have left, and the recipe's sources.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 /** A repository in `origin`, with a first checkout in `a`. Recipes append to the shared file `effects` with `did(text)`. */
 async function checkout(t, files) {

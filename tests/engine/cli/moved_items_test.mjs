@@ -1,7 +1,7 @@
 // A finished item of `each` whose key contains a path must not run again after the project has moved.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 /** Runs a loop over one key in old/NAME until a gate, and moves the project to new/NAME. */
 async function movedRun(t, name, recipe, key) {

@@ -1,6 +1,7 @@
 // A project with a nightly recipe, and a profile `prod` whose notifications are collected in a file.
 import assert from 'node:assert/strict';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 export const ALL_EVENTS = '[failed, waiting, unknown, timed_out, not_started, blocked, crashed, succeeded]';
 

@@ -1,7 +1,7 @@
 // A month of cron: the job fails on two nights, and is killed inside a once call on a third.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { NightlyProject, night } from './nightly_project.mjs';
 
 const DAYS = Array.from({ length: 31 }, (_, i) => `2026-12-${String(i + 1).padStart(2, '0')}`);

@@ -1,7 +1,7 @@
 // Common operator mistakes: each is reported, and the command in the hint resolves it.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 /** Runs a shell command in `directory`, checks its exit code, and returns its output. */
 async function exits(project, code, command, directory = '.') {

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 const HEAD = "local fs, json, process, state = require 'fs', require 'json', require 'process', require 'state'\n";
 const UNKNOWN = '(known after the run)';

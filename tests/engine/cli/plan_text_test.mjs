@@ -1,7 +1,7 @@
 // What people read in a plan: the dangerous calls first, and the rest in short. plan_test.mjs has the engine's rules.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 const HEAD = "local fs, process = require 'fs', require 'process'\n";
 const DIFF = "step('configure', function() fs.write('conf', 'port = 1\\n') end)\n";

@@ -1,7 +1,7 @@
 // A run whose calls and results contain project paths is resumed at another path.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 /** Runs runbook in a directory of the scratch project, and returns its output. */
 async function exits(project, code, directory, ...args) {

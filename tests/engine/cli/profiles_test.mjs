@@ -1,7 +1,8 @@
 // runbook.yaml and --profile. PROFILE_CASES sets the number of damaged files in the property test.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 async function exits(project, code, ...args) {
   const ran = await project.runbook(...args);

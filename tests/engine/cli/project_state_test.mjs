@@ -1,7 +1,7 @@
 // Things that outlive a run: keys of the project state, services, and locks.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 async function exits(project, code, ...args) {
   const ran = await project.start(runbook, ...args).ended;

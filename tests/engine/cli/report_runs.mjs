@@ -1,6 +1,6 @@
 // Runs for the tests of `runbook report`, with and without a browser.
 import assert from 'node:assert/strict';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 export const TOKEN = 'hunter2-s3cr3t-value';
 export const MARKUP = '<img src=x onerror=alert(1)> **bold** [link](x) @octocat | `a` ``` "q" &amp;';

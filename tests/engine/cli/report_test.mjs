@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { exits, failedRollout, largeRun, TOKEN, untidyRun } from './report_runs.mjs';
 
 const markdown = (project, ...args) => exits(project, 0, 'report', '--format', 'markdown', ...args);

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 /** Returns the options of a test that needs this program. */
 function needs(program) {

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Project, waitUntil } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
 function projectWith(t, recipe, env) {

@@ -1,7 +1,7 @@
 // Loops after an unknown outcome, a conflict, a failed canary, or a failed item that has left the list.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 async function exits(project, code, ...args) {
   const ran = await project.runbook(...args);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 const RECIPE = `step('a', function() require('fs').write { path = 'effect', content = 'x' } end)`;
 

@@ -1,7 +1,7 @@
 // The commands in hints: they fit the session, and keep its options and the recipe's advice.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 test("a plan keeps a recipe's advice, and suggests no resume", async (t) => {
   const project = new Project(t);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { waitUntil } from '../../conformance/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { sampledTest } from '../../support/share.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { CONTINUE, serve, status } from '../web/server.mjs';

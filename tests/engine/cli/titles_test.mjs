@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import test from 'node:test';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { serve, status } from '../web/server.mjs';
 

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 const WARNING = /^warning: run \S+ is unfinished, and its state may be lost .*docs\/shared-state\.md$/m;
 

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { olderProgram, releasedProgram } from '../../support/released.mjs';
 import { COMMIT, GITHUB_JOB } from '../cli/checkouts.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';

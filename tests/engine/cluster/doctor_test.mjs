@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { offlineConfiguration, printedPolicy } from './policy.mjs';
 
 const kubernetes = { context: 'prod', namespace: 'ops' };

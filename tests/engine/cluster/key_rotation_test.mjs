@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { STATE_KEY as OLD } from '../../support/postgres.mjs';
 import { isFormat2Release, olderProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-import { top } from '../../conformance/project.mjs';
+import { top } from '../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
 import { PAYER_KEY, PAYMENTS } from './payments.mjs';
 import { printedPolicy } from './policy.mjs';

@@ -5,7 +5,7 @@ import { createHash, randomInt } from 'node:crypto';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
 import { HOST, IMAGE, Site, kill, runIn, startDatabase } from './kubernetes.mjs';
 import { finishPayments, startChain } from './payments.mjs';

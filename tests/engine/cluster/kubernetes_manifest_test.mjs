@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 
 const CLUSTER = { name: 'prod', kubernetes: { context: 'prod', namespace: 'ops' }, image: 'runbook:1', grace_seconds: 660 };
 const JOB = { name: 'runbook-a-1', arguments: ['job', 'a', '1'], env: {}, project: 'shop', run: 'a', volume: 'runbook-a' };

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { HOST, Site, startDatabase } from './kubernetes.mjs';
 import { startChain } from './payments.mjs';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { STATE_KEY } from '../../support/postgres.mjs';
 import { HOST, Site, fromManual, kill, kubectl, runIn, signalKubelet, startDatabase } from './kubernetes.mjs';
 import { PAYER_KEY, startChain } from './payments.mjs';

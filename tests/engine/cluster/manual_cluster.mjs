@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 
-import { cache, Project, runbook, top } from '../../conformance/project.mjs';
+import { cache, Project, runbook, top } from '../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
 
 export const TOKEN = 'only-the-cluster-knows-this';

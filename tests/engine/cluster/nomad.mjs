@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { waitUntil } from '../../conformance/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { STATE_KEY } from '../../support/postgres.mjs';
 import { printedPolicy } from './policy.mjs';
 

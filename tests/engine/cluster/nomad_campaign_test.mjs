@@ -5,7 +5,7 @@ import { createHash, randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
 import { allocations, api, waitForAllocation } from './nomad.mjs';
 import { DRIVERS, kill, runIn, Site } from './nomad_site.mjs';

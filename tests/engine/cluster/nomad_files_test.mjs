@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { top } from '../../conformance/project.mjs';
+import { top } from '../../support/project.mjs';
 import { parameters, Project as Crib } from '../../recipes/crib/project.mjs';
 import { eventually, taskPatch, waitForAllocation } from './nomad.mjs';
 import { exits, kill, runIn, SECRETS, Site } from './nomad_site.mjs';

@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { join, relative } from 'node:path';
 import { describe, test } from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 import { allocations, api, drain, eventually, OPERATOR, putVariable, taskPatch, waitForAllocation } from './nomad.mjs';
 
 const RECIPE = `local fs, json, launcher = require 'fs', require 'json', require 'cluster.nomad'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
 import { eventually, HOST, OPERATOR, putVariable, taskPatch } from './nomad.mjs';
 import { PAYER_KEY, PAYMENTS, startChain } from './payments.mjs';

@@ -13,7 +13,8 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { Project, top, waitUntil } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
 import { PAYER, PAYER_KEY } from '../store/postgres/campaign_ledger.mjs';
 

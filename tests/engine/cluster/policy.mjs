@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 
 /** Returns a runbook.yaml with the cluster `prod`, and a database that does not exist. */
 export function offlineConfiguration(entry) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 
-import { waitUntil } from '../../conformance/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
 const SUBMIT = ['run', 'r.lua', '--on', 'prod', '--detach'];

@@ -5,7 +5,7 @@ import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 import { expectExit } from './manual_cluster.mjs';
 
 const SEED = process.env.RUNBOOK_SEED ?? '1';

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cache, runbook, waitUntil } from '../../conformance/project.mjs';
+import { cache, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { isFormat2Release, scheduledPrograms } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 import { startWebhook } from './webhook.mjs';

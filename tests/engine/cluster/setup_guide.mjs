@@ -4,7 +4,8 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cache, Project, runbook, top, waitUntil } from '../../conformance/project.mjs';
+import { cache, Project, runbook, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
 import { olderProgram } from '../../support/released.mjs';
 import { expectExit } from './manual_cluster.mjs';

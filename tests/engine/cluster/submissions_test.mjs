@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { expectExit, startManualCluster, TOKEN } from './manual_cluster.mjs';
 
 const NOTHING = /Nothing to do: submission \d of run .* is superseded or has ended/;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { JOB, PruneProject } from './prune_project.mjs';
 
 const RUNS = Number(process.env.PRUNE_RUNS ?? 150);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 const QUERY = `import json, sqlite3, sys
 database = sqlite3.connect('file:' + sys.argv[1] + '?mode=ro', uri=True)

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { JOB, PruneProject } from './prune_project.mjs';
 
 async function withJobs(t, ...tags) {

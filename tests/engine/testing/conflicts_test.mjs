@@ -1,7 +1,7 @@
 // Conflicts and operator decisions in `runbook test`. Crash point N is the moment after the run's Nth side effect.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 const ASK = "recipe { on_replay = 'ask' }\n";
 const APPEND = "fs.write('v', fs.read 'v' .. '2')";

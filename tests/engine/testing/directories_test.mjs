@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 function projectWithTests(t) {
   const project = new Project(t);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 /** Tests a recipe with this body, and returns the exit code and the output. */
 function testPlan(t, body, calls = 'process = {}') {

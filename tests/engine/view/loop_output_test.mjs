@@ -1,7 +1,8 @@
 // What the real program prints about loops and called recipes, and whether the suggested commands work.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 async function exits(project, code, ...args) {
   const ran = await project.runbook(...args);

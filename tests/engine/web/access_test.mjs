@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import { describe, test } from 'node:test';
-import { Project, waitUntil } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { CONTINUE, PROXY_SECRET, serve, servedJob, serveTeam, startJob, status } from './server.mjs';
 
 /** Returns all that the server sends until it closes the connection. */

@@ -1,7 +1,8 @@
 // The actions of `runbook serve`: what they do, and when they must do nothing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, waitUntil } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { exits, TOKEN } from '../cli/report_runs.mjs';
 import { CONTINUE, killSession, serve, servedJob, startJob, status, writeJob } from './server.mjs';
 

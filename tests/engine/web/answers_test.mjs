@@ -1,7 +1,8 @@
 // When an answer in the web UI continues its run, and when it is only recorded.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, waitUntil } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { exits } from '../cli/report_runs.mjs';
 import { CONTINUE, serve, servedJob, serveTeam, startJob, status, writeJob } from './server.mjs';
 

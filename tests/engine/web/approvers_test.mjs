@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
 import { describe, test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { exits } from '../cli/report_runs.mjs';
 import { servedJob, serveTeam, startJob, status, writeJob } from './server.mjs';

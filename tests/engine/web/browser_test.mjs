@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { exits, MARKUP, untidyRun } from '../cli/report_runs.mjs';
 import { assertAccessible, launchChromium } from '../report/chromium.mjs';

@@ -7,7 +7,7 @@ import net from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { cache, Project, runbook, top } from '../../conformance/project.mjs';
+import { cache, Project, runbook, top } from '../../support/project.mjs';
 import { launchChromium } from '../report/chromium.mjs';
 import { Client, serve, startJob } from './server.mjs';
 

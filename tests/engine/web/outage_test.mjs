@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
 import { after, test } from 'node:test';
-import { waitUntil } from '../../conformance/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
 import { launchChromium } from '../report/chromium.mjs';
 import { serve, startJob, writeJob } from './server.mjs';

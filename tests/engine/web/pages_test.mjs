@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { exits, failedRollout, largeRun, TOKEN } from '../cli/report_runs.mjs';
 import { serve, servedJob, startJob, status, writeJob } from './server.mjs';
 

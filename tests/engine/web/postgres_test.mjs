@@ -1,7 +1,8 @@
 // `runbook serve` on a shared store.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
 import { CONTINUE, serve, serveTeam, startJob, status, writeJob } from './server.mjs';
 

@@ -1,5 +1,5 @@
 // A release that fails, waits for an approval and finishes, for the browser tests and the screenshots.
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 /** The migration holds until the file `migrated` exists, and web-3 is unhealthy until `repaired` does. */
 export function releaseProject(t) {

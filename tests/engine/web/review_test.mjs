@@ -1,7 +1,8 @@
 // What an approver or an operator learns before a decision, and sees after it.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { exits, TOKEN } from '../cli/report_runs.mjs';
 import { CONTINUE, serve, servedJob, startJob, status, writeJob } from './server.mjs';

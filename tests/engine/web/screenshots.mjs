@@ -1,7 +1,7 @@
 // Regenerates docs/web-ui.png. With a directory as its argument, saves every state there instead.
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { top } from '../../conformance/project.mjs';
+import { top } from '../../support/project.mjs';
 import { launchChromium } from '../report/chromium.mjs';
 import { releaseProject } from './release.mjs';
 import { killSession, serve } from './server.mjs';

@@ -4,7 +4,8 @@ import { randomUUID } from 'node:crypto';
 import http from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { exits, TOKEN } from '../cli/report_runs.mjs';
 
 export const PROXY_SECRET = 'c0ffee'.repeat(8);

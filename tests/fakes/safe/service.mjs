@@ -1,5 +1,5 @@
 // A mock of the Safe Transaction Service. See README.md.
-import { listen } from '../../conformance/traps.mjs';
+import { listen } from '../../support/traps.mjs';
 import { viem } from '../../support/safe.mjs';
 
 const PAGE_SIZE = 2;

@@ -1,7 +1,7 @@
 // Dry runs with the real AWS CLI against moto. Run it in a network namespace with only loopback.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, cache } from '../../conformance/project.mjs';
+import { Project, cache } from '../../support/project.mjs';
 
 const HEAD = "local aws, shop = require 'aws', { id = '123456789012', region = 'eu-central-1' }\n";
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 
 const SETUP = `local node = require('chainlink').node {
   url = env 'NODE_URL', email = 'admin@chain.link', password = secret('node', { env = 'PASSWORD' }),

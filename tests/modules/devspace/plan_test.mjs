@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { KUBECONFIG, Project } from '../../conformance/project.mjs';
+import { KUBECONFIG, Project } from '../../support/project.mjs';
 
 test('a plan lists the commands, and abandons the reads that load devspace.yaml', async (t) => {
   const project = new Project(t);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { start } from '../../conformance/systems/docker.mjs';
 import { plan, run } from '../ssh/planning.mjs';
 

@@ -4,8 +4,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { cache, Project, top } from '../../conformance/project.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { cache, Project, top } from '../../support/project.mjs';
+import { listen } from '../../support/traps.mjs';
 import { startKms } from '../../support/kms.mjs';
 import { PAY, PAYEE, SENDER, SENDER_KEY, SIGN, SignerProject, STRANGER } from './signer_project.mjs';
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 
-import { Project, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
 import { sampled } from '../../support/share.mjs';
 import { BOB, Chain, LOOKUP, deploy, resultOf } from './deployments.mjs';

@@ -1,9 +1,9 @@
 // A chain and recipes for the tests of named deployments.
 import assert from 'node:assert/strict';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { rpc, start } from '../../conformance/systems/eth.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { listen } from '../../support/traps.mjs';
 
 export const ALICE = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
 export const BOB = '0x70997970C51812dc3A010C7d01b50e0d17dc79C8';

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import test from 'node:test';
 
-import { Project, waitUntil } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { anvil, rpc, start } from '../../conformance/systems/eth.mjs';
 import { sampledTest } from '../../support/share.mjs';
 import { ALICE, BOB, Chain, FACTORY, LOOKUP, artifact, deploy, resultOf } from './deployments.mjs';

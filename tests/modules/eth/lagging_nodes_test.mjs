@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';
 
-import { Project, top, waitUntil } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { anvil } from '../../conformance/systems/eth.mjs';
 import { startHostedEndpoint } from '../../support/hosted_endpoint.mjs';
 import { ALICE, BOB, Chain, deploy, resultOf } from './deployments.mjs';

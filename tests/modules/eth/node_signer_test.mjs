@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { rpc, start } from '../../conformance/systems/eth.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { listen } from '../../support/traps.mjs';
 
 const SENDER = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
 const PAYEE = `0x${'7'.repeat(40)}`;

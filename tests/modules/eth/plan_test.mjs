@@ -5,7 +5,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, top, waitUntil } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { fundAccount, rpc, start } from '../../conformance/systems/eth.mjs';
 
 const packages = join(top, 'examples/node_modules/@foundry-rs');

@@ -1,9 +1,9 @@
 // A project with its own anvil and a mock signer, for the tests of external signers.
 import assert from 'node:assert/strict';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { rpc, start } from '../../conformance/systems/eth.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { listen } from '../../support/traps.mjs';
 
 export const SENDER = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
 export const SENDER_KEY = '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80';

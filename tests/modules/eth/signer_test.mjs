@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { sampledTest } from '../../support/share.mjs';
 import { PAY, PAYEE, SENDER, SENDER_KEY, SIGN, SignerProject, STRANGER } from './signer_project.mjs';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { plan, snapshot } from '../ssh/planning.mjs';
 
 test('a dry run leaves the repository and its index as they are', async (t) => {

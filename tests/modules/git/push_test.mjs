@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 /** Pushes `refs` from a branch "release", tagged v1, that has diverged from the remote's main. */
 async function push(t, refs, preparation = ':') {

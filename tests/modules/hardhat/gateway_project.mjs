@@ -4,9 +4,10 @@ import assert from 'node:assert/strict';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { Project, cache, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, cache, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { rpc, start as startAnvil } from '../../conformance/systems/eth.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { listen } from '../../support/traps.mjs';
 import { sampledTest } from '../../support/share.mjs';
 
 export const SENDER = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';

@@ -4,8 +4,8 @@ import { createServer as createHttp2Server } from 'node:http2';
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
 
-import { Project, top } from '../../conformance/project.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { Project, top } from '../../support/project.mjs';
+import { listen } from '../../support/traps.mjs';
 
 const HASH = `0x${'ab'.repeat(32)}`;
 const request = (method, id = 1) => ({ jsonrpc: '2.0', id, method, params: ['0x02'] });

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, rmSync } from 'node:fs';
 
-import { top, waitUntil } from '../../conformance/project.mjs';
+import { top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { CALLS, COMPLETE, PAYEE, SEND, SENDER, UNKNOWN, openZeppelin, scenario } from './gateway_project.mjs';
 
 scenario('a failed script is repeated only if it sent nothing', [2, 3], CALLS.run, async (project) => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, cache } from '../../conformance/project.mjs';
+import { Project, cache } from '../../support/project.mjs';
 import { assertMasked, diffSamples } from '../diff_samples.mjs';
 import { plan } from '../ssh/planning.mjs';
 

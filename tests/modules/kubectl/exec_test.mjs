@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 import { assertCopied, writeRecipe } from '../../conformance/streams.mjs';
 
 test('commands and files in a container', async (suite) => {

@@ -1,7 +1,8 @@
 // A project with a namespace in tests/real/kubelet/cluster.sh. Its Jobs work in the project's directory.
 import assert from 'node:assert/strict';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { RecipeProject, pattern } from '../../support/recipe_project.mjs';
 
 export const WORK = 'echo done >>ledger';

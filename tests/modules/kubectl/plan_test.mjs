@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, cache, top } from '../../conformance/project.mjs';
+import { Project, cache, top } from '../../support/project.mjs';
 
 const OLD_SECRET = 'old-value-4711-unknown';
 const NEW_SECRET = 'new-value-0815-known';

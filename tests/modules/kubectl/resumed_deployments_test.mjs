@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
-import { cache, runbook, waitUntil } from '../../conformance/project.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { cache, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { listen } from '../../support/traps.mjs';
 import { FAILS_UNTIL_FIXED, HELD_WORK, JobProject, WORK, container } from './job_project.mjs';
 
 const APPLY = `k:apply 'migrate.yaml'`;

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { FAILS_UNTIL_FIXED, HELD_WORK, JobProject, WORK, container } from './job_project.mjs';
 
 const RUN_JOB = `k:run_job 'migrate.yaml'`;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, cache } from '../../conformance/project.mjs';
+import { Project, cache } from '../../support/project.mjs';
 
 const base64 = (text) => Buffer.from(text).toString('base64');
 

@@ -4,7 +4,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 
 /** A project with the fake minikube and a running cluster. `call` runs Lua code in a step. */
 async function startCluster(t) {

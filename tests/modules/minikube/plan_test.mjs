@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 import { plan } from '../ssh/planning.mjs';
 
 test('start only asks for the status, and predicts the context', async (t) => {

@@ -1,7 +1,7 @@
 // Dry runs with the real nix, offline.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, cache } from '../../conformance/project.mjs';
+import { Project, cache } from '../../support/project.mjs';
 
 function projectWith(t, hook, call) {
   const project = new Project(t, { PATH: `${cache}/bin:${process.env.PATH}` });

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, top, waitUntil } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 const JOB = `variable "image" { type = string }
 job "web" {

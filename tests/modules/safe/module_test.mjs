@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { Project } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 test("a project's lib/safe.lua takes precedence", async (t) => {
   const project = new Project(t);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 import { TransactionService } from '../../fakes/safe/service.mjs';
 import { startHostedEndpoint } from '../../support/hosted_endpoint.mjs';
 import { DELEGATE, Safe } from '../../support/safe.mjs';

@@ -1,8 +1,9 @@
 // Proposals across runs, faults of the service and the node, Transaction Builder files, and plans.
 import assert from 'node:assert/strict';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { listen } from '../../support/traps.mjs';
 import { OWNERS, RELAYER, safeTx, viem } from '../../support/safe.mjs';
 import { BATCH, CALL, COUNTER, REVERTING, safeTest } from './project.mjs';
 

@@ -1,7 +1,7 @@
 // Runs that propose the same calls: which of them may share a proposal, and when the operator decides.
 import assert from 'node:assert/strict';
 
-import { waitUntil } from '../../conformance/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { safeTx, viem } from '../../support/safe.mjs';
 import { COUNTER, REVERTING, safeTest } from './project.mjs';
 

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
-import { listen } from '../../conformance/traps.mjs';
+import { Project, top } from '../../support/project.mjs';
+import { listen } from '../../support/traps.mjs';
 import { startKms } from '../../support/kms.mjs';
 import { load, packages, viem } from '../../support/safe.mjs';
 import { SafeProject } from './project.mjs';

@@ -1,7 +1,7 @@
 // Dry runs with the real sops and an age key. Run it in a network namespace with only loopback.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Project, cache } from '../../conformance/project.mjs';
+import { Project, cache } from '../../support/project.mjs';
 
 test('encrypt is listed without its content, and decrypt executes', async (t) => {
   const project = new Project(t, { PATH: `${cache}/bin:${process.env.PATH}`, SOPS_AGE_KEY_FILE: 'key' });

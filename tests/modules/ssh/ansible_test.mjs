@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project, cache, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, cache, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { parse, read } from '../../docs/pages.mjs';
 import { plan, run, startHost } from './planning.mjs';
 

@@ -4,7 +4,8 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, runbook, top, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 /** Returns a project in which `call` is on line 4 of r.lua. */
 function projectWithCall(t, call) {

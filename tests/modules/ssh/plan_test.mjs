@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project, waitUntil } from '../../conformance/project.mjs';
+import { Project } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { plan, run, snapshot, startHost } from './planning.mjs';
 
 test('ssh in a dry run', async (t) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 
-import { top } from '../../conformance/project.mjs';
+import { top } from '../../support/project.mjs';
 
 /** Runs runbook, which must succeed. */
 export async function run(project, ...args) {

@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, top } from '../../conformance/project.mjs';
+import { Project, top } from '../../support/project.mjs';
 import { plan, run, snapshot, startHost } from '../ssh/planning.mjs';
 
 test('example 24 in a dry run', async (t) => {

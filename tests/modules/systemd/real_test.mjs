@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync } from 'node:fs';
 import { test } from 'node:test';
 
-import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 const SLEEPS = '[Service]\nExecStart=/bin/sleep 9999\n';
 const EXITS = '[Service]\nExecStart=/bin/echo usage\n';

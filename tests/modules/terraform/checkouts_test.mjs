@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { Project, cache, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, cache, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { olderProgram } from '../../support/released.mjs';
 
 const PROGRAM = process.env.TERRAFORM_PROGRAM ?? 'terraform';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Project, cache, runbook } from '../../conformance/project.mjs';
+import { Project, cache, runbook } from '../../support/project.mjs';
 
 test('a saved plan is applied in a copy of the project', async (t) => {
   const project = new Project(t, { CHECKPOINT_DISABLE: '1' });

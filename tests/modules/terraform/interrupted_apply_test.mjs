@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project, cache, runbook, waitUntil } from '../../conformance/project.mjs';
+import { Project, cache, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 test('a resume says that an interrupted apply may have changed something, and completes it', async (t) => {
   const project = new Project(t, { PATH: `${cache}/bin:${process.env.PATH}`, CHECKPOINT_DISABLE: '1' });

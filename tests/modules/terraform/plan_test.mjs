@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Project, cache, top } from '../../conformance/project.mjs';
+import { Project, cache, top } from '../../support/project.mjs';
 
 const GATE = ['--approve', 'approve infrastructure'];
 const CONFIGURATION = `

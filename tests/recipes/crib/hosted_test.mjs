@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
 import { KINDS, startHostedEndpoint } from '../../support/hosted_endpoint.mjs';
 import { parameters, Project, top } from './project.mjs';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, runbook, top } from '../../conformance/project.mjs';
+import { Project, runbook, top } from '../../support/project.mjs';
 
 const ADD_JOB = `local p = recipe { params = { url = param.url {}, password = param.secret { env = 'PASSWORD' } } }
 local node = require('chainlink').node { url = p.url, email = 'admin@chain.link', password = p.password }

@@ -5,7 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { cache, runbook, top } from '../../conformance/project.mjs';
+import { cache, runbook, top } from '../../support/project.mjs';
 import { eventually, freePort } from '../../fakes/coophive/programs.mjs';
 
 export const numbers = [1, 2, 3, 4, 5];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { Project, cache, top } from '../../conformance/project.mjs';
+import { Project, cache, top } from '../../support/project.mjs';
 
 const cluster = process.env.RUNBOOK_TEST_CLUSTER;
 const IMAGE_ID = 'ab'.repeat(32);

@@ -4,7 +4,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { realProject } from './real_cluster.mjs';
 
 const { RUNBOOK_QUORUM: geth, RUNBOOK_RACECOURSE: racecourse, RUNBOOK_RACECOURSE_NODE: node } = process.env;

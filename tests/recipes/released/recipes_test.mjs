@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { Project, runbook, top } from '../../conformance/project.mjs';
+import { Project, runbook, top } from '../../support/project.mjs';
 import { sampled } from '../../support/share.mjs';
 import { EXCEPTIONS, REWORDINGS } from './exceptions.mjs';
 import { COMMITS, missingCommits, Sources, unpack } from './sources.mjs';

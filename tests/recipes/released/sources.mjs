@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { top } from '../../conformance/project.mjs';
+import { top } from '../../support/project.mjs';
 
 /** The newest first. */
 export const COMMITS = ['8c30fcf', '7fbe7c6', 'b798ade', '3892a13'];

@@ -1,5 +1,5 @@
 // Projects for the tests of `runbook store`, and of `prune` and `doctor` with a shared store.
-import { runbook } from '../../../conformance/project.mjs';
+import { runbook } from '../../../support/project.mjs';
 import { STATE_KEY } from '../../../support/postgres.mjs';
 import { PruneProject } from '../prune_project.mjs';
 

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { Project, runbook, waitUntil } from '../../../conformance/project.mjs';
+import { Project, runbook } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
 import { assertAbsent, exits, newestRun, recordMessages } from './outcomes.mjs';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { waitUntil } from '../../../conformance/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 
 const EXIT = { ok: 0, unknown: 11, locked: 20, store: 50 };
 const CRASHES = [70, 'SIGABRT', 'SIGBUS', 'SIGSEGV'];

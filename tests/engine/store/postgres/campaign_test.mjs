@@ -9,7 +9,7 @@ import * as fs from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { waitUntil } from '../../../conformance/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { Ledger } from './campaign_ledger.mjs';
 import { CampaignRun, hasOpenCall, isHealthy } from './campaign_run.mjs';
 import { ADDRESS, isolate, Site, startDatabase } from './hosts.mjs';

@@ -10,7 +10,8 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { Project, runbook, waitUntil } from '../../../conformance/project.mjs';
+import { Project, runbook } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
 import { shiftedClock } from './shifted_clock.mjs';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { waitUntil } from '../../../conformance/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { Site } from './hosts.mjs';
 
 export const [DURATION, OUTAGE, GRACE] = [2000, 5000, 1000];

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cache, top, waitUntil } from '../../../conformance/project.mjs';
+import { cache, top } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
 import { Project as Crib } from '../../../recipes/crib/project.mjs';
 import { PAYER, PAYER_KEY } from './campaign_ledger.mjs';

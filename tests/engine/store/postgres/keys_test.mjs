@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { runbook, waitUntil } from '../../../conformance/project.mjs';
+import { runbook } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
 import { assertAbsent, exits, newestRun, recordMessages } from './outcomes.mjs';

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { after, test } from 'node:test';
 
-import { Project, runbook, waitUntil } from '../../../conformance/project.mjs';
+import { Project, runbook } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
 import { serve, writeJob } from '../../web/server.mjs';
 

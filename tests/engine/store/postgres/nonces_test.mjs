@@ -6,7 +6,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { Project, runbook, top, waitUntil } from '../../../conformance/project.mjs';
+import { Project, runbook, top } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { rpc } from '../../../conformance/systems/eth.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
 import { exits, newestRun } from './outcomes.mjs';

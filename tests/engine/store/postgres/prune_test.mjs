@@ -1,7 +1,8 @@
 // `runbook prune` with a shared store.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { runbook, waitUntil } from '../../../conformance/project.mjs';
+import { runbook } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
 import { JOB } from '../prune_project.mjs';
 import { SLOW, listRuns, localProject, sharedProject } from './administered_project.mjs';

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { createDecipheriv, createHmac } from 'node:crypto';
 import { after, test } from 'node:test';
 
-import { Project, runbook, waitUntil } from '../../../conformance/project.mjs';
+import { Project, runbook } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
 import { STATE_KEY as OLD, startPostgres } from '../../../support/postgres.mjs';
 import { exits, newestRun } from './outcomes.mjs';

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { runbook, waitUntil } from '../../../conformance/project.mjs';
+import { runbook } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
 
 const db = await startPostgres({ after });

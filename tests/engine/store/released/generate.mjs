@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
 
-import { waitUntil } from '../../../conformance/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 import { StoredProject } from './stored_project.mjs';
 
 const RUNS = {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { runbook } from '../../../conformance/project.mjs';
+import { runbook } from '../../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
 import { olderProgram, releasedProgram } from '../../../support/released.mjs';
 import { APPLY, APPROVE, CiJobs, SET_IMAGE } from '../../cli/ci_jobs.mjs';

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 
-import { Project } from '../../../conformance/project.mjs';
+import { Project } from '../../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
 
 const UNSHARE = ['unshare', ...(process.getuid() === 0 ? [] : ['--map-root-user']), '--mount', '--uts'];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { runbook } from '../../../conformance/project.mjs';
+import { runbook } from '../../../support/project.mjs';
 import { StoredProject } from './stored_project.mjs';
 
 const STORES = fileURLToPath(new URL('stores', import.meta.url));

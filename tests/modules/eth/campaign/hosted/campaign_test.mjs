@@ -1,7 +1,7 @@
 // Runs each scenario through each kind of hosted endpoint, with kills. See ../README.md.
 import { test } from 'node:test';
 
-import { Project } from '../../../../conformance/project.mjs';
+import { Project } from '../../../../support/project.mjs';
 import { KINDS } from '../../../../support/hosted_endpoint.mjs';
 import { Round } from './round.mjs';
 import { SCENARIOS } from './scenarios.mjs';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 
-import { runbook } from '../../../../conformance/project.mjs';
+import { runbook } from '../../../../support/project.mjs';
 import { rpc } from '../../../../conformance/systems/eth.mjs';
 import { UNKNOWN_BLOCK, seededRandom, startHostedEndpoint } from '../../../../support/hosted_endpoint.mjs';
 import { Kills } from './kills.mjs';

@@ -1,7 +1,7 @@
 // The recipes of the campaign, and what the chain must show after each. Expected values never come from runbook.
 import { join } from 'node:path';
 
-import { top } from '../../../../conformance/project.mjs';
+import { top } from '../../../../support/project.mjs';
 import { start as startAnvil } from '../../../../conformance/systems/eth.mjs';
 import { TransactionService } from '../../../../fakes/safe/service.mjs';
 import { DELEGATE, OWNERS, Safe, load, viem } from '../../../../support/safe.mjs';

@@ -3,7 +3,7 @@
 // Only the first matching call is held.
 import { createServer, request } from 'node:http';
 
-import { waitUntil } from './project.mjs';
+import { waitUntil } from './wait.mjs';
 
 /** Shell commands that hold the script in which they appear. `held` receives the pid of that script. */
 export function hold(root) {

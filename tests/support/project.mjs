@@ -1,15 +1,15 @@
 // A scratch project that runs the real program, and the servers that tests start for it.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
-export const top = fileURLToPath(new URL('../..', import.meta.url));
-export const runbook = process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook');
-export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
+import { runbook, top } from './paths.mjs';
+import { environment, start } from './processes.mjs';
+import { waitForServer } from './wait.mjs';
+
+export { cache, runbook, top } from './paths.mjs';
 
 /** The output of `config view` for a mock of kubectl. */
 export const KUBECONFIG = JSON.stringify({
@@ -20,31 +20,7 @@ export const KUBECONFIG = JSON.stringify({
 
 /** The declarations of all primitives, from `runbook tools`. */
 export function declarations() {
-  return JSON.parse(execFileSync(runbook, ['tools', '--output', 'json'], { maxBuffer: 1 << 26 }));
-}
-
-/** Polls until `condition` returns a truthy value, and returns that value; returns false after `seconds`. */
-export async function waitUntil(condition, seconds = 120) {
-  const deadline = Date.now() + seconds * 1000;
-  while (Date.now() < deadline) {
-    const value = await condition();
-    if (value) return value;
-    await sleep(15);
-  }
-  return false;
-}
-
-/** Starts a program. `output` collects both streams, and `ended` resolves to { code, stdout, output }. */
-function start(argv, options) {
-  const child = spawn(argv[0], argv.slice(1), { stdio: ['ignore', 'pipe', 'pipe'], ...options });
-  const started = { child, stdout: '', output: '', hasEnded: false };
-  child.stdout.on('data', (text) => (started.stdout += text));
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (started.output += text));
-  started.ended = new Promise((resolve, reject) => {
-    child.on('error', reject).on('exit', () => (started.hasEnded = true));
-    child.on('close', (code) => resolve({ code, stdout: started.stdout, output: started.output }));
-  });
-  return started;
+  return JSON.parse(execFileSync(runbook, ['tools', '--output', 'json'], { env: environment(), maxBuffer: 1 << 26 }));
 }
 
 export class Project {
@@ -55,7 +31,7 @@ export class Project {
     this.root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'rb-')));
     this.id = this.root.slice(this.root.lastIndexOf('/') + 1).toLowerCase();
     const PATH = `${this.path('bin')}:${env.PATH ?? process.env.PATH}`;
-    this.env = { HOME: this.root, LANG: 'C.UTF-8', GIT_CONFIG_NOSYSTEM: '1', RUNBOOK_REAL_CACHE: cache, ...env, PATH };
+    this.env = environment({ HOME: this.root, ...env, PATH });
     t.after(async () => {
       for (const cleanup of this.#cleanups.reverse()) await cleanup();
       fs.rmSync(this.root, { recursive: true, maxRetries: 10 });
@@ -120,9 +96,7 @@ export class Project {
   async serve(argv, ready) {
     const server = this.start('setpriv', '--pdeathsig', 'TERM', ...argv);
     this.defer(() => server.child.kill() && server.ended);
-    const value = await waitUntil(() => server.hasEnded || ready(server));
-    if (!value || server.hasEnded) throw new Error(`${argv.join(' ')} did not start:\n${server.output}`);
-    return value;
+    return waitForServer(server, () => ready(server));
   }
 
   /** Starts a server by its script in tests/real, in this directory. Its mounts are private, and end with it. */
