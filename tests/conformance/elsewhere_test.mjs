@@ -42,8 +42,7 @@ class Checkouts extends Project {
 
   async interruptWhenHeld() {
     const session = this.startIn('a', 'run recipe.lua --no-input');
-    await waitUntil(() => this.exists('held') || session.hasEnded);
-    assert.ok(this.exists('held'), session.output);
+    await waitUntil(() => this.exists('held'), { process: session });
     session.child.kill('SIGKILL');
     this.write('release', '');
     await session.ended;

@@ -17,14 +17,16 @@ export function release(project, fault = '') {
 export const interruptions = {
   'kill -9': (session) => session.child.kill('SIGKILL'),
   // A probe may wait for the held command, so the session does not always end before the release.
-  'a timeout': (session, seconds) => waitUntil(() => session.hasEnded, seconds + 2),
+  'a timeout': (session, seconds) => session.endsWithin(seconds + 2),
 };
 
 /** The first Ctrl-C waits for requests in flight, and the second abandons them. */
 export async function pressCtrlC(session) {
   session.child.kill('SIGINT');
-  if (!(await waitUntil(() => session.hasEnded, 0.5))) session.child.kill('SIGINT');
-  await waitUntil(() => session.hasEnded, 15);
+  // Two pending signals would merge into one.
+  await waitUntil(() => session.output.includes('Ctrl-C'), { process: session });
+  if (!(await session.endsWithin(0.5))) session.child.kill('SIGINT');
+  await session.endsWithin(15);
 }
 
 /**

@@ -14,8 +14,7 @@ import * as docker from './systems/docker.mjs';
 /** Runs r.lua, kills runbook when the command is held, and releases the command. */
 async function killWhenHeld(project) {
   const session = project.start(runbook, 'run', 'r.lua');
-  await waitUntil(() => project.exists('held') || session.hasEnded);
-  assert.ok(project.exists('held'), session.output);
+  await waitUntil(() => project.exists('held'), { process: session });
   session.child.kill('SIGKILL');
   await session.ended;
   project.write('released', '');

@@ -37,7 +37,7 @@ function projectWith(t, recipe) {
 /** Kills the session while the job runs. */
 async function interrupt(project, ...args) {
   const session = project.start(runbook, ...args);
-  await waitUntil(() => session.hasEnded || project.read('ledger'));
+  await waitUntil(() => project.read('ledger'), { process: session });
   assert.ok(!session.hasEnded, session.output);
   session.child.kill('SIGKILL');
   project.write('go', '');

@@ -211,7 +211,7 @@ test('a call that is marked as done does not continue without its file', async (
 test('a killed session leaves no part of the output', async (t) => {
   const project = create(t, inStep(`process.sh { 'trap "cat in" EXIT; cat in; ${HOLD}', reads = true, stdout_file = 'out' }`));
   const session = project.start(runbook, 'run', 'r.lua');
-  assert.ok(await waitUntil(() => project.exists('held')));
+  await waitUntil(() => project.exists('held'), { process: session });
   session.child.kill('SIGKILL');
   await session.ended;
   assert.ok(!project.exists('out'));

@@ -1,6 +1,7 @@
 // A real sshd on this machine, one for each case, so that a case can break it.
 import { release } from '../interruptions.mjs';
 import { effect } from '../../support/traps.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 export const isReal = true;
 export const seconds = 2;
@@ -29,7 +30,7 @@ function row(call) {
         'loss of the evidence': async (session) => {
           session.child.kill('SIGKILL');
           release(project);
-          await project.sh(`while kill -0 ${project.read('held').trim()} 2>/dev/null; do sleep 0.05; done; sleep 0.5`);
+          await waitUntil(() => project.sh('find home -name "*exit" -size +0 || :')); // the last file that the host writes
           await project.sh('find home -mindepth 1 -delete');
         },
       },

@@ -4,11 +4,11 @@ import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 
 import { Project } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
-import { Random, generatePlan, generateRecipe, recipeText } from './generator.mjs';
+import { generatePlan, generateRecipe, recipeText } from './generator.mjs';
 import { runTrial } from './trial.mjs';
 
-const SEED = process.env.RUNBOOK_SEED ?? '1';
 const COUNT = Number(process.env.REPLAY_CASES ?? 40);
 const SELECTED = process.env.REPLAY_CASE?.split(',').map(Number);
 const POSTGRES_PERCENT = Number(process.env.REPLAY_POSTGRES ?? 0);
@@ -98,7 +98,7 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
 
   async function runCase(number, generated, reference) {
     const { shape, steps } = generated;
-    const random = new Random(SEED, 'case', number);
+    const random = new Random(seed, 'case', number);
     const plan = { onReplay: number % 2 === 0 ? 'ask' : undefined, ...generatePlan(random, generated, reference.reached) };
     // A `fail` that no call has caused looks like the effect of a reused result, for which the advice is conditional.
     const hasCauses = plan.faults.every(({ at }) => !at.startsWith('point'));
@@ -121,7 +121,7 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
     const hasFailed = verdict.startsWith('FAILED');
     if (hasFailed) failed.push(number);
     if (SELECTED || (hasFailed && failed.length <= MAX_REPORTS)) {
-      console.log(`${verdict}: RUNBOOK_SEED=${SEED} REPLAY_CASE=${number}${isShared ? ' REPLAY_POSTGRES=100' : ''}`);
+      console.log(`${verdict}: RUNBOOK_SEED=${seed} REPLAY_CASE=${number}${isShared ? ' REPLAY_POSTGRES=100' : ''}`);
       console.log(describeCase(steps, plan, trial, reference));
     }
   }
@@ -129,7 +129,7 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
   const recipes = new Set(numbers.map(recipeOf)).values();
   async function work() {
     for (const recipe of recipes) {
-      const generated = generateRecipe(SHAPES, SEED, 'recipe', recipe);
+      const generated = generateRecipe(SHAPES, seed, 'recipe', recipe);
       const { steps } = generated;
       const reference = await runInNewProject(steps, { faults: [], isReference: true });
       assert.equal(reference.ending.code, 0, `the uninterrupted run failed:\n${steps}\n${reference.sessions[0].report}`);
@@ -137,8 +137,8 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
     }
   }
 
-  console.log(`RUNBOOK_SEED=${SEED}, ${numbers.length} cases`);
+  console.log(`RUNBOOK_SEED=${seed}, ${numbers.length} cases`);
   await Promise.all(Array.from({ length: WORKERS }, work));
   for (const name of Object.keys(totals).sort()) console.log(`${String(totals[name]).padStart(7)} ${name}`);
-  assert.equal(failed.length, 0, `RUNBOOK_SEED=${SEED} REPLAY_CASE=${failed.sort((a, b) => a - b).join()}`);
+  assert.equal(failed.length, 0, `RUNBOOK_SEED=${seed} REPLAY_CASE=${failed.sort((a, b) => a - b).join()}`);
 });

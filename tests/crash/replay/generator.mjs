@@ -1,30 +1,7 @@
 // Generates recipes whose steps make several calls on the same few files and keys, and the faults to inject into them.
-import { createHash } from 'node:crypto';
-
+import { Random } from '../../support/random.mjs';
 import { alertSteps, jobSteps, rollbackSteps } from './deployments.mjs';
 import { header } from './session.mjs';
-
-/** Choices that depend only on the constructor's arguments. */
-export class Random {
-  #draws = 0;
-
-  constructor(...seed) {
-    this.seed = seed.join(' ');
-  }
-
-  below(limit) {
-    return createHash('sha256').update(`${this.seed} ${this.#draws++}`).digest().readUInt32BE() % limit;
-  }
-
-  pick(...choices) {
-    return choices[this.below(choices.length)];
-  }
-
-  /** Picks from a list of [weight, choice]. */
-  weighted(rows) {
-    return this.pick(...rows.flatMap(([weight, choice]) => Array(weight).fill(choice)));
-  }
-}
 
 export const INITIAL_FILES = { a: 'A', b: 'B', c: 'C', flag: 'F', 'out/x': 'X', 'due/jan': '', 'due/mar': '' };
 
@@ -107,6 +84,11 @@ class Generator extends Random {
   key = () => this.pick('j', 'k', 'k');
   value = () => this.pick(`'A'`, `'${this.id('w')}'`, `'${this.id('w')}'`, 'v', `v .. '+'`);
   run = (effect, script, value) => `process.run(command('${this.id(effect)}', '${script}'${value ? `, ${value}` : ''}))`;
+
+  /** Picks from a list of [weight, choice]. */
+  weighted(rows) {
+    return this.pick(...rows.flatMap(([weight, choice]) => Array(weight).fill(choice)));
+  }
 
   /** A call that fails until its fallback has run. Neither gets a fault, which would rightly change the branch. */
   fallback() {
