@@ -1,11 +1,7 @@
 // docs/configuration.md lists exactly the keys that runbook.yaml accepts, and the manual's examples of that file are valid.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import * as fs from 'node:fs';
-import { join } from 'node:path';
 import test from 'node:test';
 
-import { runbook } from '../support/project.mjs';
 import { emptyProject, manualPages, parse, read } from './pages.mjs';
 
 const UNKNOWN = { zzzzzzzz: 1 };
@@ -28,15 +24,15 @@ function documentedKeys(heading) {
 
 /** Plans an empty recipe with this runbook.yaml. A local store and no profile mean that nothing in the file is contacted. */
 function load(t, text) {
-  const cwd = emptyProject(t);
-  fs.writeFileSync(join(cwd, 'runbook.yaml'), text);
-  fs.writeFileSync(join(cwd, 'empty.lua'), "step('nothing', function() end)\n");
-  return spawnSync(runbook, ['plan', 'empty.lua', '--state', '.runbook'], { cwd, encoding: 'utf8' });
+  const project = emptyProject(t);
+  project.write('runbook.yaml', text);
+  project.write('empty.lua', "step('nothing', function() end)\n");
+  return project.runbook('plan', 'empty.lua', '--state', '.runbook');
 }
 
 for (const [heading, configuration] of Object.entries(PLACES)) {
-  test(`the section "${heading}" has the keys that the program accepts`, (t) => {
-    const { stderr } = load(t, JSON.stringify({ version: 1, ...configuration }));
+  test(`the section "${heading}" has the keys that the program accepts`, async (t) => {
+    const { stderr } = await load(t, JSON.stringify({ version: 1, ...configuration }));
     const [, accepted] = /expected one of: (\w+(?:, \w+)*)/.exec(stderr) ?? assert.fail(stderr);
     assert.deepEqual(documentedKeys(heading), accepted.split(', ').sort());
   });
@@ -52,7 +48,7 @@ for (const platform of ['kubernetes', 'nomad']) {
   });
 }
 
-test('each runbook.yaml in the manual has a version and is valid', (t) => {
+test('each runbook.yaml in the manual has a version and is valid', async (t) => {
   const examples = manualPages().flatMap((page) => parse(read(page)).blocks)
     .filter(({ language }) => language === 'yaml')
     .map(({ lines }) => `${lines.join('\n')}\n`)
@@ -60,7 +56,7 @@ test('each runbook.yaml in the manual has a version and is valid', (t) => {
   assert.ok(examples.length > 5);
   for (const text of examples) {
     assert.match(text, /^version: 1$/m);
-    const { status, stderr } = load(t, text);
-    assert.equal(status, 0, text + stderr);
+    const { code, stderr } = await load(t, text);
+    assert.equal(code, 0, text + stderr);
   }
 });

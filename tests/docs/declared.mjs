@@ -3,10 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 
 import { runbook } from '../support/project.mjs';
+import { environment } from '../support/processes.mjs';
 import { read } from './pages.mjs';
 
 export function output(...args) {
-  return execFileSync(runbook, args, { cwd: tmpdir(), encoding: 'utf8', maxBuffer: 1 << 26 });
+  return execFileSync(runbook, args, { cwd: tmpdir(), env: environment(), encoding: 'utf8', maxBuffer: 1 << 26 });
 }
 
 const fromRoff = (text) => text.replace(/\\f[BIR]|\\&/g, '').replaceAll('\\-', '-').replaceAll('\\e', '\\');

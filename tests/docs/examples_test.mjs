@@ -1,18 +1,16 @@
 // Follows each page of the manual from top to bottom in a scratch directory. README.md has the conventions.
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
-import { promisify } from 'node:util';
 
-import { runbook, top } from '../support/project.mjs';
+import { Project, runbook, top } from '../support/project.mjs';
+import { environment, start as startProcess } from '../support/processes.mjs';
 import { waitUntil } from '../support/wait.mjs';
 import { manualPages, parse, read, updating, write } from './pages.mjs';
 import { missingLines } from './transcript.mjs';
 
-const run = promisify(execFile);
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 const IN_TERMINAL = '<!-- The tests run this page in a terminal. -->';
 const IN_CHECKOUT = '<!-- The tests run this page in a checkout. -->';
@@ -44,7 +42,7 @@ function shellCommands({ language, lines, start }) {
 function commandsOf(block) {
   if (block.language === 'lua') return luaCommands(block);
   if (block.notRun) {
-    if (block.language === 'sh') assert.equal(spawnSync('sh', ['-n'], { input: block.lines.join('\n') }).status, 0);
+    if (block.language === 'sh') assert.equal(spawnSync('sh', ['-n'], { env: environment(), input: block.lines.join('\n') }).status, 0);
     return [];
   }
   assert.match(block.language, /^(sh|console)$/, `line ${block.start}: this block needs a "not run" comment`);
@@ -53,22 +51,32 @@ function commandsOf(block) {
 
 /** Creates an empty project. Its environment has no variable of the caller except PATH. */
 function scratch(t) {
-  const home = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'runbook-docs-')));
-  t.after(() => fs.rmSync(home, { recursive: true }));
-  const cwd = join(home, 'project');
-  fs.mkdirSync(join(cwd, '.git'), { recursive: true });
-  fs.mkdirSync(join(home, 'bin'));
-  fs.symlinkSync(runbook, join(home, 'bin/runbook'));
-  return { cwd, env: { HOME: home, PATH: `${home}/bin:${process.env.PATH}`, LC_ALL: 'C.UTF-8' } };
+  const home = new Project(t, { LC_ALL: 'C.UTF-8' });
+  fs.mkdirSync(home.path('project/.git'), { recursive: true });
+  fs.mkdirSync(home.path('bin'));
+  fs.symlinkSync(runbook, home.path('bin/runbook'));
+  return { cwd: home.path('project'), env: home.env };
+}
+
+/** Runs a command that must succeed, and returns its standard output. */
+async function run(argv, place) {
+  const command = startProcess(argv, place);
+  try {
+    await waitUntil(() => command.hasEnded, { seconds: 240, process: command });
+  } finally {
+    command.child.kill();
+  }
+  assert.equal((await command.ended).code, 0, String(command));
+  return command.stdout;
 }
 
 /** Runs a script in tmux and returns the contents of the screen. */
 async function screenOf(script, place) {
-  const tmux = (...args) => run('tmux', ['-S', join(place.env.HOME, 'tmux'), '-f', '/dev/null', ...args], place);
+  const tmux = (...args) => run(['tmux', '-S', join(place.env.HOME, 'tmux'), '-f', '/dev/null', ...args], place);
   await tmux('new-session', '-d', '-x', '100', '-y', '300', 'sh', '-c', `sh ${quoted(script)}; echo @@end; exec sleep 600`);
   try {
     let screen = '';
-    await waitUntil(async () => (screen = (await tmux('capture-pane', '-p')).stdout).includes('@@end'));
+    await waitUntil(async () => (screen = await tmux('capture-pane', '-p')).includes('@@end'), { describe: () => screen.trimEnd() });
     return screen;
   } finally {
     await tmux('kill-server');
@@ -79,7 +87,7 @@ async function screenOf(script, place) {
 async function execute(commands, place, inTerminal) {
   const script = join(place.env.HOME, 'page.sh');
   fs.writeFileSync(script, `exec 2>&1\n${commands.map(({ text }) => `${text}\necho "@@exit $?"\n`).join('')}`);
-  const output = inTerminal ? await screenOf(script, place) : (await run('sh', [script], { ...place, timeout: 240_000 })).stdout;
+  const output = inTerminal ? await screenOf(script, place) : await run(['sh', script], place);
   const results = [...output.matchAll(/([^]*?)@@exit (\d+)\n/g)];
   assert.equal(results.length, commands.length, output);
   return results.map(([, printed, exit]) => ({ exit: Number(exit), printed: printed.split('\n') }));

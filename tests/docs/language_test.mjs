@@ -1,12 +1,8 @@
 // The reference of the recipe language describes everything that the engine accepts.
 // reference_test.mjs checks that the page is current.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import * as fs from 'node:fs';
-import { join } from 'node:path';
 import test from 'node:test';
 
-import { runbook } from '../support/project.mjs';
 import { languageWords } from './language.mjs';
 import { anchors, emptyProject, read } from './pages.mjs';
 
@@ -14,16 +10,16 @@ const words = new Map(languageWords().map((word) => [word.name, word]));
 const documented = (name, title) => words.get(name).tables[title].map((entry) => entry.name).sort();
 
 /** Runs or plans a recipe in an empty project, and returns what runbook printed. */
-function printedBy(t, source, command = 'run') {
-  const cwd = emptyProject(t);
-  fs.writeFileSync(join(cwd, 'recipe.lua'), source);
-  const { stdout, stderr } = spawnSync(runbook, [command, 'recipe.lua', '--state', '.runbook'], { cwd, encoding: 'utf8' });
+async function printedBy(t, source, command = 'run') {
+  const project = emptyProject(t);
+  project.write('recipe.lua', source);
+  const { stdout, stderr } = await project.runbook(command, 'recipe.lua', '--state', '.runbook');
   return stdout + stderr;
 }
 
 /** The names that the engine lists when it rejects a misspelled one. */
-function listedAfter(t, label, source) {
-  const printed = printedBy(t, source);
+async function listedAfter(t, label, source) {
+  const printed = await printedBy(t, source);
   const list = new RegExp(`${label} (\\w+(?:, \\w+)*)`).exec(printed)?.[1];
   assert.ok(list, printed);
   return list.split(', ').sort();
@@ -46,24 +42,26 @@ for (const [name, title, source] of [
   ['wait_until', 'Options', "wait_until('a', { xyzzy = 1 }, function() return true end)"],
   ['run_recipe', 'Options', "run_recipe('recipe', {}, { xyzzy = 1 })"],
 ]) {
-  test(`the reference has exactly the options of ${name}`, (t) => assert.deepEqual(documented(name, title), accepted(t, source)));
+  test(`the reference has exactly the options of ${name}`, async (t) => {
+    assert.deepEqual(documented(name, title), await accepted(t, source));
+  });
 }
 
-test('the reference has exactly the options of gate', (t) => {
+test('the reference has exactly the options of gate', async (t) => {
   // The engine lists all step options, but a gate has no function for them to apply to.
   const forFunctions = documented('step', 'Options').filter((name) => name !== 'renamed_from');
-  const options = accepted(t, "gate('a', { xyzzy = 1 })").filter((name) => !forFunctions.includes(name));
+  const options = (await accepted(t, "gate('a', { xyzzy = 1 })")).filter((name) => !forFunctions.includes(name));
   assert.deepEqual(documented('gate', 'Options'), options);
 });
 
-test('the reference has exactly the types and options of param', (t) => {
-  const types = listedAfter(t, 'the types are', 'recipe { params = { a = param.xyzzy {} } }');
+test('the reference has exactly the types and options of param', async (t) => {
+  const types = await listedAfter(t, 'the types are', 'recipe { params = { a = param.xyzzy {} } }');
   assert.deepEqual(documented('param', 'Functions'), [...types, 'picker'].sort());
-  const fields = accepted(t, 'recipe { params = { a = param.string { xyzzy = 1 } } }');
+  const fields = await accepted(t, 'recipe { params = { a = param.string { xyzzy = 1 } } }');
   assert.deepEqual(documented('param', 'Options'), fields.filter((name) => name !== 'type')); // set by the function
 });
 
-test('the reference has exactly the fields of situation()', (t) => {
+test('the reference has exactly the fields of situation()', async (t) => {
   const helper = `
     local function fields()
       local names = ''
@@ -73,9 +71,9 @@ test('the reference has exactly the fields of situation()', (t) => {
     local function report() log(fields()) end
   `;
   const printed = [
-    printedBy(t, `${helper} on_fail(report) each('a', { 1 }, function() fail 'no' end)`),
-    printedBy(t, `${helper} finally(report)`),
-    printedBy(t, `${helper} fail(fields())`, 'plan'),
+    await printedBy(t, `${helper} on_fail(report) each('a', { 1 }, function() fail 'no' end)`),
+    await printedBy(t, `${helper} finally(report)`),
+    await printedBy(t, `${helper} fail(fields())`, 'plan'),
   ].join('');
   assert.deepEqual(documented('situation', 'Result'), [...new Set(printed.match(/(?<=<)\w+(?=>)/g))].sort());
 });

@@ -1,13 +1,11 @@
 // Readers can find every page: by following links, by searching for the usual terms, and with `runbook explain`.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { runbook, top } from '../support/project.mjs';
-import { anchors, links, manualPages, markdownFiles, parse, read } from './pages.mjs';
+import { top } from '../support/project.mjs';
+import { anchors, emptyProject, links, manualPages, markdownFiles, parse, read } from './pages.mjs';
 
 /** The page that explains each term that readers search for. */
 const SEARCH_TERMS = {
@@ -41,13 +39,8 @@ function isBroken({ path, anchor }) {
   return anchor !== undefined && path.endsWith('.md') && !anchors(read(path)).includes(anchor);
 }
 
-const project = fs.mkdtempSync(join(tmpdir(), 'runbook-docs-'));
-fs.mkdirSync(join(project, '.git'));
-after(() => fs.rmSync(project, { recursive: true }));
-
-function explain(topic) {
-  return spawnSync(runbook, ['explain', topic], { cwd: project, encoding: 'utf8' });
-}
+const project = emptyProject({ after });
+const explain = (topic) => project.runbook('explain', topic);
 
 test('no link or anchor is broken', () => {
   const broken = markdownFiles().flatMap((page) =>
@@ -83,44 +76,43 @@ test('the index lists every page of the manual', () => {
   assert.deepEqual(manualPages().filter((page) => page !== 'docs/README.md' && !listed.includes(page)), []);
 });
 
-test('each search term finds its page, in the text and with runbook explain', () => {
+test('each search term finds its page, in the text and with runbook explain', async () => {
   for (const [page, terms] of Object.entries(SEARCH_TERMS)) {
     const prose = parse(read(`docs/${page}`)).prose.toLowerCase();
     for (const term of terms) {
       assert.ok(prose.includes(term.toLowerCase()), `docs/${page} does not mention "${term}"`);
-      const { status, stdout } = explain(term);
-      assert.equal(status, 0, term);
+      const { code, stdout } = await explain(term);
+      assert.equal(code, 0, term);
       // `rollback` has a page of its own in the recipe language.
       if (term !== 'rollback') assert.ok(stdout.includes(`\nManual: docs/${page}`), `${term}: ${stdout}`);
     }
   }
 });
 
-test('runbook explain prints every glossary entry with its manual page', () => {
+test('runbook explain prints every glossary entry with its manual page', async () => {
   const entries = read('docs/glossary.md').split(/^## /m).slice(1);
   assert.ok(entries.length > 30);
   for (const entry of entries) {
     const [, term, definition, page] = /^(.+)\n\n([^]+?)\n\n(?:- Related terms: .+\n)?- Manual: \[.+\]\((.+)\)\n+$/.exec(entry) ?? [];
     assert.ok(term, `malformed entry: ${entry}`);
     assert.deepEqual(links(definition), [], `${term}: a terminal cannot show links`);
-    const { stdout } = explain(term);
+    const { stdout } = await explain(term);
     const isLanguageOrModule = stdout.startsWith(`${term}  `);
     if (!isLanguageOrModule) assert.equal(stdout, `${term}\n\n${definition}\n\nManual: docs/${page}\n`);
   }
 });
 
-test('runbook explain accepts other spellings of a term, and suggests one for a typo', () => {
-  for (const spelling of ['dry-run', 'dry_run', 'DryRun', 'dry runs']) assert.match(explain(spelling).stdout, /^dry run\n/);
-  assert.match(explain('lua').stdout, /\nManual: docs\/writing-recipes.md#lua-51-and-luajit\n/);
-  const typo = explain('backof');
-  assert.equal(typo.status, 2);
+test('runbook explain accepts other spellings of a term, and suggests one for a typo', async () => {
+  for (const spelling of ['dry-run', 'dry_run', 'DryRun', 'dry runs']) assert.match((await explain(spelling)).stdout, /^dry run\n/);
+  assert.match((await explain('lua')).stdout, /\nManual: docs\/writing-recipes.md#lua-51-and-luajit\n/);
+  const typo = await explain('backof');
+  assert.equal(typo.code, 2);
   assert.match(typo.stderr, /did you mean backoff/);
 });
 
-test('functions and modules take priority over the glossary', () => {
-  assert.match(explain('step').stdout, /^step {2}.*\nExample\n/s);
-  assert.match(explain('service').stdout, /\n {2}service\.start /);
-  fs.mkdirSync(join(project, 'lib'));
-  fs.writeFileSync(join(project, 'lib/journal.lua'), read('examples/lib/parcel.lua').replaceAll('parcel', 'journal'));
-  assert.match(explain('journal').stdout, /\n {2}journal\.send /);
+test('functions and modules take priority over the glossary', async () => {
+  assert.match((await explain('step')).stdout, /^step {2}.*\nExample\n/s);
+  assert.match((await explain('service')).stdout, /\n {2}service\.start /);
+  project.write('lib/journal.lua', read('examples/lib/parcel.lua').replaceAll('parcel', 'journal'));
+  assert.match((await explain('journal')).stdout, /\n {2}journal\.send /);
 });

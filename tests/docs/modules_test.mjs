@@ -1,11 +1,10 @@
 // The module reference is current and complete, and `runbook explain` has the same information.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { runbook, top } from '../support/project.mjs';
+import { top } from '../support/project.mjs';
 import { modulePage, modules, output } from './declared.mjs';
 import { emptyProject, markdownFiles, parse, read, updating, write } from './pages.mjs';
 
@@ -24,10 +23,10 @@ test('docs/modules has the current page of each module, and no other', () => {
   assert.deepEqual(stale, [], 'run UPDATE_DOCS=1 node tests/docs/modules_test.mjs');
 });
 
-test('the reference has each function that a recipe can call, once, and no internals', (t) => {
-  const cwd = emptyProject(t);
+test('the reference has each function that a recipe can call, once, and no internals', async (t) => {
+  const project = emptyProject(t);
   const builtIn = fs.readdirSync(join(top, 'modules')).filter((name) => fs.existsSync(join(top, 'modules', name, 'README.md')));
-  fs.writeFileSync(join(cwd, 'list.lua'), `
+  project.write('list.lua', `
     local found = {}
     for module, members in pairs { ${builtIn.map((name) => `${name} = require '${name}'`).join(', ')} } do
       for name, member in pairs(members) do
@@ -35,9 +34,8 @@ test('the reference has each function that a recipe can call, once, and no inter
       end
     end
     step('list', function() require('fs').write('found', table.concat(found, ' ')) end)`);
-  const { status, stderr } = spawnSync(runbook, ['run', 'list.lua', '--state', '.runbook'], { cwd, encoding: 'utf8' });
-  assert.equal(status, 0, stderr);
-  const callable = fs.readFileSync(join(cwd, 'found'), 'utf8').split(' ').filter((name) => !INTERNAL.includes(name));
+  await project.exits(0, 'run', 'list.lua', '--state', '.runbook');
+  const callable = project.read('found').split(' ').filter((name) => !INTERNAL.includes(name));
   assert.deepEqual(names.filter((name) => !/:|^test\./.test(name)).sort(), callable.sort());
 });
 
@@ -54,15 +52,14 @@ test('each argument and option has a description', () => {
   assert.deepEqual(rows.filter((row) => /\| +\|$/.test(row)), []);
 });
 
-test('each example passes runbook check', (t) => {
-  const cwd = emptyProject(t);
+test('each example passes runbook check', async (t) => {
+  const project = emptyProject(t);
   const files = functions.map(({ name, text }) => {
     const file = `${name.replace(/\W/g, '-')}${name.startsWith('test.') ? '_test' : ''}.lua`;
-    fs.writeFileSync(join(cwd, file), `${parse(text).blocks[0].lines.join('\n')}\n`);
+    project.write(file, `${parse(text).blocks[0].lines.join('\n')}\n`);
     return file;
   });
-  const { status, stdout, stderr } = spawnSync(runbook, ['check', ...files], { cwd, encoding: 'utf8' });
-  assert.equal(status, 0, stdout + stderr);
+  await project.exits(0, 'check', ...files);
 });
 
 test('editors and runbook check know every method of each handle', () => {

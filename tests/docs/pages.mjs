@@ -1,19 +1,17 @@
 // Reads the Markdown pages of the repository: their code blocks, links and headings.
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { top } from '../support/project.mjs';
+import { Project, top } from '../support/project.mjs';
 
 /** True if the tests should rewrite stale parts of the manual instead of failing. */
 export const updating = process.env.UPDATE_DOCS !== undefined;
 
-/** Creates an empty project directory, which is removed after the test. */
+/** Creates an empty project, which is removed after the test. */
 export function emptyProject(t) {
-  const directory = fs.mkdtempSync(join(tmpdir(), 'runbook-docs-'));
-  t.after(() => fs.rmSync(directory, { recursive: true }));
-  fs.mkdirSync(join(directory, '.git'));
-  return directory;
+  const project = new Project(t);
+  fs.mkdirSync(project.path('.git'));
+  return project;
 }
 
 /** The paths of all Markdown files, relative to the repository, without built or installed ones. */
