@@ -5,12 +5,6 @@ import { test } from 'node:test';
 import { Project, runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 
-async function exits(project, code, ...args) {
-  const ran = await project.runbook(...args);
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
-
 async function status(project) {
   return JSON.parse((await project.runbook('status', '@last', '-o', 'json')).stdout);
 }
@@ -43,12 +37,12 @@ test('a child resumes with its parent, returns its outputs, and cleans up when t
       step('announce', function() need 'ready' end)
       output { shop = shop, id = run_id() }`,
   }, { LEVEL: '7' });
-  await exits(project, 1, 'run', 'main.lua');
+  await project.exits(1, 'run', 'main.lua');
   project.write('online', '');
   project.env.LEVEL = '9';
-  await exits(project, 1, 'resume');
+  await project.exits(1, 'resume');
   project.write('ready', '');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects'), ['dump shop', 'alarm shop', 'last', 'clean shop', 'first']);
   const run = await status(project);
   assert.deepEqual(run.outputs, { shop: { file: 'shop.sql', level: 7 }, id: run.run });
@@ -63,10 +57,10 @@ for (const [command, code] of [['resume', 0], ['cancel', 0]]) {
       'main.lua': `each('dbs', { 'a', 'b' }, function(db) run_recipe('db/backup', { db = db }) need('ok-' .. db) end)`,
       'ok-a': '',
     });
-    await exits(project, 1, 'run', 'main.lua');
+    await project.exits(1, 'run', 'main.lua');
     project.write('ok-b', '');
     if (command === 'cancel') fs.rmSync(project.path('recipes'), { recursive: true });
-    await exits(project, code, command, '@last');
+    await project.exits(code, command, '@last');
     assert.deepEqual(project.lines('effects'), ['dump a', 'dump b', 'clean b', 'clean a']);
   });
 }
@@ -78,15 +72,15 @@ test('the lock of a child is taken at the call and held until the run ends', asy
     'main.lua': `run_recipe('db/backup', { db = 'shop' }) step('end', function() need 'ready' end)`,
     'other.lua': `finally(function() did 'other ends' end) step('begin', function() end) run_recipe('db/backup', { db = 'shop' })`,
   });
-  await exits(project, 1, 'run', 'main.lua');
+  await project.exits(1, 'run', 'main.lua');
   const { run } = await status(project);
-  assert.match(await exits(project, 12, 'run', 'db/backup', '-p', 'db=shop'), /holds the lock "db shop"/);
-  await exits(project, 0, 'run', 'db/backup', '-p', 'db=blog');
-  assert.match(await exits(project, 12, 'run', 'other.lua'), new RegExp(`${run} holds the lock`));
-  await exits(project, 0, 'cancel', '@last');
+  assert.match(await project.exits(12, 'run', 'db/backup', '-p', 'db=shop'), /holds the lock "db shop"/);
+  await project.exits(0, 'run', 'db/backup', '-p', 'db=blog');
+  assert.match(await project.exits(12, 'run', 'other.lua'), new RegExp(`${run} holds the lock`));
+  await project.exits(0, 'cancel', '@last');
   project.write('ready', '');
-  await exits(project, 0, 'resume', run);
-  await exits(project, 0, 'run', 'other.lua');
+  await project.exits(0, 'resume', run);
+  await project.exits(0, 'run', 'other.lua');
   assert.deepEqual(project.lines('effects'),
     ['dump shop', 'dump blog', 'clean blog', 'other ends', 'clean shop', 'dump shop', 'clean shop', 'other ends']);
 });
@@ -107,9 +101,9 @@ test('a child has its own libraries, module cache, files, targets and rule for n
         hidden = require('json').decode('{"a":null}').a == nil }
       step('end', function() need 'ready' end)`,
   });
-  await exits(project, 1, 'run', 'main.lua');
+  await project.exits(1, 'run', 'main.lua');
   project.write('ready', '');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   const a = { name: 'a', count: 1, file: 'a/x', folder: 'a', hidden: true };
   assert.deepEqual((await status(project)).outputs,
     { a, again: a, b: { name: 'b', count: 1, file: 'b/x', folder: 'b', hidden: false }, hidden: true });
@@ -130,12 +124,12 @@ test('each call has its own secrets, and none reaches the store or the output', 
         b = function() run_recipe('login', { url = 'https://b.test' }) end,
       }, { jobs = 1, keep_going = true })`,
   }, { PARENT_KEY: 'parent-key', DEFAULT_KEY: 'default-key' });
-  let output = await exits(project, 1, 'run', 'main.lua');
+  let output = await project.exits(1, 'run', 'main.lua');
   project.write('ready', '');
   project.env.DEFAULT_KEY = 'rotated-key';
-  assert.match(await exits(project, 12, 'resume'), /all\/b\/login\/key has changed/);
+  assert.match(await project.exits(12, 'resume'), /all\/b\/login\/key has changed/);
   project.env.DEFAULT_KEY = 'default-key';
-  output += await exits(project, 0, 'resume');
+  output += await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects'), ['parent-key yek-tnerap https://me:url-password@a.test', 'default-key yek-tluafed https://b.test']);
   output += await project.sh('cat .runbook/state.db* .runbook/runs/*/logs/* | tr -cd "[:print:]"');
   assert.doesNotMatch(output, /parent-key|default-key|yek-t|url-password/);
@@ -152,9 +146,9 @@ test('allow narrows, and never widens', async (t) => {
       run_recipe(p.child)
       step('own', function() require('process').run { 'true' } end)`,
   });
-  assert.match(await exits(project, 30, 'run', 'main.lua', '-p', 'child=narrow'), /"true"[^]*in narrow\.lua/);
-  assert.match(await exits(project, 30, 'run', 'main.lua', '--fresh', '-p', 'child=wide'), /"date"/);
-  await exits(project, 0, 'run', 'main.lua', '--fresh', '-p', 'child=fine');
+  assert.match(await project.exits(30, 'run', 'main.lua', '-p', 'child=narrow'), /"true"[^]*in narrow\.lua/);
+  assert.match(await project.exits(30, 'run', 'main.lua', '--fresh', '-p', 'child=wide'), /"date"/);
+  await project.exits(0, 'run', 'main.lua', '--fresh', '-p', 'child=fine');
 });
 
 test('mistakes in a call are named before the child starts', async (t) => {
@@ -169,23 +163,23 @@ test('mistakes in a call are named before the child starts', async (t) => {
     [40, `pcall(run_recipe, 'tool')`, /tool\.lua[^]*no-such-tool/],
   ]) {
     project.write('main.lua', text);
-    assert.match(await exits(project, code, 'run', 'main.lua', '--fresh'), expected);
+    assert.match(await project.exits(code, 'run', 'main.lua', '--fresh'), expected);
   }
   assert.deepEqual(project.lines('effects'), []);
   project.write('main.lua', `run_recipe('db/backup', { db = 'a' }) run_recipe('db/backup', { db = 'b' })`);
-  assert.match(await exits(project, 1, 'run', 'main.lua', '--fresh'), /"db:backup" is used twice[^]*name = /);
+  assert.match(await project.exits(1, 'run', 'main.lua', '--fresh'), /"db:backup" is used twice[^]*name = /);
 });
 
 test('a changed argument stops the run once the child has used the old one', async (t) => {
   const project = projectWith(t, { 'recipes/db/backup.lua': BACKUP });
   project.write('main.lua', `run_recipe('db/backup', { db = 'shop' })`);
-  await exits(project, 1, 'run', 'main.lua');
+  await project.exits(1, 'run', 'main.lua');
   project.write('main.lua', `run_recipe('db/backup', { db = 'blog' })`);
   project.write('online', '');
-  assert.match(await exits(project, 12, 'resume'), /from "shop" to "blog"[^]*--may-change db:backup\/db[^]*--rerun db:backup/);
+  assert.match(await project.exits(12, 'resume'), /from "shop" to "blog"[^]*--may-change db:backup\/db[^]*--rerun db:backup/);
   fs.cpSync(project.path('.runbook'), project.path('copy'), { recursive: true });
-  await exits(project, 0, 'resume', '--state', 'copy', '--may-change', 'db:backup/db');
-  await exits(project, 0, 'resume', '--rerun', 'db:backup');
+  await project.exits(0, 'resume', '--state', 'copy', '--may-change', 'db:backup/db');
+  await project.exits(0, 'resume', '--rerun', 'db:backup');
   assert.deepEqual(project.lines('effects'), ['dump shop', 'alarm shop', 'clean blog', 'dump blog', 'clean blog']);
 });
 
@@ -200,11 +194,11 @@ for (const [how, options] of [['--same', ''], ['renamed_from', `, renamed_from =
         end)`,
       'main.lua': `run_recipe('child', {}, { name = 'old' })`,
     }, { PASSWORD: 'correct-horse' });
-    await exits(project, 1, 'run', 'main.lua');
+    await project.exits(1, 'run', 'main.lua');
     project.write('ready', '');
     project.write('main.lua', `run_recipe('child', {}, { name = 'new'${options} })`);
-    if (how === '--same') assert.match(await exits(project, 12, 'resume'), /RB1208[^]*--same new/);
-    await exits(project, 0, 'resume', ...(how === '--same' ? ['--same', 'new'] : []));
+    if (how === '--same') assert.match(await project.exits(12, 'resume'), /RB1208[^]*--same new/);
+    await project.exits(0, 'resume', ...(how === '--same' ? ['--same', 'new'] : []));
     assert.deepEqual(project.lines('effects'), ['dump', 'clean']);
   });
 }
@@ -214,10 +208,10 @@ test('the finally of a child in a finished step runs although its file is gone',
     'child.lua': `finally(function() did 'clean' end) step('work', function() end)`,
     'main.lua': `step('outer', function() run_recipe 'child' end) step('end', function() need 'ready' end)`,
   });
-  await exits(project, 1, 'run', 'main.lua');
+  await project.exits(1, 'run', 'main.lua');
   fs.rmSync(project.path('child.lua'));
   project.write('ready', '');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects'), ['clean']);
 });
 
@@ -229,10 +223,10 @@ test('a child may catch a failure, record things, and continue', async (t) => {
       step('fall back', function() did 'fallback' end)`,
     'main.lua': `run_recipe 'child' step('end', function() need 'ready' end)`,
   });
-  await exits(project, 1, 'run', 'main.lua');
+  await project.exits(1, 'run', 'main.lua');
   project.write('ready', '');
   project.write('never', '');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects'), ['fallback']);
 });
 
@@ -247,17 +241,17 @@ test("after a kill, the probe of the child's own module settles its call", async
     'main.lua': `each('shops', { 'a' }, function() run_recipe 'shop/order' end)`,
   });
   const first = project.start(runbook, 'run', 'main.lua');
-  await waitUntil(() => project.read('effects'));
+  await waitUntil(() => project.read('effects'), { process: first });
   first.child.kill('SIGKILL');
   await first.ended;
-  await exits(project, 0, 'resume');
-  await exits(project, 0, 'undo', '@last', '--yes');
+  await project.exits(0, 'resume');
+  await project.exits(0, 'undo', '@last', '--yes');
   assert.deepEqual(project.lines('effects'), ['order', 'undone']);
 });
 
 test('a plan includes the steps of a child and takes no lock', async (t) => {
   const project = projectWith(t, { 'recipes/db/backup.lua': BACKUP, online: '', 'main.lua': `run_recipe('db/backup', { db = 'shop' })` });
-  assert.match(await exits(project, 4, 'plan', 'main.lua', '--exit-code'), /dump shop/);
+  assert.match(await project.exits(4, 'plan', 'main.lua', '--exit-code'), /dump shop/);
   assert.equal(project.exists('effects') || project.exists('.runbook'), false);
 });
 
@@ -268,5 +262,5 @@ test('the modules of children that have returned are freed', async (t) => {
     'main.lua': `recipe { limits = { memory = '32MB' } }
       for i = 1, 150 do assert(run_recipe('child', {}, { name = 'c' .. i }).size == 50000) end`,
   });
-  await exits(project, 0, 'run', 'main.lua');
+  await project.exits(0, 'run', 'main.lua');
 });

@@ -167,7 +167,7 @@ test('if git fails or hangs, the modified files are unknown', async (t) => {
   project.install('git', 'exec sleep 1000');
   writeJob(project, "step('a', { idempotent = true }, function() sh 'test -e started || { : >started; exec sleep 1000; }' end) gate 'go'");
   const started = project.start(runbook, 'run', 'job.lua');
-  assert.ok(await waitUntil(() => project.exists('started')));
+  await waitUntil(() => project.exists('started'), { process: started });
   started.child.kill('SIGINT');
   await expectExit(started, 130);
   assert.deepEqual((await status(project)).context.git, git);
@@ -179,7 +179,7 @@ test('if git fails or hangs, the modified files are unknown', async (t) => {
 test("someone else's commit during a session is reported, and an approval does not continue", async (t) => {
   const project = await repository(t);
   const started = startJob(project, 10, "step('a', function() sh 'touch started; until test -e committed; do sleep 0.05; done' end) gate 'go' gate 'last'");
-  assert.ok(await waitUntil(() => project.exists('started')));
+  await waitUntil(() => project.exists('started'));
   await project.sh(`echo two >app.yaml; ${COMMIT}; touch committed`);
   const run = await started;
   const change = /commit changed during the previous session/;

@@ -10,12 +10,6 @@ const SETUP = "setup(function() return tonumber(fs.read 'amount') end)";
 const GATE = "gate('send', { show = { amount = amount } })";
 const RERUN = ['--rerun', 'read'];
 
-async function exits(project, code, ...args) {
-  const ran = await project.runbook(...args);
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
-
 const edit = (project, from, to) => project.write('r.lua', project.read('r.lua').replace(from, to));
 
 /** A payment of 10 that was approved and has failed. Its cause is fixed, and the file `amount` now has 99. */
@@ -28,7 +22,7 @@ async function approvedPayment(t, { amount = READ, gate = GATE, params = '' } = 
     ${gate}
     step('reserve', { undo = function() fs.write('undone', '') end }, function() end)
     step('pay', function() process.sh('test -e fixed; echo ' .. amount .. ' >>paid') end)`);
-  assert.match(await exits(project, 1, 'run', 'r.lua', '--approve', 'send'), /test -e fixed/);
+  assert.match(await project.exits(1, 'run', 'r.lua', '--approve', 'send'), /test -e fixed/);
   project.write('fixed', '');
   project.write('amount', '99');
   return project;
@@ -40,7 +34,7 @@ const CHANGES = {
   '--rerun in an earlier session': { change: (project) => project.runbook('resume', ...RERUN, '--until', 'read') },
   '--rerun, with the value in its text': { gate: "gate('send', { text = '' .. amount })", flags: RERUN },
   '--rerun, as a manual step': { gate: GATE.replace('gate', 'manual'), flags: RERUN },
-  'a marked result': { change: (project) => exits(project, 0, 'mark', '@last', 'read', 'done', '--result', '99', '--reason', 'typo') },
+  'a marked result': { change: (project) => project.exits(0, 'mark', '@last', 'read', 'done', '--result', '99', '--reason', 'typo') },
   '--may-change': { params: 'n = param.integer { default = 10 }', amount: 'p.n', flags: ['-p', 'n=99', '--may-change', 'n'] },
   'a parameter that may change': { params: 'n = param.integer { default = 10, may_change = true }', amount: 'p.n', flags: ['-p', 'n=99'] },
   'a change of AWS_PROFILE': { amount: SETUP, change: (project) => (project.env.AWS_PROFILE = 'prod') },
@@ -53,10 +47,10 @@ describe('the values of an approval', { concurrency: 2 }, () => {
       const project = await approvedPayment(t, recipe);
       await change?.(project);
       const history = /Earlier decisions:[^]*approved by[^]*: 10 -> 99/;
-      assert.match(await exits(project, 10, 'resume', ...flags), history);
+      assert.match(await project.exits(10, 'resume', ...flags), history);
       assert.match((await project.runbook('status')).stdout, history);
       assert.equal(project.read('paid'), '');
-      assert.match(await exits(project, 0, 'resume', '--approve', 'send'), history);
+      assert.match(await project.exits(0, 'resume', '--approve', 'send'), history);
       assert.deepEqual(project.lines('paid'), ['99']);
     });
   }
@@ -68,25 +62,26 @@ describe('the values of an approval', { concurrency: 2 }, () => {
       each('review', { 'eu' }, function() gate('send', { show = { amount = p.n } }) end)
       step('pay', function() error 'declined' end)`);
     const warning = /does not ask again.*--rerun review.eu.send/;
-    await exits(project, 1, 'run', 'r.lua', '--approve', 'review/eu/send');
-    assert.doesNotMatch(await exits(project, 1, 'resume'), warning);
+    await project.exits(1, 'run', 'r.lua', '--approve', 'review/eu/send');
+    assert.doesNotMatch(await project.exits(1, 'resume'), warning);
     for (const flags of [['--dry-run', '-p', 'n=999'], ['-p', 'n=999'], RERUN]) {
       assert.match((await project.runbook('resume', ...flags)).output, warning);
     }
-    assert.match(await exits(project, 10, 'resume', '--rerun', 'review/eu/send'), /1 -> 999/);
+    assert.match(await project.exits(10, 'resume', '--rerun', 'review/eu/send'), /1 -> 999/);
   });
 
   test('a renamed gate is compared with its former self', async (t) => {
     const project = await approvedPayment(t);
     edit(project, "'send', {", "'release', { renamed_from = 'send',");
-    assert.match(await exits(project, 10, 'resume', ...RERUN), /10 -> 99/);
+    assert.match(await project.exits(10, 'resume', ...RERUN), /10 -> 99/);
   });
 
   test('a retried item that changes the total reopens the gate', async (t) => {
     const amount = `10 each('extra', { 'a', 'b' }, { max_failures = 1 }, function(item)
       if item == 'b' then fs.read 'fixed' amount = 99 end
     end)`;
-    assert.match(await exits(await approvedPayment(t, { amount }), 10, 'resume', '--retry-failed'), /10 -> 99/);
+    const project = await approvedPayment(t, { amount });
+    assert.match(await project.exits(10, 'resume', '--retry-failed'), /10 -> 99/);
   });
 
   test('equal values keep the approval after a rerun, an edit, a move and a rotated secret', async (t) => {
@@ -98,14 +93,14 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     for (const name of fs.readdirSync(project.root)) fs.renameSync(project.path(name), moved.path(name));
     moved.write('amount', '10');
     edit(moved, 'test -e', 'test -f');
-    assert.doesNotMatch(await exits(moved, 0, 'resume', ...RERUN, '--may-change', 'token', '--accept-changes'), /send has changed/);
+    assert.doesNotMatch(await moved.exits(0, 'resume', ...RERUN, '--may-change', 'token', '--accept-changes'), /send has changed/);
     assert.deepEqual(moved.lines('paid'), ['10']);
   });
 
   test('a value from setup is only reported, also after a rerun of a later step and a rotated secret', async (t) => {
     const project = await approvedPayment(t, { amount: SETUP, params: "token = param.secret { env = 'TOKEN' }" });
     project.env.TOKEN = 'second-token';
-    assert.match(await exits(project, 0, 'resume', '--rerun', 'reserve', '--may-change', 'token'), /send has changed.*10 -> 99/);
+    assert.match(await project.exits(0, 'resume', '--rerun', 'reserve', '--may-change', 'token'), /send has changed.*10 -> 99/);
   });
 
   test('a value that became a secret after the approval has not changed', async (t) => {
@@ -116,22 +111,22 @@ describe('the values of an approval', { concurrency: 2 }, () => {
       gate('use', { text = 'Use ' .. key, show = { key = key, setting = 'key = ' .. key } })
       step('keep', function() process.run { 'cat', 'key', reads = true, keep = 'key' } end)
       step('pay', function() error 'declined' end)`);
-    await exits(project, 1, 'run', 'r.lua', '--approve', 'use');
+    await project.exits(1, 'run', 'r.lua', '--approve', 'use');
     edit(project, "error 'declined'", '');
-    assert.doesNotMatch(await exits(project, 0, 'resume'), /use has changed/);
+    assert.doesNotMatch(await project.exits(0, 'resume'), /use has changed/);
   });
 
   test('reworded instructions do not repeat a manual step', async (t) => {
     const project = await approvedPayment(t, { gate: "manual('send', { text = 'Call the bank' })" });
     edit(project, 'Call', 'Phone');
-    await exits(project, 0, 'resume');
+    await project.exits(0, 'resume');
   });
 
   test('a plan names the gate that would ask again, and keeps the approval', async (t) => {
     const project = await approvedPayment(t);
-    assert.match(await exits(project, 0, 'resume', '--dry-run', ...RERUN), /needs approval/);
-    assert.doesNotMatch(await exits(project, 0, 'resume', '--dry-run'), /needs approval/);
-    await exits(project, 0, 'resume');
+    assert.match(await project.exits(0, 'resume', '--dry-run', ...RERUN), /needs approval/);
+    assert.doesNotMatch(await project.exits(0, 'resume', '--dry-run'), /needs approval/);
+    await project.exits(0, 'resume');
     assert.deepEqual(project.lines('paid'), ['10']);
   });
 
@@ -139,7 +134,7 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     test(`${command[0]} does not ask again`, async (t) => {
       const project = await approvedPayment(t, { amount: '10' });
       edit(project, '= 10', '= 99');
-      await exits(project, 0, ...command, '@last');
+      await project.exits(0, ...command, '@last');
       assert.equal(project.exists('undone'), command[0] === 'undo');
     });
   }
@@ -147,21 +142,21 @@ describe('the values of an approval', { concurrency: 2 }, () => {
   test('the steps after a reopened gate can be undone, also after a denial', async (t) => {
     for (const isDenied of [false, true]) {
       const project = await approvedPayment(t);
-      await exits(project, 10, 'resume', ...RERUN);
+      await project.exits(10, 'resume', ...RERUN);
       if (isDenied) {
-        await exits(project, 0, 'deny', '@last', 'send');
-        await exits(project, 1, 'resume');
+        await project.exits(0, 'deny', '@last', 'send');
+        await project.exits(1, 'resume');
       }
-      await exits(project, 0, 'undo', '@last', '--yes');
+      await project.exits(0, 'undo', '@last', '--yes');
       assert.ok(project.exists('undone'));
     }
   });
 
   test('a cancel at a reopened gate runs the cleanup that follows the gate', async (t) => {
     const project = await approvedPayment(t, { gate: `${GATE} finally(function() fs.write('cleaned', '') end)` });
-    await exits(project, 10, 'resume', ...RERUN);
+    await project.exits(10, 'resume', ...RERUN);
     assert.ok(!project.exists('cleaned'));
-    await exits(project, 0, 'cancel', '@last');
+    await project.exits(0, 'cancel', '@last');
     assert.ok(project.exists('cleaned'));
   });
 

@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { cache, Project, runbook, top } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
@@ -115,7 +114,7 @@ class Shop {
     this.system.write(`${step}.hangs`, '');
     const run = await this.commit();
     const ended = run.start();
-    await waitUntil(() => this.system.exists(`${step}.started`) || run.jobs.cleanup);
+    await waitUntil(() => this.system.exists(`${step}.started`) || run.jobs.cleanup, { describe: () => JSON.stringify(run.jobs) });
     assert.ok(this.system.exists(`${step}.started`), JSON.stringify(run.jobs));
     return [run, ended];
   }
@@ -232,7 +231,7 @@ test('a cancelled job finishes its step and starts no other, and a re-run contin
   const shop = new Shop(t);
   const [run, ended] = await shop.hangAt('migrate');
   run.cancel();
-  assert.ok(await waitUntil(() => /^Running \(1\): migrate/m.test(run.runner.read('log'))), run.runner.read('log'));
+  await waitUntil(() => /^Running \(1\): migrate/m.test(run.runner.read('log')), { describe: () => run.runner.read('log') });
   await shop.system.sh('rm migrate.hangs migrate.started');
   await ended;
   assert.match(run.jobs.release.log, /has stopped.\nNext: +runbook resume/);
@@ -246,7 +245,7 @@ test('after a killed job, the re-run asks about the interrupted step, and the ne
   const [run, ended] = await shop.hangAt('migrate');
   run.kill();
   await ended;
-  assert.ok(await waitUntil(async () => (await shop.runs())[0].state === 'interrupted' || sleep(500)));
+  await waitUntil(async () => (await shop.runs())[0].state === 'interrupted', { every: 0.5 });
   await shop.system.sh('rm migrate.hangs');
   await shop.unblock(await run.start(), 'release', /^runbook mark/);
   await shop.expectDeployed();

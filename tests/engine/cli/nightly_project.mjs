@@ -55,7 +55,7 @@ export class NightlyProject extends Project {
     await this.sh('rm -f hanging; touch hang');
     const started = this.start(runbook, ...args);
     this.defer(() => started.child.kill('SIGKILL'));
-    assert.ok(await waitUntil(() => this.read('hanging')), started.output);
+    await waitUntil(() => this.read('hanging'), { process: started });
     return started;
   }
 
@@ -65,7 +65,7 @@ export class NightlyProject extends Project {
     started.child.kill(signal);
     const ended = await started.ended;
     const isGone = async () => !(await this.sh('cat /proc/$(tail -n 1 hanging)/cmdline || true'));
-    assert.ok(await waitUntil(isGone));
+    await waitUntil(isGone);
     await this.sh('rm hang hanging');
     return ended;
   }

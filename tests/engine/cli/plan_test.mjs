@@ -185,7 +185,7 @@ step('slow', function() process.run { 'sh', '-c', 'touch started; sleep 60' } en
   assert.ok(!project.exists('c'));
 
   const running = project.start(runbook, 'resume');
-  assert.ok(await waitUntil(() => project.exists('started')));
+  await waitUntil(() => project.exists('started'), { process: running });
   assert.match((await exits(project, 20, 'resume', '--dry-run')).output, /is executing/);
   running.child.kill('SIGKILL');
   await running.ended;

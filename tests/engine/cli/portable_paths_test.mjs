@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Project, runbook } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
 
 /** Runs runbook in a directory of the scratch project, and returns its output. */
 async function exits(project, code, directory, ...args) {
@@ -163,12 +164,11 @@ test('a call that an edit has moved to another step is still recognised', async 
 });
 
 // Nested roots, roots that contain each other, and characters that JSON escapes.
-for (const [seed, from, to] of [[1, 'app', 'app/in'], [2, 'app/in', 'app'], [3, 'a "b', 'a "b2'], [4, 'é%2F', 'x/é%2F']]) {
+for (const [from, to] of [['app', 'app/in'], ['app/in', 'app'], ['a "b', 'a "b2'], ['é%2F', 'x/é%2F']]) {
   test(`random text is never changed or repeated: from ${from} to ${to}, seed ${seed}`, async (t) => {
-    let state = seed;
-    const pick = (list) => list[(state = (state * 48271) % 2147483647) % list.length];
+    const random = new Random(seed, from, to);
     const pieces = [`$TOP/${from}`, `$TOP/${to}`, '/', '2', ':', '\\', '"', ' ', '$root', '/.runbook/runs'];
-    const texts = Array.from({ length: 25 }, () => [0, 1, 2].map(() => pick(pieces)).join(''));
+    const texts = Array.from({ length: 25 }, () => [0, 1, 2].map(() => random.pick(...pieces)).join(''));
     const project = projectWith(t, `local texts = { ${texts.map((text) => JSON.stringify(text)).join(', ')} }
       local marked = step('mark', function()
         local all = {}

@@ -2,13 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Project, runbook } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-
-async function exits(project, code, ...args) {
-  const ran = await project.runbook(...args);
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
 
 const RUN = ['run', 'r.lua', '--profile', 'prod'];
 const SECRET = 'hunter2-from-store';
@@ -46,7 +41,7 @@ const assertNotStored = (project, value) => project.sh(`! grep -rq -- '${value}'
 
 test('the precedence is -p, -P, profile, environment, default; only needed commands run', async (t) => {
   const project = setUp(t, { HOST: 'env-host', TOKEN: 'env-token', LATE: 'env-late', RUNBOOK_LOG: 'debug' });
-  const first = await exits(project, 0, ...RUN);
+  const first = await project.exits(0, ...RUN);
   assert.match(first, /host: web1\s+jobs: 2/);
   assert.match(first, /profile prod overrides the environment variable TOKEN/);
   assert.doesNotMatch(first, /hunter2/);
@@ -54,25 +49,25 @@ test('the precedence is -p, -P, profile, environment, default; only needed comma
   assert.deepEqual(project.lines('used'), [`${SECRET}-token ${SECRET}-late`]);
   await assertNotStored(project, SECRET);
   project.write('p.env', 'host=file-host\njobs=3\nTOKEN=file-token\n');
-  assert.match(await exits(project, 0, ...RUN, '-P', 'p.env', '-p', 'jobs=4'), /host: file-host\s+jobs: 4/);
-  assert.match(await exits(project, 0, 'run', 'r.lua', '--profile', 'staging'), /host: env-host\s+jobs: 1/);
-  assert.match(await exits(project, 0, 'run', 'r.lua'), /note: no profile is used; runbook.yaml defines prod, staging/);
+  assert.match(await project.exits(0, ...RUN, '-P', 'p.env', '-p', 'jobs=4'), /host: file-host\s+jobs: 4/);
+  assert.match(await project.exits(0, 'run', 'r.lua', '--profile', 'staging'), /host: env-host\s+jobs: 1/);
+  assert.match(await project.exits(0, 'run', 'r.lua'), /note: no profile is used; runbook.yaml defines prod, staging/);
   assert.deepEqual(project.lines('asked'), ['token', 'late', 'late']);
 });
 
 test('commands that only read execute nothing; plan reads the secrets', async (t) => {
   const project = setUp(t);
   project.write('fail', '');
-  await exits(project, 1, ...RUN);
+  await project.exits(1, ...RUN);
   project.write('asked', '');
   project.write('r_test.lua', `local test = require 'test'
 test('runs', function()
   local run = test.run('r.lua', { env = { TOKEN = 'test-token', LATE = 'test-late' }, calls = { process = {} } })
   test.equal(run.outputs.host, 'localhost')
 end)`);
-  for (const command of ['list', 'check', 'test', 'runs', 'logs']) await exits(project, 0, command);
+  for (const command of ['list', 'check', 'test', 'runs', 'logs']) await project.exits(0, command);
   assert.match((await project.runbook('status')).output, /r\.lua/);
-  assert.match(await exits(project, 0, '__complete', 'zsh', 'run', 'r.lua', '--profile', ''), /prod[^]*staging/);
+  assert.match(await project.exits(0, '__complete', 'zsh', 'run', 'r.lua', '--profile', ''), /prod[^]*staging/);
   assert.equal(project.read('asked'), '');
   assert.doesNotMatch((await project.runbook('run', 'r.lua', '--dry-run', '--fresh', '--profile', 'prod')).output, /hunter2|RB0\d/);
   assert.deepEqual(project.lines('asked'), ['token', 'late']);
@@ -83,19 +78,19 @@ test('a killed run reuses its profile, and keeps its parameters after the file c
   const project = setUp(t);
   project.write('hold', '');
   const started = project.start(runbook, ...RUN);
-  assert.ok(await waitUntil(() => project.read('used') || started.hasEnded));
+  await waitUntil(() => project.read('used'), { process: started });
   started.child.kill('SIGKILL');
   await started.ended;
   await project.sh('rm hold');
   for (const command of [['resume'], ['run', 'r.lua', '--continue']]) {
-    assert.match(await exits(project, 12, ...command, '--profile', 'staging'), /started with --profile prod.*--profile staging/);
+    assert.match(await project.exits(12, ...command, '--profile', 'staging'), /started with --profile prod.*--profile staging/);
   }
   project.write('runbook.yaml', PROFILES.replace('web1, jobs: 2', 'web9, jobs: 5'));
-  assert.match(await exits(project, 12, 'resume', '-p', 'host=other'), /runbook run r.lua --profile prod .*-p host=other/);
+  assert.match(await project.exits(12, 'resume', '-p', 'host=other'), /runbook run r.lua --profile prod .*-p host=other/);
   project.write('suffix', '-rotated');
-  assert.match(await exits(project, 12, 'resume'), /--may-change token/);
+  assert.match(await project.exits(12, 'resume'), /--may-change token/);
   project.write('suffix', '');
-  const resumed = await exits(project, 0, 'resume');
+  const resumed = await project.exits(0, 'resume');
   assert.match(resumed, /host keeps its original value although it has changed in profile prod/);
   assert.match(resumed, /host: web1\s+jobs: 5/);
   await assertNotStored(project, SECRET);
@@ -104,15 +99,15 @@ test('a killed run reuses its profile, and keeps its parameters after the file c
 test('--may-change takes the new value, but not over -p; cancel --force needs no file', async (t) => {
   const project = setUp(t);
   project.write('fail', '');
-  await exits(project, 1, ...RUN, '-p', 'jobs=7');
+  await project.exits(1, ...RUN, '-p', 'jobs=7');
   project.write('runbook.yaml', PROFILES.replace('web1', 'web9'));
   await project.sh('rm fail');
-  assert.match(await exits(project, 0, 'resume', '--may-change', 'host'), /host: web9\s+jobs: 7/);
+  assert.match(await project.exits(0, 'resume', '--may-change', 'host'), /host: web9\s+jobs: 7/);
   project.write('fail', '');
-  await exits(project, 1, ...RUN);
+  await project.exits(1, ...RUN);
   project.write('runbook.yaml', 'version: 1\nprofiles: [');
   project.write('asked', '');
-  assert.match(await exits(project, 2, 'resume'), /RB0120[^]*--force/);
+  assert.match(await project.exits(2, 'resume'), /RB0120[^]*--force/);
   assert.match((await project.runbook('cancel', '@last', '--force')).output, /cancelled/i);
   assert.equal(project.read('asked'), '');
 });
@@ -120,18 +115,18 @@ test('--may-change takes the new value, but not over -p; cancel --force needs no
 test('a cancel with another profile is refused before it is recorded', async (t) => {
   const project = setUp(t);
   project.write('fail', '');
-  await exits(project, 1, ...RUN);
-  assert.match(await exits(project, 12, 'cancel', '@last', '--profile', 'staging'), /started with --profile prod/);
+  await project.exits(1, ...RUN);
+  assert.match(await project.exits(12, 'cancel', '@last', '--profile', 'staging'), /started with --profile prod/);
   await project.sh('rm fail');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
 });
 
 test('check validates the file', async (t) => {
   const project = setUp(t);
   project.write('runbook.yaml', PROFILES.replace('host:', 'hots:'));
-  assert.match(await exits(project, 0, 'check'), /profiles.prod.params.hots is not a parameter of any recipe/);
+  assert.match(await project.exits(0, 'check'), /profiles.prod.params.hots is not a parameter of any recipe/);
   project.write('runbook.yaml', PROFILES.replace('profiles:', 'profile:'));
-  assert.match(await exits(project, 2, 'check'), /RB0120.*did you mean profiles\?/);
+  assert.match(await project.exits(2, 'check'), /RB0120.*did you mean profiles\?/);
 });
 
 test('secret() and a called recipe read their sources during the session, and resume after a failure', async (t) => {
@@ -145,7 +140,7 @@ step('use', function() require('process').sh { 'echo "$K" >> used', env = { K = 
   project.write('runbook.yaml', profiles);
   assert.match((await project.runbook('resume')).output, /cannot read the secret child\/key/);
   project.write('key.txt', 'child-key\r\n');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   assert.deepEqual(project.lines('used'), [`${SECRET}-token ${SECRET}-late`, 'child-key']);
   await assertNotStored(project, 'child-key');
 });
@@ -155,11 +150,10 @@ test('a source command does not outlive runbook', async (t) => {
   project.env.TMPDIR = project.root;
   project.install('store', 'echo $$ > pid; exec sleep 300');
   const started = project.start(runbook, ...RUN);
-  const pid = await waitUntil(() => project.read('pid').trim());
-  assert.ok(pid, started.output);
+  const pid = await waitUntil(() => project.read('pid').trim(), { process: started });
   started.child.kill('SIGINT');
   await started.ended;
-  assert.ok(await waitUntil(async () => !(await project.sh(`cat /proc/${pid}/cmdline || true`))));
+  await waitUntil(async () => !(await project.sh(`cat /proc/${pid}/cmdline || true`)));
 });
 
 test('a source that fails shows none of its output', async (t) => {
@@ -174,7 +168,7 @@ test('a source that fails shows none of its output', async (t) => {
     ['file: ~/absent', /absent/],
   ]) {
     project.write('runbook.yaml', PROFILES.replace('command: [store, token]', source));
-    const output = await exits(project, 2, ...RUN);
+    const output = await project.exits(2, ...RUN);
     assert.match(output, /RB0122/);
     assert.match(output, message);
     assert.doesNotMatch(output, /hunter2/);
@@ -197,7 +191,7 @@ profiles:
     params: *shared
     secrets: { rpc: { env: RPC } }
 `.replaceAll('\n', '\r\n'));
-  const output = await exits(project, 0, ...RUN);
+  const output = await project.exits(0, ...RUN);
   assert.match(output, /all: 1.10 no true 0x1F 31 2.50 b 100000000000000000000 2\n/);
   assert.match(output, /rpc: https:\/\/me:\[secret rpc.password\]@node.test/);
 });
@@ -205,12 +199,12 @@ profiles:
 test('a typo is an error, but a parameter of another recipe is not', async (t) => {
   const project = setUp(t);
   project.write('runbook.yaml', PROFILES.replace('host:', 'colour: red, hosts:'));
-  assert.match(await exits(project, 2, ...RUN), /hosts is not a parameter of any recipe \(profile prod\); did you mean host\?/);
+  assert.match(await project.exits(2, ...RUN), /hosts is not a parameter of any recipe \(profile prod\); did you mean host\?/);
   project.write('other.lua', 'recipe { params = { hosts = param.list {} } }');
-  const output = await exits(project, 0, ...RUN);
+  const output = await project.exits(0, ...RUN);
   assert.match(output, /ignoring colour/);
   assert.doesNotMatch(output, /hosts/);
-  assert.match(await exits(project, 2, 'run', 'r.lua', '--profile', 'prd'), /RB0121[^]*did you mean prod\?/);
+  assert.match(await project.exits(2, 'run', 'r.lua', '--profile', 'prd'), /RB0121[^]*did you mean prod\?/);
 });
 
 test('mistakes name the line or key, and never the value', async (t) => {
@@ -228,7 +222,7 @@ test('mistakes name the line or key, and never the value', async (t) => {
     ['notify: [{ command: [x], on: [faild] }]', /on\[0\] is not valid; did you mean failed\?/],
   ]) {
     project.write('runbook.yaml', `version: 1\nprofiles:\n  prod:\n${body.startsWith('\t') ? '' : '    '}${body}\n`);
-    const output = await exits(project, 2, ...RUN);
+    const output = await project.exits(2, ...RUN);
     assert.match(output, message);
     assert.doesNotMatch(output, /hunter2/);
   }
@@ -239,10 +233,10 @@ test("another tool's runbook.yaml is ignored with a note, unless a profile is re
   project.write('r.lua', 'output { a = 1 }');
   for (const text of ['version: "3.8"\nservices: {}\n', 'a: &a {}\nb: { <<: *a }\n', '']) {
     project.write('runbook.yaml', text);
-    const output = await exits(project, 0, 'run', 'r.lua');
+    const output = await project.exits(0, 'run', 'r.lua');
     assert.equal(output.match(/note: runbook.yaml is ignored: it does not have "version: 1"/g)?.length, 1, output);
   }
-  assert.match(await exits(project, 2, ...RUN), /RB0120/);
+  assert.match(await project.exits(2, ...RUN), /RB0120/);
 });
 
 test('a damaged file gives a numbered error (seeded)', async (t) => {
@@ -250,11 +244,10 @@ test('a damaged file gives a numbered error (seeded)', async (t) => {
   project.write('r.lua', 'output { a = 1 }');
   const valid = `${PROFILES}    notify:\n      - webhook: { env: URL }\n        on: [failed]\n        format: slack\n`;
   const pieces = ['', '~', '[', ']', '{', '}', ': ', '- ', '\n', '\t', '"', '&a ', '*a', '? ', '#', '!!str ', '---\n', 'é', '[]', '{}'];
-  let seed = 36;
-  const below = (n) => (seed = (seed * 48271) % 2147483647) % n;
+  const random = new Random(seed, 'damaged profiles');
   for (let i = 0; i < Number(process.env.PROFILE_CASES ?? 25); i++) {
-    const at = below(valid.length);
-    const text = valid.slice(0, at) + pieces[below(pieces.length)] + valid.slice(at + below(12));
+    const at = random.below(valid.length);
+    const text = valid.slice(0, at) + random.pick(...pieces) + valid.slice(at + random.below(12));
     project.write('runbook.yaml', text);
     const ran = await project.runbook('run', 'r.lua', '--profile', 'absent');
     assert.equal(ran.code, 2, text + ran.output);

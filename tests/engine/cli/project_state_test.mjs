@@ -3,12 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Project, runbook } from '../../support/project.mjs';
 
-async function exits(project, code, ...args) {
-  const ran = await project.start(runbook, ...args).ended;
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
-
 const PUT = "step('put', function() require('state').put('app/address', '0x01') require('state').put('app/other', {}) end)";
 const GET = `local state = require 'state'
 output(step('get', function()
@@ -21,31 +15,31 @@ test('a removed key is absent, keeps its history, and can be written again', asy
   const project = new Project(t);
   project.write('put.lua', PUT);
   project.write('get.lua', GET);
-  await exits(project, 0, 'run', 'put.lua');
-  assert.match(await exits(project, 0, 'state', 'remove', 'app/address'), /Removed app\/address .* Its value was 0x01/);
-  assert.match(await exits(project, 0, 'status', '@last'), /put\.lua/);
-  assert.doesNotMatch(await exits(project, 0, 'state'), /app\/address/);
-  assert.match(await exits(project, 0, 'state', 'app/address', '--history'), /\(removed\)[^]*0x01/);
-  assert.match(await exits(project, 2, 'state', 'app/address'), /was removed[^]*runbook state app\/address --history/);
-  assert.match(await exits(project, 2, 'state', 'remove', 'app/address'), /was removed/);
-  assert.match(await exits(project, 0, 'run', 'get.lua'), /address\W+absent\s+keys\W+app\/other\s/);
-  assert.match(await exits(project, 0, 'runs'), /\(state remove\)/);
-  await exits(project, 0, 'doctor');
-  await exits(project, 0, 'run', 'put.lua');
-  assert.equal(await exits(project, 0, 'state', 'app/address'), '0x01\n');
+  await project.exits(0, 'run', 'put.lua');
+  assert.match(await project.exits(0, 'state', 'remove', 'app/address'), /Removed app\/address .* Its value was 0x01/);
+  assert.match(await project.exits(0, 'status', '@last'), /put\.lua/);
+  assert.doesNotMatch(await project.exits(0, 'state'), /app\/address/);
+  assert.match(await project.exits(0, 'state', 'app/address', '--history'), /\(removed\)[^]*0x01/);
+  assert.match(await project.exits(2, 'state', 'app/address'), /was removed[^]*runbook state app\/address --history/);
+  assert.match(await project.exits(2, 'state', 'remove', 'app/address'), /was removed/);
+  assert.match(await project.exits(0, 'run', 'get.lua'), /address\W+absent\s+keys\W+app\/other\s/);
+  assert.match(await project.exits(0, 'runs'), /\(state remove\)/);
+  await project.exits(0, 'doctor');
+  await project.exits(0, 'run', 'put.lua');
+  assert.equal(await project.exits(0, 'state', 'app/address'), '0x01\n');
 });
 
 test('state remove rejects a missing or mistyped key, and a key named remove still prints', async (t) => {
   const project = new Project(t);
   project.write('put.lua', PUT);
-  await exits(project, 0, 'run', 'put.lua');
-  assert.match(await exits(project, 2, 'state', 'remove'), /a key is required/);
-  assert.match(await exits(project, 2, 'state', 'remove', 'app/adress'), /did you mean app\/address/);
-  assert.match(await exits(project, 2, 'state', 'delete', 'app/address'), /runbook state remove KEY/);
-  assert.equal(await exits(project, 0, 'state', 'app/address'), '0x01\n');
+  await project.exits(0, 'run', 'put.lua');
+  assert.match(await project.exits(2, 'state', 'remove'), /a key is required/);
+  assert.match(await project.exits(2, 'state', 'remove', 'app/adress'), /did you mean app\/address/);
+  assert.match(await project.exits(2, 'state', 'delete', 'app/address'), /runbook state remove KEY/);
+  assert.equal(await project.exits(0, 'state', 'app/address'), '0x01\n');
   project.write('remove.lua', "step('put', function() require('state').put('remove', 'a value') end)");
-  await exits(project, 0, 'run', 'remove.lua');
-  assert.equal(await exits(project, 0, 'state', 'remove'), 'a value\n');
+  await project.exits(0, 'run', 'remove.lua');
+  assert.equal(await project.exits(0, 'state', 'remove'), 'a value\n');
 });
 
 test('state remove is rejected while a run executes, and names an unfinished run that wrote the key', async (t) => {
@@ -54,9 +48,9 @@ test('state remove is rejected while a run executes, and names an unfinished run
 step('remove', function()
   fail(require('process').run({ [[${runbook}]], 'state', 'remove', 'app/address', reads = true, check = false }).stderr)
 end)`);
-  assert.match(await exits(project, 1, 'run', 'r.lua'), /cannot change the project state while run \S+ is executing/);
-  assert.match(await exits(project, 0, 'state', 'remove', 'app/address'), /Unfinished run \S+ wrote this key/);
-  assert.match(await exits(project, 1, 'resume'), /Resuming run \S+ of r\.lua/);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /cannot change the project state while run \S+ is executing/);
+  assert.match(await project.exits(0, 'state', 'remove', 'app/address'), /Unfinished run \S+ wrote this key/);
+  assert.match(await project.exits(1, 'resume'), /Resuming run \S+ of r\.lua/);
 });
 
 test('a run reads and stops the service of another run', async (t) => {
@@ -76,9 +70,9 @@ output(step('stop', function()
   }
   return { seen = require('json').encode(seen) }
 end))`);
-  await exits(project, 0, 'run', 'start.lua');
-  assert.match(await exits(project, 0, 'run', 'stop.lua'), /\[true,"hello",true,false,false,false,".*not a full run ID/);
-  assert.doesNotMatch(await exits(project, 0, 'services', 'start.lua'), /running/);
+  await project.exits(0, 'run', 'start.lua');
+  assert.match(await project.exits(0, 'run', 'stop.lua'), /\[true,"hello",true,false,false,false,".*not a full run ID/);
+  assert.doesNotMatch(await project.exits(0, 'services', 'start.lua'), /running/);
 });
 
 test('--fresh is offered only where the lock of the unfinished run allows it', async (t) => {
@@ -87,11 +81,11 @@ test('--fresh is offered only where the lock of the unfinished run allows it', a
   project.write('constant.lua', recipe("'one'"));
   project.write('by_site.lua', recipe('function(p) return p.site end'));
   for (const [file, offeredForOtherSite] of [['constant.lua', false], ['by_site.lua', true]]) {
-    await exits(project, 1, 'run', file, '-p', 'site=a');
-    const blocked = await exits(project, 12, 'run', file, '-p', 'site=a');
+    await project.exits(1, 'run', file, '-p', 'site=a');
+    const blocked = await project.exits(12, 'run', file, '-p', 'site=a');
     assert.doesNotMatch(blocked, /--fresh/);
     assert.match(blocked, /or cancel it: .*\n.*and then start: +runbook run \S+ -p site=a/);
-    assert.doesNotMatch(await exits(project, 12, 'run', file), /--fresh/);
-    assert.equal((await exits(project, 12, 'run', file, '-p', 'site=b')).includes('--fresh'), offeredForOtherSite);
+    assert.doesNotMatch(await project.exits(12, 'run', file), /--fresh/);
+    assert.equal((await project.exits(12, 'run', file, '-p', 'site=b')).includes('--fresh'), offeredForOtherSite);
   }
 });

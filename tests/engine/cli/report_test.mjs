@@ -85,7 +85,8 @@ test('a running run, the same run after a kill, and after a mark and a rename', 
   project.write('slow.lua', `${first}\n${second}`);
   const running = project.start(runbook, 'run', 'slow.lua');
   project.defer(() => running.child.kill('SIGKILL'));
-  assert.ok(await waitUntil(async () => /Running for[^]*>[^<']*\bcopying</.test((await project.runbook('report')).stdout)));
+  const isCopying = async () => /Running for[^]*>[^<']*\bcopying</.test((await project.runbook('report')).stdout);
+  await waitUntil(isCopying, { process: running });
   running.child.kill('SIGKILL');
   await running.ended;
   const killed = await exits(project, 0, 'report');

@@ -4,12 +4,6 @@ import * as fs from 'node:fs';
 import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
 
-async function exits(project, code, ...args) {
-  const ran = await project.runbook(...args);
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
-
 function writeRecipe(project, body) {
   project.write('r.lua', `local fs, process = require 'fs', require 'process'
     local function did(text) process.run { 'sh', '-c', 'echo "$0" >> effects', text } end
@@ -27,26 +21,26 @@ end)`;
 test('undo lists a failed step before and after, and --include-failed undoes it later', async (t) => {
   const project = new Project(t);
   writeRecipe(project, DRAIN);
-  assert.match(await exits(project, 1, 'run', 'r.lua'), /runbook undo \S+ +# rolls back node\/a\/drain/);
-  const output = await exits(project, 0, 'undo', '@last', '--yes');
+  assert.match(await project.exits(1, 'run', 'r.lua'), /runbook undo \S+ +# rolls back node\/a\/drain/);
+  const output = await project.exits(0, 'undo', '@last', '--yes');
   assert.equal(output.match(/node\/b\/drain {2}\(failed\)\n.*--include-failed\n.*wrote: drained/g).length, 2);
   assert.doesNotMatch(output, /Nothing is left/);
-  await exits(project, 2, 'undo', '@last', '--include-failed');
+  await project.exits(2, 'undo', '@last', '--include-failed');
   assert.deepEqual(project.lines('effects'), ['a ok']);
-  assert.doesNotMatch(await exits(project, 0, 'undo', '@last', '--include-failed', '--yes'), /not undone/);
+  assert.doesNotMatch(await project.exits(0, 'undo', '@last', '--include-failed', '--yes'), /not undone/);
   assert.deepEqual(project.lines('effects'), ['a ok', 'b nil']);
 });
 
 test('a corrected undo function needs --accept-changes, and --include-failed stays in effect', async (t) => {
   const project = new Project(t);
   writeRecipe(project, DRAIN.replace('tostring(result)', 'result'));
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   project.write('lib/text.lua', 'return { of = tostring }');
   writeRecipe(project, DRAIN.replace('tostring', "require('text').of"));
-  const output = await exits(project, 1, 'undo', '@last', '--include-failed', '--yes');
+  const output = await project.exits(1, 'undo', '@last', '--include-failed', '--yes');
   assert.match(output, /Changed since the run: r.lua/);
   assert.match(output, /r.lua:4 .* \.\. result\)[^]*--accept-changes/);
-  await exits(project, 0, 'undo', '@last', '--accept-changes');
+  await project.exits(0, 'undo', '@last', '--accept-changes');
   assert.deepEqual(project.lines('effects'), ['b nil', 'a ok']);
 });
 
@@ -57,14 +51,14 @@ test('a dry run of an undo shows its changes, and neither it nor a rejected edit
     local file = process.run { 'echo', 'etc/version' }.text
     step('set', { undo = function(old) fs.write(file, old) end }, function() fs.write(file, 'v2') return 'v1' end)
   end)`);
-  await exits(project, 0, 'run', 'r.lua');
-  assert.match(await exits(project, 4, 'undo', '@last', '--dry-run', '--exit-code'), /undo\/outer\/set[^]*-v2[^]*\+v1/);
+  await project.exits(0, 'run', 'r.lua');
+  assert.match(await project.exits(4, 'undo', '@last', '--dry-run', '--exit-code'), /undo\/outer\/set[^]*-v2[^]*\+v1/);
   writeRecipe(project, "error 'typo'");
-  assert.match(await exits(project, 3, 'undo', '@last', '--accept-changes', '--yes'), /hint: .*--accept-changes/);
+  assert.match(await project.exits(3, 'undo', '@last', '--accept-changes', '--yes'), /hint: .*--accept-changes/);
   writeRecipe(project, "recipe {} error 'typo'");
-  assert.match(await exits(project, 12, 'undo', '@last', '--accept-changes', '--yes'), /typo[^]*RB1221/);
+  assert.match(await project.exits(12, 'undo', '@last', '--accept-changes', '--yes'), /typo[^]*RB1221/);
   assert.deepEqual(project.lines('etc/version'), ['v2']);
-  await exits(project, 0, 'undo', '@last', '--yes');
+  await project.exits(0, 'undo', '@last', '--yes');
   assert.deepEqual(project.lines('etc/version'), ['v1']);
 });
 
@@ -72,11 +66,11 @@ test('--rerun names the finally handlers that it does not repeat', async (t) => 
   const project = new Project(t);
   project.write('child.lua', "finally(function() require('process').sh 'echo child >> effects' end)");
   writeRecipe(project, "finally(function() did 'own' end) step('call', function() run_recipe 'child.lua' end) step('s', function() end)");
-  await exits(project, 0, 'run', 'r.lua');
-  const output = await exits(project, 0, 'resume', '@last', '--rerun', 's', '-o', 'quiet');
+  await project.exits(0, 'run', 'r.lua');
+  const output = await project.exits(0, 'resume', '@last', '--rerun', 's', '-o', 'quiet');
   assert.deepEqual(project.lines('effects'), ['child', 'own']);
   const flags = output.match(/will not run again.*resume with (.*)/)[1].split(' ');
-  assert.doesNotMatch(await exits(project, 0, 'resume', '@last', '--rerun', 's', ...flags), /will not run again/);
+  assert.doesNotMatch(await project.exits(0, 'resume', '@last', '--rerun', 's', ...flags), /will not run again/);
   assert.deepEqual(project.lines('effects'), ['child', 'own', 'child', 'own']);
 });
 
@@ -86,8 +80,8 @@ for (const [name, before] of [['before the first step', ''], ['after a step', "s
   test(`a run whose setup failed ${name} can be cancelled`, async (t) => {
     const project = new Project(t);
     writeRecipe(project, `finally(function() did 'cleanup' end) ${before} ${SETUP}`);
-    await exits(project, before ? 1 : 3, 'run', 'r.lua');
-    assert.match(await exits(project, 0, 'cancel', '@last'), /warning: the recipe fails outside its steps/);
+    await project.exits(before ? 1 : 3, 'run', 'r.lua');
+    assert.match(await project.exits(0, 'cancel', '@last'), /warning: the recipe fails outside its steps/);
     assert.deepEqual(project.lines('effects'), ['cleanup']);
   });
 }
@@ -96,11 +90,11 @@ test('a failing setup before started steps blocks a cancel, and --force says wha
   const project = new Project(t);
   project.write('config', '');
   writeRecipe(project, `${SETUP} finally(function() did 'cleanup' end) step('s', function() fail 'no' end)`);
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   fs.rmSync(project.path('config'));
-  await exits(project, 1, 'resume');
-  await exits(project, 1, 'cancel', '@last');
-  const output = await exits(project, 0, 'cancel', '@last', '--force');
+  await project.exits(1, 'resume');
+  await project.exits(1, 'cancel', '@last');
+  const output = await project.exits(0, 'cancel', '@last', '--force');
   assert.match(output, /--force skipped any remaining finally handlers/);
   assert.doesNotMatch(output, /Nothing is left/);
 });

@@ -5,10 +5,11 @@ import * as fs from 'node:fs';
 import { test } from 'node:test';
 
 import { Project, runbook } from '../../support/project.mjs';
+import { environment } from '../../support/processes.mjs';
 
 /** Returns the options of a test that needs this program. */
 function needs(program) {
-  const isInstalled = spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
+  const isInstalled = spawnSync('sh', ['-c', `command -v ${program}`], { env: environment() }).status === 0;
   return { skip: !isInstalled && `${program} is not installed: sh examples/setup.sh tests` };
 }
 

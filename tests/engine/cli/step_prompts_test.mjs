@@ -108,7 +108,7 @@ describe('prompts', { concurrency: 3 }, () => {
       const prompt = await run.expect('your choice:');
       const host = /next call in hosts\/(.):\s+slow \1/.exec(prompt)?.[1];
       if (host) calls = waiting.push(host);
-      if (calls === 2) await waitUntil(() => project.exists('begun'));
+      if (calls === 2) await waitUntil(() => project.exists('begun'), { describe: () => run.screen.trimEnd() });
       run.press(host ? ['t', 'q'][calls - 1] : 'y', 'Enter');
     }
     await run.expect(`stopping when the calls in hosts/${waiting[0]} have finished`);

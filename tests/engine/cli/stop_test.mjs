@@ -14,7 +14,7 @@ const PRELUDE = `local sh = require('process').sh
 async function start(project, args, ready) {
   const command = project.start(runbook, ...args);
   project.defer(() => command.child.kill() && command.ended);
-  assert.ok(await waitUntil(() => command.hasEnded || ready(command)), command.output);
+  await waitUntil(() => ready(command), { process: command });
   return command;
 }
 

@@ -3,12 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
 
-async function exits(project, code, ...args) {
-  const ran = await project.runbook(...args);
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
-
 function writeRecipe(project, body) {
   project.write('r.lua', `local fs, process = require 'fs', require 'process'
     local function did(text) process.run { 'sh', '-c', 'echo "$0" >> effects', text } end
@@ -22,11 +16,11 @@ for (const [options, started] of [['', []], ['keep_going = true', ['b', 'c']]]) 
       if id == 'a' then process.sh 'kill -9 $$' end
       did(id)
     end)`);
-    await exits(project, 11, 'run', 'r.lua');
-    await exits(project, 11, 'resume');
+    await project.exits(11, 'run', 'r.lua');
+    await project.exits(11, 'resume');
     assert.deepEqual(project.lines('effects'), started);
-    await exits(project, 0, 'mark', '@last', 'x/a', 'call-done', '--reason', 'checked');
-    await exits(project, 0, 'resume');
+    await project.exits(0, 'mark', '@last', 'x/a', 'call-done', '--reason', 'checked');
+    await project.exits(0, 'resume');
     assert.deepEqual(project.lines('effects').sort(), ['a', 'b', 'c']);
   });
 }
@@ -42,13 +36,13 @@ test('a resumed concurrent loop examines every interrupted item before it starts
     did(id)
   end)`);
   write(2, 'nil');
-  await exits(project, 11, 'run', 'r.lua');
+  await project.exits(11, 'run', 'r.lua');
   write(3, 'function() return outcome.done() end');
-  await exits(project, 11, 'resume');
-  await exits(project, 11, 'resume');
+  await project.exits(11, 'resume');
+  await project.exits(11, 'resume');
   assert.deepEqual(project.lines('effects'), ['b']);
-  await exits(project, 0, 'mark', '@last', 'x/a/call', 'call-done', '--reason', 'checked');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'mark', '@last', 'x/a/call', 'call-done', '--reason', 'checked');
+  await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects').sort(), ['a', 'b', 'c', 'd']);
 });
 
@@ -60,14 +54,14 @@ test('a question about a conflict starts no further item', async (t) => {
     process.run { 'test', '-e', 'fixed', reads = true }
   end)`);
   write('');
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   project.write('fixed', '');
-  assert.match(await exits(project, 11, 'resume'), /RB1227/);
+  assert.match(await project.exits(11, 'resume'), /RB1227/);
   write('jobs = 2');
-  await exits(project, 11, 'resume');
+  await project.exits(11, 'resume');
   assert.deepEqual(project.lines('effects'), ['a']);
   write('jobs = 3');
-  await exits(project, 11, 'resume');
+  await project.exits(11, 'resume');
   assert.deepEqual(project.lines('effects').sort(), ['a', 'b', 'c'], 'items that run alongside it finish');
 });
 
@@ -78,14 +72,14 @@ test('a failed first batch stops the loop with canary, and causes a warning with
     if id == 'a' then fail 'broken' end
   end)`);
   write('batches = 1, canary = true');
-  assert.match(await exits(project, 1, 'run', 'r.lua'), /the canary batch allows no failure/);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /the canary batch allows no failure/);
   assert.deepEqual(project.lines('effects'), ['a']);
   write('canary = true');
-  assert.match(await exits(project, 1, 'resume'), /canary requires the option batches/);
+  assert.match(await project.exits(1, 'resume'), /canary requires the option batches/);
   write('batches = 1, canary = 1');
-  assert.match(await exits(project, 1, 'resume'), /canary must be true or false/);
+  assert.match(await project.exits(1, 'resume'), /canary must be true or false/);
   write('batches = 1');
-  assert.match(await exits(project, 1, 'resume'), /no item in the first batch of x succeeded.*canary = true/);
+  assert.match(await project.exits(1, 'resume'), /no item in the first batch of x succeeded.*canary = true/);
   assert.deepEqual(project.lines('effects'), ['a', 'b']);
 });
 
@@ -99,7 +93,7 @@ test('a run that succeeds names the failed item that left the list, but not a ca
     end)
   end)
   pcall(each, 'caught', { 'a' }, function() fail 'expected' end)`);
-  const output = await exits(project, 0, 'run', 'r.lua', '-o', 'quiet');
+  const output = await project.exits(0, 'run', 'r.lua', '-o', 'quiet');
   assert.match(output, /warning: pay\/x\/jan failed, and was not retried/);
   assert.doesNotMatch(output, /caught/);
 });

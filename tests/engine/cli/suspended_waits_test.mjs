@@ -143,7 +143,7 @@ sampledTest('neither a killed check nor an approval in the web UI retries a fail
   await project.exits(1, 'resume');
   const server = await serve(project);
   await server.act(run, 'approve', await server.waitingStep(run), CONTINUE);
-  assert.ok(await waitUntil(async () => project.lines('effects').includes('b') && (await status(project)).exit === 1));
+  await waitUntil(async () => project.lines('effects').includes('b') && (await status(project)).exit === 1);
   assert.deepEqual(project.lines('effects'), ['a', 'b']);
 });
 

@@ -40,7 +40,7 @@ test('runs older than a finished run only block a new one while they execute', a
     step('work', function() process.run { 'sh', '-c', p.command, reads = true } end)`);
   const slow = project.start(runbook, 'run', 'job.lua', '-p', 'command=touch started; sleep 60');
   project.defer(() => slow.child.kill() && slow.ended);
-  assert.ok(await waitUntil(() => project.exists('started')), slow.output);
+  await waitUntil(() => project.exists('started'), { process: slow });
   for (let i = 0; i < 20; i++) await project.runbook('run', 'job.lua', '--fresh', '-p', 'command=false');
   assert.equal((await project.runbook('run', 'job.lua', '--fresh')).code, 0);
   assert.match((await project.runbook('run', 'job.lua')).output, /of this recipe is already running/);

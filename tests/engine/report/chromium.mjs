@@ -5,12 +5,15 @@ import { delimiter, join } from 'node:path';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
+import { environment } from '../../support/processes.mjs';
+
 const executablePath = process.env.CHROMIUM
   ?? process.env.PATH.split(delimiter).map((directory) => join(directory, 'chromium')).find(fs.existsSync);
 assert.ok(executablePath, 'install chromium, or set CHROMIUM to its path');
 
 export const launchChromium = () => chromium.launch({
   executablePath,
+  env: environment({ HOME: process.env.HOME, TMPDIR: process.env.TMPDIR }),
   args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
 });
 

@@ -12,7 +12,7 @@ test('Ctrl-C skips the remaining test files', async (t) => {
   project.write('a_test.lua', testOf(': >first; exec sleep 600'));
   project.write('b_test.lua', testOf('touch second'));
   const session = project.start(runbook, 'test', 'a_test.lua', 'b_test.lua');
-  assert.ok(await waitUntil(() => project.exists('first') || session.hasEnded));
+  await waitUntil(() => project.exists('first'), { process: session });
   session.child.kill('SIGINT');
   const { code, output } = await session.ended;
   assert.equal(code, 130, output);

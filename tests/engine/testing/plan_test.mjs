@@ -1,8 +1,7 @@
 // `runbook test --plan` must notice a plan that differs from its run. The recipes cause that with situation().dry_run.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { Project, runbook } from '../../support/project.mjs';
+import { Project } from '../../support/project.mjs';
 
 /** Tests a recipe with this body, and returns the exit code and the output. */
 function testPlan(t, body, calls = 'process = {}') {
@@ -12,8 +11,7 @@ local is_plan = situation().dry_run
 ${body}`);
   project.write('r_test.lua', `local test = require 'test'
 test('it runs', function() test.run('r.lua', { calls = { ${calls} } }) end)`);
-  const { status, stdout, stderr } = spawnSync(runbook, ['test', '--plan'], { cwd: project.root, env: project.env });
-  return { status, output: `${stdout}${stderr}` };
+  return project.runbook('test', '--plan');
 }
 
 const violations = {
@@ -41,23 +39,23 @@ const violations = {
 };
 
 for (const [name, [body, expected, calls]] of Object.entries(violations)) {
-  test(`reports ${name}`, (t) => {
-    const { status, output } = testPlan(t, body, calls);
+  test(`reports ${name}`, async (t) => {
+    const { code, output } = await testPlan(t, body, calls);
     assert.match(output, expected);
-    assert.equal(status, 1);
+    assert.equal(code, 1);
   });
 }
 
-test('masks random values and times', (t) => {
+test('masks random values and times', async (t) => {
   const body = "step('a', function() process.run { 'x', crypto.random(), tostring(now()) } end)";
-  const { status, output } = testPlan(t, body);
+  const { code, output } = await testPlan(t, body);
   assert.match(output, /certain calls confirmed: 1; side effects listed: 1 of 1/);
-  assert.equal(status, 0);
+  assert.equal(code, 0);
 });
 
-test('stops comparing at the first failed side effect', (t) => {
+test('stops comparing at the first failed side effect', async (t) => {
   const body = "step('a', function() process.run { 'x' } end) step('b', function() process.run { 'y' } end)";
-  const { status, output } = testPlan(t, body, 'process = { code = 1 }');
+  const { code, output } = await testPlan(t, body, 'process = { code = 1 }');
   assert.match(output, /certain calls confirmed: 1;/);
-  assert.equal(status, 0);
+  assert.equal(code, 0);
 });

@@ -4,12 +4,6 @@ import { test } from 'node:test';
 import { Project, runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 
-async function exits(project, code, ...args) {
-  const ran = await project.runbook(...args);
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
-
 /** Returns the suggested commands, without the program's name and the run's id. */
 function suggested(output) {
   const commands = output.slice(output.lastIndexOf('\nNext')).matchAll(/runbook (\w+) \S+(.*?)(?: +#.*)?$/gm);
@@ -28,38 +22,38 @@ test('tolerated failures lead to --retry-failed, and to a plain resume once they
   const project = new Project(t);
   project.write('r.lua', `${LOOP}roll()`);
   project.write('b.down', '');
-  const output = await exits(project, 1, 'run', 'r.lua');
+  const output = await project.exits(1, 'run', 'r.lua');
   assert.match(output, /tolerated +roll\/b failed within max_failures/);
   assert.match(output, /end +failed exit=1 next="runbook resume \S+ --retry-failed"/);
   assert.match(output, /runbook logs \S+ roll\/b\/restart\n/);
-  for (const text of [output, await exits(project, 0, 'status', '@last')]) {
+  for (const text of [output, await project.exits(0, 'status', '@last')]) {
     assert.equal(suggested(text)[0], 'resume --retry-failed');
     assert.ok(!suggested(text).includes('resume'), text);
   }
-  await exits(project, 0, 'skip', '@last', 'roll/b', '--reason', 'retired');
-  assert.deepEqual(suggested(await exits(project, 0, 'status', '@last')), ['resume']);
-  await exits(project, 0, 'resume', '@last');
+  await project.exits(0, 'skip', '@last', 'roll/b', '--reason', 'retired');
+  assert.deepEqual(suggested(await project.exits(0, 'status', '@last')), ['resume']);
+  await project.exits(0, 'resume', '@last');
 });
 
 test('a tolerated failure is not shown as the cause of a later error', async (t) => {
   const project = new Project(t);
   project.write('r.lua', `${LOOP}step('all', roll)\nerror 'a typo'`);
   project.write('b.down', '');
-  const output = await exits(project, 1, 'run', 'r.lua');
+  const output = await project.exits(1, 'run', 'r.lua');
   assert.match(output, /note +failed earlier within max_failures: all\/roll\/b\n/);
   assert.deepEqual(suggested(output), ['resume', 'resume --retry-failed']);
   assert.doesNotMatch(output, /continues at|also +all/);
   project.write('r.lua', `${LOOP}step('all', roll)`);
   await project.sh('rm b.down');
-  assert.doesNotMatch(await exits(project, 0, 'resume', '@last', '--retry-failed'), /rewind|tolerated/);
+  assert.doesNotMatch(await project.exits(0, 'resume', '@last', '--retry-failed'), /rewind|tolerated/);
 });
 
 test('a limit without a match leads to a corrected pattern', async (t) => {
   const project = new Project(t);
   project.write('r.lua', `${LOOP}roll()`);
-  const output = await exits(project, 2, 'run', 'r.lua', '--limit', 'x');
+  const output = await project.exits(2, 'run', 'r.lua', '--limit', 'x');
   assert.deepEqual(suggested(output), ['resume --limit PATTERN', 'cancel']);
-  await exits(project, 0, 'resume', '@last', '--limit', 'a');
+  await project.exits(0, 'resume', '@last', '--limit', 'a');
 });
 
 test('errors from a called recipe say what to do before the resume', async (t) => {
@@ -68,11 +62,11 @@ test('errors from a called recipe say what to do before the resume', async (t) =
 step('one', function() end)
 step('two', function() error 'down' end)`);
   project.write('r.lua', "run_recipe('child', {})");
-  assert.match(await exits(project, 2, 'run', 'r.lua'), /RB0103[^]*# continues after you correct the parameters/);
+  assert.match(await project.exits(2, 'run', 'r.lua'), /RB0103[^]*# continues after you correct the parameters/);
   project.write('r.lua', "run_recipe('child', { v = 'old' })");
-  await exits(project, 1, 'resume', '@last');
+  await project.exits(1, 'resume', '@last');
   project.write('r.lua', "run_recipe('child', { v = 'new' })");
-  assert.match(await exits(project, 12, 'resume', '@last'), /RB0108[^]*# continues after you restore the old value/);
+  assert.match(await project.exits(12, 'resume', '@last'), /RB0108[^]*# continues after you restore the old value/);
 });
 
 test('the tree shows the progress of a loop, without the items of an earlier session in its estimate', async (t) => {
@@ -87,9 +81,11 @@ end)`);
   await project.start('sh', '-c', `echo $$ > pid; exec ${runbook} run r.lua`).ended;
   const command = `stty cols 100 rows 24; echo $$ > pid; exec ${runbook} resume @last`;
   const terminal = project.start('script', '-qfc', command, '/dev/null');
-  const isShown = await waitUntil(() => terminal.output.includes('40/50 · 1 failed'));
-  await project.sh('kill $(cat pid)');
-  await terminal.ended;
-  assert.ok(isShown, terminal.output);
+  try {
+    await waitUntil(() => terminal.output.includes('40/50 · 1 failed'), { process: terminal });
+  } finally {
+    if (!terminal.hasEnded) await project.sh('kill $(cat pid)');
+    await terminal.ended;
+  }
   assert.doesNotMatch(terminal.output, / left/);
 });
