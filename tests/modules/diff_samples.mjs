@@ -1,6 +1,7 @@
 // Generates configuration files with credentials, for the property tests of diffs.
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
+
+import { Random, seed } from '../support/random.mjs';
 
 // Each % stands for a credential.
 const CREDENTIALS = [
@@ -26,13 +27,12 @@ const SETTINGS = [
 
 /** Returns `count` samples { before, after, visible }, which together use every form. RUNBOOK_SEED selects them. */
 export function diffSamples(count) {
-  let draws = 0;
-  const draw = (limit) => createHash('sha256').update(`${process.env.RUNBOOK_SEED ?? 1} ${draws++}`).digest().readUInt32BE() % limit;
-  const fill = (form) => form.replaceAll('%', () => `hunter${draw(1000)}`);
+  const random = new Random(seed);
+  const fill = (form) => form.replaceAll('%', () => `hunter${random.below(1000)}`);
   const samples = Array.from({ length: count }, () => ({ before: '', after: '', visible: [] }));
   const forms = Array.from({ length: Math.max(count * 8, 100) }, (_, i) => i);
   while (forms.length > 0) {
-    const [number] = forms.splice(draw(forms.length), 1);
+    const [number] = forms.splice(random.below(forms.length), 1);
     const sample = samples[forms.length % count];
     const form = [...CREDENTIALS, ...SETTINGS][number % (CREDENTIALS.length + SETTINGS.length)] + '\n';
     const old = fill(form);
@@ -41,7 +41,7 @@ export function diffSamples(count) {
       sample.after += old.replace(/#(?!#)/, `${700000 + number}`);
       sample.visible.push(`${700000 + number}`);
     } else {
-      const [before, after] = [[old, old], [old, fill(form)], [old, ''], ['', old]][draw(4)];
+      const [before, after] = random.pick([old, old], [old, fill(form)], [old, ''], ['', old]);
       sample.before += before;
       sample.after += after;
     }

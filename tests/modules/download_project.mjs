@@ -61,7 +61,7 @@ export class DownloadProject extends Project {
   async startUntilCut() {
     const run = this.start(runbook, 'run', 'r.lua');
     this.defer(() => run.child.kill('SIGKILL'));
-    await waitUntil(() => run.hasEnded || (this.exists(PART) && fs.statSync(this.path(PART)).size === CUT));
+    await waitUntil(() => this.exists(PART) && fs.statSync(this.path(PART)).size === CUT, { process: run });
     assert.ok(!run.hasEnded, run.output);
     return run;
   }

@@ -1,7 +1,8 @@
 // http.download continues a broken transfer, and never joins two versions of a file.
-// DOWNLOAD_SEEDS=200 runs more random servers.
+// DOWNLOAD_CASES=208 tries every damaged Content-Range.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { Random, seed } from '../support/random.mjs';
 import { CUT, DownloadProject, FILE, OTHER, VERIFIED, send } from './download_project.mjs';
 
 const REST = `bytes=${CUT}-`;
@@ -70,21 +71,20 @@ describe('after a broken connection', { concurrency: 3 }, () => {
 
 test('a randomly damaged Content-Range never lets wrong data in', async (t) => {
   const project = new DownloadProject(t);
-  const seeds = Number(process.env.DOWNLOAD_SEEDS ?? 12);
   const valid = 'bytes 100000-299999/300000';
+  const pieces = ['', '-', '/', '*', ' x', '9'.repeat(25), '+', ','];
+  const all = [...valid].flatMap((old, at) => pieces.map((piece) => valid.slice(0, at) + piece + valid.slice(piece === old ? at : at + 1)));
+  const damaged = new Random(seed, 'ranges').sample(all, Number(process.env.DOWNLOAD_CASES ?? 12));
   const url = await project.listen((request, response) => {
-    const seed = Number(request.url.slice(1));
-    const position = (seed * 7919) % valid.length;
-    const inserted = ['', '-', '/', '*', ' x', '9'.repeat(25), '+', ','][(seed * 31 + (seed >> 3)) % 8];
-    const damaged = valid.slice(0, position) + inserted + valid.slice(position + (inserted === valid[position] ? 0 : 1));
-    const isFirst = !project.exists(`seen${seed}`);
-    project.write(`seen${seed}`, '');
+    const number = Number(request.url.slice(1));
+    const isFirst = !project.exists(`seen${number}`);
+    project.write(`seen${number}`, '');
     if (isFirst) send(request, response, { stop: 'close' });
-    else wrongRange(206, { 'Content-Range': damaged })(request, response);
+    else wrongRange(206, { 'Content-Range': damaged[number - 1] })(request, response);
   });
   project.recipe(`step('get', function()
-    for seed = 1, ${seeds} do
-      assert(http.download('${url}/' .. seed, 'file').changed == (seed == 1), 'seed ' .. seed)
+    for number, range in ipairs { '${damaged.join("', '")}' } do
+      assert(http.download('${url}/' .. number, 'file').changed == (number == 1), range)
     end
   end)`);
   await project.expect(0, /get/);

@@ -74,7 +74,7 @@ describe('http.download', { concurrency: 3 }, () => {
     const first = await project.startUntilCut();
     project.write('second.lua', project.read('r.lua'));
     const second = project.start(runbook, 'run', 'second.lua');
-    await waitUntil(() => second.hasEnded || second.output.includes('another download'));
+    await waitUntil(() => second.output.includes('another download'), { process: second });
     held.end(FILE.subarray(CUT));
     assert.deepEqual([(await first.ended).code, (await second.ended).code], [0, 0], second.output);
     assert.match(second.output, /another download is writing file/);
@@ -194,12 +194,13 @@ describe('http.download', { concurrency: 3 }, () => {
   test('Ctrl-C interrupts the hashing of a large file', async (t) => {
     const project = new DownloadProject(t);
     await project.sh('truncate -s 2T file');
-    project.recipe(`step('hash', function() fs.write('started', '') fs.sha256 'file' end)`);
+    project.recipe(`step('hash', function() fs.sha256 'file' end)`);
     const run = project.start(runbook, 'run', 'r.lua');
     project.defer(() => run.child.kill('SIGKILL'));
-    await waitUntil(() => run.hasEnded || project.exists('started'));
-    setTimeout(() => run.child.kill('SIGINT'), 200);
-    assert.ok(await waitUntil(() => run.hasEnded));
+    const openFiles = () => project.sh(`readlink /proc/${run.child.pid}/fd/* || :`);
+    await waitUntil(async () => (await openFiles()).split('\n').includes(project.path('file')), { process: run });
+    run.child.kill('SIGINT');
+    await waitUntil(() => run.hasEnded);
     assert.equal((await run.ended).code, 130, run.output);
   });
 
@@ -209,14 +210,16 @@ describe('http.download', { concurrency: 3 }, () => {
     let held;
     const url = await project.listen((q, r) => (held = r).write(FILE.subarray(0, CUT)));
     await project.sh('mkfifo one two');
+    const readers = [];
     // Reading the two pipes occupies both threads that write to the disk.
     project.recipe(`each('work', { 'get', 'one', 'two' }, { jobs = 3 }, function(name)
       if name == 'get' then return http.download { '${url}', 'file', stall_timeout = '2s' } end
-      http.get('${await project.listen((q, r) => waitUntil(() => project.exists('go')).then(() => r.end()))}')
+      http.get('${await project.listen((q, r) => readers.push(r))}')
       fs.read(name)
     end)`);
     const run = await project.startUntilCut();
-    project.write('go', '');
+    await waitUntil(() => readers.length === 2, { process: run });
+    for (const response of readers) response.end();
     const pipes = await Promise.all(['one', 'two'].map((name) => fs.promises.open(project.path(name), 'w')));
     held.end(rest);
     await sleep(2500);

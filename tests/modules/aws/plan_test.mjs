@@ -15,16 +15,11 @@ step('key', function() aws.key('alias/shop', shop) end)
 step('zone', function() aws.zone('shop.example.com', shop) end)`);
   project.write('lookup.lua', `${HEAD}step('zone', function() assert(aws.zone('shop.example.com', { create = false }) == nil) end)`);
   project.write('wait.lua', `${HEAD}step('wait', function() aws.call { 'ec2', 'wait', 'image-exists', reads = true } end)`);
-  async function exits(code, ...args) {
-    const ran = await project.runbook(...args);
-    assert.equal(ran.code, code, ran.output);
-    return ran.output;
-  }
 
-  assert.match(await exits(4, 'plan', 'r.lua', '--exit-code'), /creates the bucket[^]*no KMS key[^]*creates the hosted zone/);
-  await exits(0, 'plan', 'lookup.lua', '--exit-code');
+  assert.match(await project.exits(4, 'plan', 'r.lua', '--exit-code'), /creates the bucket[^]*no KMS key[^]*creates the hosted zone/);
+  await project.exits(0, 'plan', 'lookup.lua', '--exit-code');
   assert.equal(await project.sh("aws s3api list-buckets --query 'length(Buckets)'"), '0');
-  assert.match(await exits(5, 'plan', 'wait.lua', '--exit-code'), /waiters/);
-  await exits(0, 'run', 'r.lua');
-  await exits(0, 'plan', 'r.lua', '--exit-code');
+  assert.match(await project.exits(5, 'plan', 'wait.lua', '--exit-code'), /waiters/);
+  await project.exits(0, 'run', 'r.lua');
+  await project.exits(0, 'plan', 'r.lua', '--exit-code');
 });

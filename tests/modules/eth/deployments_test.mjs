@@ -138,7 +138,7 @@ sampledTest('a run that lost its lock while it was suspended does not deploy', a
     chain.overrides = {};
     return '0x20000';
   };
-  assert.ok(await waitUntil(() => !chain.overrides.eth_estimateGas));
+  await waitUntil(() => !chain.overrides.eth_estimateGas, { process: suspended });
   const result = await chain.run(deploy(), { sender: BOB });
   suspended.child.kill('SIGCONT');
   assert.match((await suspended.ended).output, /in the meantime/);

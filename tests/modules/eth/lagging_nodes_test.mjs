@@ -86,7 +86,7 @@ test('another URL of the chain is awaited', async (t) => {
   const chain = await newChain(t);
   const replica = await stalledReplica(chain);
   const run = chain.begin(`${PAY} and ${balanceAt(replica.url)}`);
-  await waitUntil(() => run.hasEnded || replica.requests.some(({ params }) => params[0] === '0x1'));
+  await waitUntil(() => replica.requests.some(({ params }) => params[0] === '0x1'), { process: run });
   await replica.catchUp();
   assert.equal(resultOf(await run.ended).wei, '7');
 });
@@ -144,7 +144,7 @@ test('top_up does not pay again if a replica lacks the payment of the previous r
   await chain.run(topUp);
   chain.node = replica.url;
   const run = chain.begin(topUp);
-  await waitUntil(() => run.hasEnded || replica.requests.filter(({ method }) => method === 'eth_getTransactionCount').length > 4);
+  await waitUntil(() => replica.requests.filter(({ method }) => method === 'eth_getTransactionCount').length > 4, { process: run });
   await replica.catchUp();
   assert.equal(resultOf(await run.ended).sent, false);
   assert.equal(Number(await chain.rpc('eth_getBalance', PAYEE, 'latest')), 5000);
@@ -183,7 +183,7 @@ test('a read waits for a block that the URL has just reported', async (t) => {
   chain.node = replica.url;
   chain.overrides.eth_getBlockByNumber = (block) => block === 'latest' ? head : null;
   const run = chain.begin(balanceAt(chain.url, 'block = chain:block().number'));
-  await waitUntil(() => run.hasEnded || replica.requests.filter(({ method }) => method === 'eth_getBalance').length > 1);
+  await waitUntil(() => replica.requests.filter(({ method }) => method === 'eth_getBalance').length > 1, { process: run });
   await replica.catchUp();
   assert.equal(resultOf(await run.ended).wei, '0');
 });

@@ -99,7 +99,7 @@ test('with --fork, later reads see the transactions', async (t) => {
   assert.doesNotMatch(project.read('argv'), /path-key|header-key/);
   assert.equal(project.exists('.foundry'), false);
   const status = `/proc/${project.read('pid').trim()}/status`;
-  assert.ok(await waitUntil(() => !existsSync(status) || /zombie/.test(readFileSync(status, 'utf8'))));
+  await waitUntil(() => !existsSync(status) || /zombie/.test(readFileSync(status, 'utf8')));
 
   const tooMuch = await plan(`step('pay', function() chain:transfer { to = '${TO}', value = '2 ether' } end)`, '--fork');
   assert.match(tooMuch.error.message, /insufficient funds/i);

@@ -1,5 +1,4 @@
 // A project with its own anvil and a mock signer, for the tests of external signers.
-import assert from 'node:assert/strict';
 
 import { Project } from '../../support/project.mjs';
 import { rpc, start } from '../../conformance/systems/eth.mjs';
@@ -68,13 +67,6 @@ export class SignerProject extends Project {
 
   recipe(body, options = this.signer(), header = '') {
     this.write('r.lua', `${header}\nlocal eth = require 'eth'\nlocal chain = eth.chain { url = '${this.url}', ${options} }\n${body}\n`);
-  }
-
-  /** Runs a command that must exit with this code, and returns its output. */
-  async exits(expected, ...args) {
-    const { code, output } = await this.runbook(...args);
-    assert.equal(code, expected, output);
-    return output;
   }
 
   run(expected) {

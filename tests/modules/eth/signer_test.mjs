@@ -21,7 +21,7 @@ async function interruptPayment(project, options, body = PAY) {
   project.recipe(body, options);
   const run = project.start(runbook, 'run', 'r.lua');
   project.defer(() => run.child.kill('SIGKILL'));
-  assert.ok(await waitUntil(async () => (await project.rpc('txpool_status')).pending === '0x1'), run.output);
+  await waitUntil(async () => (await project.rpc('txpool_status')).pending === '0x1', { process: run });
   run.child.kill('SIGKILL');
   await run.ended;
 }
@@ -190,12 +190,12 @@ for (const [behavior, respond] of [['signed'], ['refused', () => REFUSAL], ['una
     project.respond = respond ?? project.sign;
     const run = project.start(runbook, 'resume');
     project.defer(() => run.child.kill('SIGKILL'));
-    assert.ok(await waitUntil(() => project.requests.length === 2), run.output);
+    await waitUntil(() => project.requests.length === 2, { process: run });
     if (respond) {
       await mineWithBaseFee(project, '0x1');
       await project.rpc('eth_sendTransaction', project.requests[0]); // anvil has dropped it
     }
-    assert.ok(await waitUntil(() => project.rpc('evm_mine').then(() => sleep(200, run.hasEnded))), run.output);
+    await waitUntil(() => project.rpc('evm_mine').then(() => run.hasEnded), { every: 0.2 });
     const { code, output } = await run.ended;
     assert.match(output, /asking the signer to raise its fee/);
     assert.deepEqual([code, project.requests.length, await project.paid()], [0, 2, 1000], output);

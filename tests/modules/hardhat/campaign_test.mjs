@@ -1,8 +1,8 @@
 // Kills and gateway errors at seeded points of real Hardhat calls. Every transaction is sent once, or the run asks.
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import test from 'node:test';
 
+import { Random, seed } from '../../support/random.mjs';
 import { CALLS, GatewayProject, UNKNOWN } from './gateway_project.mjs';
 
 const SUBJECTS = [[2, 'run'], [3, 'run'], [2, 'deploy'], [2, 'ignition_deploy'], [3, 'ignition_deploy']];
@@ -19,12 +19,11 @@ async function minedData(project) {
 }
 
 function declareCase(parent, index) {
-  const bytes = [...createHash('sha256').update(`${process.env.RUNBOOK_SEED ?? 1} ${index}`).digest()];
-  const pick = (...choices) => choices[bytes.pop() % choices.length];
+  const random = new Random(seed, index);
   const [version, call] = SUBJECTS[index % SUBJECTS.length];
-  const fault = pick('kill', 'kill', 'kill', 502, 504, 'drop');
-  const method = pick('sendRawTransaction', 'sendRawTransaction', 'getTransactionReceipt', 'estimateGas');
-  const [nth, when] = [pick(1, 2, 3), pick('before', 'after', 'after')];
+  const fault = random.pick('kill', 'kill', 'kill', 502, 504, 'drop');
+  const method = random.pick('sendRawTransaction', 'sendRawTransaction', 'getTransactionReceipt', 'estimateGas');
+  const [nth, when] = [random.pick(1, 2, 3), random.pick('before', 'after', 'after')];
 
   return parent.test(`${index}: Hardhat ${version} ${call}, ${fault} ${when} ${method} ${nth}`, async (t) => {
     const project = await GatewayProject.create(t, version, CALLS[call]);

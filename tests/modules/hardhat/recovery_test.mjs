@@ -248,10 +248,11 @@ scenario('on a public chain, Ignition does not prompt, and waits for earlier tra
   project.intercept = async () => {
     if (wasRejected) await project.rpc('evm_mine');
   };
-  const waited = waitUntil(async () => (await project.sh('sleep 0.3; cat .runbook/runs/*/logs/* || :')).includes('interfere'));
-  waited.then(() => (wasRejected = true));
-  await project.expect(0, /chain-777/);
-  assert.ok(await waited);
+  const isLogged = async () => (await project.sh('cat .runbook/runs/*/logs/* || :')).includes('interfere');
+  await Promise.all([
+    project.expect(0, /chain-777/),
+    waitUntil(isLogged, { every: 0.3, process: project.session }).then(() => (wasRejected = true)),
+  ]);
   assert.deepEqual(await project.totals(), { sent: 4, paid: 3 });
 });
 

@@ -61,8 +61,8 @@ export class JobProject extends RecipeProject {
   /** Starts the recipe, and kills runbook when the Job has begun its work. */
   async killDuringWork() {
     const session = this.start(runbook, 'run', 'r.lua');
-    await waitUntil(() => this.exists('ledger') || session.hasEnded);
-    assert.ok(this.exists('ledger') && !session.hasEnded, session.output);
+    await waitUntil(() => this.exists('ledger'), { process: session });
+    assert.ok(!session.hasEnded, session.output);
     session.child.kill('SIGKILL');
     await session.ended;
   }

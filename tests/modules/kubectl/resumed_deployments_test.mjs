@@ -195,7 +195,7 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     project.install('helm', `echo $$ >helm.pid; exec ${cache}/bin/helm "$@"`);
     project.step(upgrade());
     const session = project.start(runbook, 'run', 'r.lua');
-    assert.ok(await waitUntil(() => project.exists('ledger')), session.output);
+    await waitUntil(() => project.exists('ledger'), { process: session });
     process.kill(Number(project.read('helm.pid')), 'SIGKILL');
     session.child.kill('SIGKILL');
     await session.ended;

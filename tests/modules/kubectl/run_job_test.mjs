@@ -59,8 +59,8 @@ describe('kubectl.run_job', { concurrency: 4 }, () => {
     project.job(script, { pod: { initContainers: [init] } });
     project.step(RUN_JOB, `{ retry = { attempts = 2, on = { 'RB3114' } } }`);
     const running = project.run(0);
-    const isLogged = async () => (await project.start('sh', '-c', 'sleep 1; grep -q "line 10" .runbook/runs/*/logs/*').ended).code === 0;
-    assert.ok(await waitUntil(isLogged, 600), 'the log is not copied while the Job runs');
+    const isLogged = async () => (await project.start('sh', '-c', 'grep -q "line 10" .runbook/runs/*/logs/*').ended).code === 0;
+    await waitUntil(isLogged, { seconds: 600, every: 1, describe: () => 'the log is not copied while the Job runs' });
     project.write('release', '');
     assert.match(await running, /container init of pod \S+ exited with code 4/);
     const log = await project.exits(0, 'runbook logs');

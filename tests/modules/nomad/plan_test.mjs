@@ -102,7 +102,7 @@ test('nomad in a dry run', async (t) => {
     write('hunter1');
     await deploy(/creates job agents/);
     await api(`allocation/${(await running())[0].ID}/stop`, 'POST');
-    assert.ok(await waitUntil(async () => (await running()).length === 1));
+    await waitUntil(async () => (await running()).length === 1);
     await deploy(/replaces the stopped allocations/);
     await planCall(0, `cluster:run_job 'agents.json'`);
     write('hunter2');

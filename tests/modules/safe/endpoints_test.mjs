@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { RELAYER } from '../../support/safe.mjs';
+import { seed } from '../../support/random.mjs';
 import { CALL, COUNTER, safeTest } from './project.mjs';
 
 const LOG_LIMIT = 10;
@@ -130,7 +131,7 @@ safeTest('a wait for 200 confirmations ends on a pruned node', async (project, s
 
 for (const kind of ['balancer', 'early_receipts']) {
   safeTest(`${kind}: each run gets its own execution, and reads the state after it`, async (project, safe, service) => {
-    await project.host({ kind, share: 0.5, seed: Number(process.env.RUNBOOK_SEED ?? 1) });
+    await project.host({ kind, share: 0.5, seed });
     project.recipe({ after: `output { count = bigint(step('read', function() return chain:storage('${COUNTER}', 0) end)) }` });
     for (let count = 1; count <= 4; count += 1) {
       assert.doesNotMatch(await project.run(10), /warning/);

@@ -97,3 +97,11 @@ export function safeTest(name, check) {
     await check(project, project.safe, project.service);
   });
 }
+
+/** Returns an async function whose calls all wait until it has been called `count` times. */
+export function barrier(count) {
+  const waiting = [];
+  return () => new Promise((resolve) => {
+    if (waiting.push(resolve) >= count) waiting.forEach((release) => release());
+  });
+}

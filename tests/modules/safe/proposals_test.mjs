@@ -5,7 +5,7 @@ import { runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { listen } from '../../support/traps.mjs';
 import { OWNERS, RELAYER, safeTx, viem } from '../../support/safe.mjs';
-import { BATCH, CALL, COUNTER, REVERTING, safeTest } from './project.mjs';
+import { BATCH, CALL, COUNTER, REVERTING, barrier, safeTest } from './project.mjs';
 
 const ALREADY_EXECUTED = /warning: Safe proposal .* was already executed in transaction 0x/;
 const STILL_OPEN = /open request.*Safe proposal 0x\w+ \(nonce 0\) can still execute, unless it was executed/;
@@ -42,12 +42,9 @@ safeTest('concurrent runs never share a nonce, and one asks about the equal prop
   project.recipe({ body: '' });
   await project.run(0); // creates the store
   // Each run has read the project state, and none has written it, when all have asked for the owners.
-  let arrived = 0;
+  const arrive = barrier(recipes.length);
   await interceptNode(project, async (body) => {
-    if (body.includes(project.safe.encode('isOwner', RELAYER).slice(0, 10))) {
-      arrived += 1;
-      await waitUntil(() => arrived >= recipes.length);
-    }
+    if (body.includes(project.safe.encode('isOwner', RELAYER).slice(0, 10))) await arrive();
     return body;
   });
   for (const [name, calls] of recipes) project.recipe({ name, calls, chain: `request_timeout = '2m'` });
@@ -161,11 +158,14 @@ safeTest('a reorganization is noticed for an item that finished earlier, which c
 safeTest('a proposal joins the end of the queue, where a run with another store finds it', async (project, safe, service) => {
   for (const nonce of [0, 9, 10]) await service.add(safeTx({ nonce }));
   await service.add(safeTx({ nonce: 50 }), false);
-  let atSigning;
+  let acceptPost;
   const session = project.start(runbook, 'run', 'recipe.lua');
-  service.beforePost = async () => (atSigning ??= await waitUntil(() => /no transaction with nonce 1,/.test(session.output), 30));
+  project.defer(() => session.child.kill('SIGKILL'));
+  service.beforePost = () => acceptPost ? undefined : new Promise((resolve) => (acceptPost = resolve));
+  await waitUntil(() => acceptPost, { process: session });
+  await waitUntil(() => /no transaction with nonce 1,/.test(session.output), { seconds: 30, process: session });
+  acceptPost();
   assert.match((await session.ended).output.replace(/\s+/g, ' '), /\(nonce 11\); nonce 0 must execute first/);
-  assert.ok(atSigning, session.output);
   assert.match(await project.run(10, '--state', 'other'), /warning: adopted .*\(nonce 11\) of run .*Without a shared store/);
   assert.equal(service.posts, 1);
   project.recipe({ calls: BATCH, options: 'nonce = 11' });

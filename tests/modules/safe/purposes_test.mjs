@@ -1,9 +1,8 @@
 // Runs that propose the same calls: which of them may share a proposal, and when the operator decides.
 import assert from 'node:assert/strict';
 
-import { waitUntil } from '../../support/wait.mjs';
 import { safeTx, viem } from '../../support/safe.mjs';
-import { COUNTER, REVERTING, safeTest } from './project.mjs';
+import { COUNTER, REVERTING, barrier, safeTest } from './project.mjs';
 
 const ASKS = /Another run has proposed the same calls/;
 const answer = (choice, round = 1) => ['--answer', `change/duplicate ${round}.proposal=${choice}`];
@@ -117,14 +116,11 @@ safeTest('a proposal that appears after the question needs its own answer', asyn
 });
 
 safeTest('of two runs that see one execution of equal files at the same time, only one succeeds', async (project) => {
-  let arrived = 0;
+  const arrive = barrier(2);
   await project.host({
     kind: 'pruned',
     async intercept({ method }, respond) {
-      if (method === 'eth_getTransactionReceipt') {
-        arrived += 1;
-        await waitUntil(() => arrived >= 2);
-      }
+      if (method === 'eth_getTransactionReceipt') await arrive();
       return respond();
     },
   });

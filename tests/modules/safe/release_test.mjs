@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { Project, top } from '../../support/project.mjs';
+import { seed } from '../../support/random.mjs';
 import { listen } from '../../support/traps.mjs';
 import { startKms } from '../../support/kms.mjs';
 import { load, packages, viem } from '../../support/safe.mjs';
@@ -151,7 +152,7 @@ test('the contract release example', async (t) => {
     const share = Number(process.env.RUNBOOK_SHARE ?? 100);
     const cuts = share < 100 ? String(Math.ceil(share * 0.7)) : 'all'; // there are about 70
     const output = await project.expect(0, 'test', '--crash', '--jobs', '1', '--cuts', cuts,
-      '--seed', process.env.RUNBOOK_SEED ?? '1', 'release_test.lua');
+      '--seed', String(seed), 'release_test.lua');
     own.diagnostic(output);
     assert.doesNotMatch(output, /conflict: step|a crash point was not compared/);
   });

@@ -57,14 +57,14 @@ test('a playbook as a recipe', async (t) => {
   await t.test('a kill during the write does not lose the reload', async () => {
     project.install('mv', '/bin/mv "$@"; touch moved; while [ -e moved ]; do sleep 0.1; done');
     const session = project.start(runbook, 'run', ...withWorkers(3));
-    assert.ok(await waitUntil(() => project.exists('home/moved')), session.output);
+    await waitUntil(() => project.exists('home/moved'), { process: session });
     session.child.kill('SIGKILL');
     await session.ended;
     // The write outlives its connection, and the reload must not overtake it.
     const [, pid] = /still runs: process (\d+)/.exec(await project.exits(1, 'resume', '--no-input'));
     assert.equal(reloadsWith(3), 0);
     await project.sh('rm bin/mv home/moved');
-    assert.ok(await waitUntil(async () => !(await project.sh(`grep -sv ') Z ' /proc/${pid}/stat || :`))));
+    await waitUntil(async () => !(await project.sh(`grep -sv ') Z ' /proc/${pid}/stat || :`)));
     await resume();
     assert.equal(reloadsWith(3), 1);
   });

@@ -35,7 +35,7 @@ test('accepting a host key manually is suggested only without the host_key optio
 test('Ctrl-C reports that the command keeps running, and a resume gets its result', async (t) => {
   const project = projectWithCall(t, "web:sh 'echo ran >>ledger; until [ -e go ]; do sleep 0.05; done'");
   const run = project.start(runbook, 'run', 'r.lua');
-  assert.ok(await waitUntil(() => run.hasEnded || project.exists('bin/hosts/web1/ledger')));
+  await waitUntil(() => project.exists('bin/hosts/web1/ledger'), { process: run });
   run.child.kill('SIGINT');
   const { code, output } = await run.ended;
   project.write('bin/hosts/web1/go', '');

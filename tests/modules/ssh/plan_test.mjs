@@ -112,7 +112,7 @@ test('ssh in a dry run', async (t) => {
     assert.match(logs, /three/);
     const port = /SSH at (\d+)/.exec(logs)[1];
     const isClosed = async () => (await project.start('bash', '-c', `: </dev/tcp/127.0.0.1/${port}`).ended).code !== 0;
-    assert.ok(await waitUntil(isClosed, 2));
+    await waitUntil(isClosed, { seconds: 2 });
     assert.ok(!project.exists('home/forbidden'));
     assert.equal(await sessions(), '');
   });

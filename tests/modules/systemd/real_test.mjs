@@ -38,7 +38,7 @@ class Host {
   }
 
   async until(command) {
-    assert.ok(await waitUntil(async () => (await this.start(`sleep 0.1; ${command}`)).code === 0), command);
+    await waitUntil(async () => (await this.start(command)).code === 0, { every: 0.1, describe: () => command });
   }
 
   /** Writes a recipe with one step into a new project, and returns the command that enters that project. */

@@ -56,14 +56,15 @@ ${more}`);
   async interrupt(args, { program = runbook, killsTerraform = false } = {}) {
     this.top.write('hold', '');
     const engine = this.start('a', ['run', 'r.lua', ...args], program);
-    assert.ok(await waitUntil(() => this.top.read('pid') || engine.hasEnded) && !engine.hasEnded, engine.output);
+    await waitUntil(() => this.top.read('pid'), { process: engine });
+    assert.ok(!engine.hasEnded, engine.output);
     if (killsTerraform) {
       engine.child.kill('SIGSTOP');
       process.kill(Number(this.top.read('pid')), 'SIGKILL');
     }
     engine.child.kill('SIGKILL');
     await engine.ended;
-    assert.ok(await waitUntil(() => this.top.sh('find . -name end -exec tail -n 1 {} +').then((end) => end !== 'begun'), 30));
+    await waitUntil(() => this.top.sh('find . -name end -exec tail -n 1 {} +').then((end) => end !== 'begun'), { seconds: 30 });
     fs.rmSync(this.top.path('hold'));
   }
 

@@ -18,8 +18,7 @@ resource "terraform_data" "second" {
   project.write('r.lua', `local infra = require('terraform').workspace { create = true }
 step('apply', function() infra:apply { may_lose = { 'terraform_data.second' } } end)`);
   const session = project.start(runbook, 'run', 'r.lua');
-  await waitUntil(() => project.exists('held') || session.hasEnded);
-  assert.ok(project.exists('held'), session.output);
+  await waitUntil(() => project.exists('held'), { process: session });
   session.child.kill('SIGINT');
   await waitUntil(() => /stopping/.test(session.output) || session.hasEnded);
   session.child.kill('SIGINT');

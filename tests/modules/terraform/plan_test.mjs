@@ -25,17 +25,11 @@ function projectWith(t, configuration, recipe = fs.readFileSync(join(top, 'examp
   return project;
 }
 
-async function exits(project, code, ...args) {
-  const ran = await project.runbook(...args);
-  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-  return ran.output;
-}
-
 /** Makes a dry run, and checks that it leaves every file of the project as it was, except SQLite's index for readers. */
 async function dryRun(project, code, ...args) {
   const snapshot = () => project.sh("find . -printf '%p %y %m\\n' | sort; find . -type f ! -name state.db-shm -exec sha256sum {} + | sort");
   const before = await snapshot();
-  const output = await exits(project, code, ...args, '--exit-code');
+  const output = await project.exits(code, ...args, '--exit-code');
   assert.equal(await snapshot(), before);
   return output;
 }
@@ -47,7 +41,7 @@ test('example 22 is planned before its first run, after it, and after changes', 
   assert.match(await dryRun(project, 4, 'plan', 'r.lua', '-p', 'create=true'), /create local_file\.hosts[^]*temporary mirror/);
   assert.ok(fs.existsSync(oldPlan));
 
-  await exits(project, 0, 'run', 'r.lua', '-p', 'create=true', ...GATE);
+  await project.exits(0, 'run', 'r.lua', '-p', 'create=true', ...GATE);
   await dryRun(project, 0, 'plan', 'r.lua');
 
   const scaled = await dryRun(project, 4, 'plan', 'r.lua', '-p', 'servers=3');
@@ -70,14 +64,14 @@ resource "terraform_data" "login" { input = sensitive("hunter-${days}") }
 resource "terraform_data" "large" { input = [for i in range(1000) : format("%070d", i + ${days * 1000})] }
 resource "terraform_data" "cache" { triggers_replace = ${days} }`;
   const project = projectWith(t, configuration(35));
-  await exits(project, 0, 'run', 'r.lua', '-p', 'create=true', ...GATE);
+  await project.exits(0, 'run', 'r.lua', '-p', 'create=true', ...GATE);
   project.write('infra/main.tf', configuration(0));
-  await exits(project, 10, 'run', 'r.lua');
+  await project.exits(10, 'run', 'r.lua');
   const { output } = await project.runbook('status');
   assert.match(output, /1 to destroy\s+-\/\+ replace terraform_data.cache[^]*1 of these are too long[^]*-.*backup_days.* 35[^]*\+.*backup_days.* 0/);
   assert.doesNotMatch(output + await project.sh('cat .runbook/state.db* | grep -ao "hunter-." || true'), /hunter-/);
-  await exits(project, 0, 'approve', '@last', GATE[1]);
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'approve', '@last', GATE[1]);
+  await project.exits(0, 'resume');
 });
 
 test('a resource that an apply destroys or replaces is listed first, and a second handle is located', async (t) => {
@@ -87,7 +81,7 @@ terraform.workspace { cwd = 'infra', create = true }
 local infra = terraform.workspace { cwd = 'infra', create = true }
 local approved = infra:approve(step('plan', function() return infra:plan() end))
 step('apply', function() infra:apply(approved) end)`);
-  await exits(project, 0, 'run', 'r.lua', '--approve', 'approve infrastructure 2');
+  await project.exits(0, 'run', 'r.lua', '--approve', 'approve infrastructure 2');
   project.write('infra/main.tf', `resource "terraform_data" "new" { input = "a-value" }\n${db(2)}`);
   const output = await dryRun(project, 4, 'plan', 'r.lua');
   assert.match(output, /^Deletes:\n {2}apply: terraform_data\.old\nReplaces:\n {2}apply: terraform_data\.db\n\n[^]*"infrastructure 2" is the handle created at r\.lua:3/);
@@ -97,9 +91,9 @@ step('apply', function() infra:apply(approved) end)`);
 
 test('a resumed dry run previews the saved plan and keeps it', async (t) => {
   const project = projectWith(t, 'variable "servers" {}\nresource "terraform_data" "web" {}');
-  await exits(project, 10, 'run', 'r.lua', '-p', 'create=true');
+  await project.exits(10, 'run', 'r.lua', '-p', 'create=true');
   assert.match(await dryRun(project, 4, 'resume', '--dry-run'), /create terraform_data\.web/);
-  await exits(project, 0, 'resume', ...GATE);
+  await project.exits(0, 'resume', ...GATE);
 });
 
 test('a local workspace is not created, losses are checked, and skipped writes make a preview unknown', async (t) => {
@@ -110,7 +104,7 @@ test('a local workspace is not created, losses are checked, and skipped writes m
   project.write('refused.lua', `${head}step('d', function() infra:destroy { may_lose = { 'other' } } end)`);
   project.write('written.lua', `${head}step('a', function() require('fs').write('web/more.tf', '') infra:apply() end)`);
   assert.match(await dryRun(project, 4, 'plan', 'r.lua'), /create module\.web\.terraform_data\.web/);
-  await exits(project, 0, 'run', 'r.lua');
+  await project.exits(0, 'run', 'r.lua');
   assert.match(await dryRun(project, 4, 'plan', 'destroy.lua'), /terraform destroy[^]*delete module\.web/);
   assert.match(await dryRun(project, 1, 'plan', 'refused.lua'), /has not been approved/);
   assert.match(await dryRun(project, 4, 'plan', 'written.lua'), /would read web\/more\.tf/);

@@ -2,6 +2,7 @@
 import { test } from 'node:test';
 
 import { Project } from '../../../../support/project.mjs';
+import { seed } from '../../../../support/random.mjs';
 import { KINDS } from '../../../../support/hosted_endpoint.mjs';
 import { Round } from './round.mjs';
 import { SCENARIOS } from './scenarios.mjs';
@@ -14,7 +15,6 @@ const ROUNDS = [
   { kills: 2, blockSeconds: 1, confirmations: 2 },
 ];
 const rounds = ROUNDS.slice(0, Math.ceil(ROUNDS.length * Number(process.env.RUNBOOK_SHARE ?? 100) / 100));
-const seed = process.env.RUNBOOK_SEED ?? '1';
 const only = new RegExp(process.env.RUNBOOK_CAMPAIGN_ROUND ?? '');
 
 test(`hosted endpoints, seed ${seed}`, { concurrency: 4 }, async (t) => {

@@ -6,7 +6,7 @@ export class Kills {
 
   constructor(count, random) {
     this.count = count;
-    this.upTo = (limit) => 1 + Math.floor(random() * limit);
+    this.upTo = (limit) => 1 + random.below(limit);
   }
 
   /**

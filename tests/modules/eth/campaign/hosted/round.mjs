@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 
 import { runbook } from '../../../../support/project.mjs';
+import { Random } from '../../../../support/random.mjs';
 import { rpc } from '../../../../conformance/systems/eth.mjs';
-import { UNKNOWN_BLOCK, seededRandom, startHostedEndpoint } from '../../../../support/hosted_endpoint.mjs';
+import { UNKNOWN_BLOCK, startHostedEndpoint } from '../../../../support/hosted_endpoint.mjs';
 import { Kills } from './kills.mjs';
 
 const WAITING = 10;
@@ -22,12 +23,12 @@ export class Round {
   #session;
 
   constructor(project, { kind, seed, kills, blockSeconds, confirmations }) {
-    Object.assign(this, { project, kind, seed, blockSeconds, confirmations, random: seededRandom(`round ${seed}`) });
-    this.kills = new Kills(kills, seededRandom(`kills ${seed}`));
+    Object.assign(this, { project, kind, seed, blockSeconds, confirmations, random: new Random(seed, 'round') });
+    this.kills = new Kills(kills, new Random(seed, 'kills'));
   }
 
   pick(...choices) {
-    return choices[Math.floor(this.random() * choices.length)];
+    return this.random.pick(...choices);
   }
 
   /** Puts the endpoint in front of anvil. Returns the Lua fields that each chain handle needs. */
@@ -104,7 +105,7 @@ export class Round {
         await this.#cancel();
         command = ['run', 'recipe.lua'];
       }
-      if (this.random() < (this.kind === 'pruned' ? 0.75 : 0.2)) await this.#pause();
+      if (this.random.fraction() < (this.kind === 'pruned' ? 0.75 : 0.2)) await this.#pause();
     }
     this.#faults.push('the run did not finish');
     return undefined;
