@@ -24,13 +24,13 @@ async function record(project, name, { exit, flags = [], failAt = '', killAt = '
   project.write(`project/${name}.lua`, fs.readFileSync(new URL('deploy.lua', import.meta.url)));
   const engine = project.launch(['run', `${name}.lua`, '-p', `name=${name}`, ...flags], [`FAIL_AT=${failAt}`, `HANG_AT=${killAt}`]);
   if (killAt) {
-    assert.ok(await waitUntil(() => engine.hasEnded || project.effects(name).includes(killAt)), engine.output);
+    await waitUntil(() => project.effects(name).includes(killAt), { process: engine });
     engine.child.kill('SIGKILL');
   }
   assert.equal((await engine.ended).code, exit, engine.output);
   // The reaper outlives the engine: it stops the command, and then releases its lock and the lease.
   await project.sh(`find . -name children.lock | xargs -rn1 python3 -c 'import fcntl, sys; fcntl.lockf(open(sys.argv[1], "a"), fcntl.LOCK_EX)'`);
-  if (project.db) assert.ok(await waitUntil(async () => !(await project.db.sql('SELECT 1 FROM runbook.run_lease WHERE owner IS NOT NULL'))));
+  if (project.db) await waitUntil(async () => !(await project.db.sql('SELECT 1 FROM runbook.run_lease WHERE owner IS NOT NULL')));
 }
 
 /** Formats an object as JSON with one member on each line. */

@@ -66,7 +66,7 @@ export class StoredProject extends Project {
   }
 
   #sqlite(script, input) {
-    return execFileSync('python3', ['-X', 'utf8', '-c', script, this.path('project/.runbook/state.db')], { input, encoding: 'utf8' });
+    return execFileSync('python3', ['-X', 'utf8', '-c', script, this.path('project/.runbook/state.db')], { input, encoding: 'utf8', env: this.env });
   }
 
   async dump() {

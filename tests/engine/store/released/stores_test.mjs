@@ -1,12 +1,12 @@
 // Opens the stores that released versions wrote, and resumes their runs. Needs `sh tests/real/setup.sh postgres`.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { runbook } from '../../../support/project.mjs';
+import { runbook } from '../../../support/paths.mjs';
+import { environment, start } from '../../../support/processes.mjs';
 import { StoredProject } from './stored_project.mjs';
 
 const STORES = fileURLToPath(new URL('stores', import.meta.url));
@@ -15,7 +15,9 @@ const APPROVE = ['--approve', 'publish'];
 const SECRETS = /generated-password|given-token/;
 
 const stores = fs.readdirSync(STORES);
-const { store_formats: formats } = JSON.parse(execFileSync(runbook, ['version', '--output', 'json']));
+const version = await start([runbook, 'version', '--output', 'json'], { env: environment() }).ended;
+assert.equal(version.code, 0, version.output);
+const { store_formats: formats } = JSON.parse(version.stdout);
 
 /** Returns the fields of `value` that `released` has too. Of messages, hints and the duration of a wait, only the type remains. */
 function stableFields(value, released) {
