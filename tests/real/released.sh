@@ -1,12 +1,17 @@
 # shellcheck shell=sh disable=SC2154  # setup.sh defines top and cache
-# The tools "released" and "older_release" of setup.sh: a released program and its recipes, built from the repository's history
-# into CACHE/released/COMMIT. RUNBOOK_RELEASED replaces both commits. tests/support/released.mjs reads the defaults from this file.
-latest_release=8c30fcf
+# The tools "released" and "older_release" of setup.sh: released programs and their recipes, built from the repository's history
+# into CACHE/released/COMMIT. RUNBOOK_RELEASED replaces all commits. tests/support/released.mjs reads the defaults from this file.
+# The newest release comes first.
+recent_releases='9802a88 8c30fcf'
 # The first release with a shared store. Its schedules and images stay in use after an upgrade.
 older_release=7fbe7c6
 
-have_released() { have_release "${RUNBOOK_RELEASED:-$latest_release}"; }
-fetch_released() { build_release "${RUNBOOK_RELEASED:-$latest_release}"; }
+have_released() {
+  for commit in ${RUNBOOK_RELEASED:-$recent_releases}; do have_release "$commit" || return; done
+}
+fetch_released() {
+  for commit in ${RUNBOOK_RELEASED:-$recent_releases}; do have_release "$commit" || build_release "$commit"; done
+}
 
 have_older_release() { have_release "${RUNBOOK_RELEASED:-$older_release}"; }
 fetch_older_release() { build_release "${RUNBOOK_RELEASED:-$older_release}"; }

@@ -1,26 +1,26 @@
 // Starts a run with the released version (`sh tests/real/setup.sh released`), kills it, upgrades the installation in place
-// and resumes the run. RUNBOOK_SEED repeats a sample of kill points, and UPGRADE_KILLS sets the size of the sample.
+// and resumes the run. RUNBOOK_SEED repeats a sample of kill points, and RUNBOOK_KILLS sets the size of the sample.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { createHash, randomInt } from 'node:crypto';
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 
+import { runbook, top } from '../support/paths.mjs';
+import { environment, start } from '../support/processes.mjs';
+import { Random, seed } from '../support/random.mjs';
 import { isFormat2Release, releasedProgram, releasedRecipes } from '../support/released.mjs';
-
-const top = fileURLToPath(new URL('../..', import.meta.url));
-const seed = process.env.RUNBOOK_SEED ?? String(randomInt(1, 1_000_000));
+import { killCount } from '../support/share.mjs';
 
 /// Returns a seeded sample of the sequence numbers of `events`, at which to kill later runs. `name` varies the sample.
-export function killPoints(t, name, events, count = Number(process.env.UPGRADE_KILLS ?? 3)) {
-  const rank = (sequence) => createHash('sha256').update(`${seed} ${name} ${sequence}`).digest('hex');
+export function killPoints(t, name, events, count = killCount(3)) {
+  // The number of events depends on timing. With a rank for each one, a few more rarely change the sample.
+  const rank = (sequence) => new Random(seed, name, sequence).fraction();
   const first = events.findIndex((event) => event.type === 'step.started');
   const last = events.findLastIndex((event) => event.type === 'step.finished');
   const points = events.slice(first, last).map((event) => event.seq);
-  const sample = points.sort((a, b) => rank(a).localeCompare(rank(b))).slice(0, count).sort((a, b) => a - b);
+  const sample = points.sort((a, b) => rank(a) - rank(b)).slice(0, count).sort((a, b) => a - b);
   t.diagnostic(`${name}: RUNBOOK_SEED=${seed}, kills at events ${sample.join(', ')} of ${events.length}`);
   return sample;
 }
@@ -42,7 +42,7 @@ if database.execute('PRAGMA user_version').fetchone()[0] == 3:
 /// released version rejects a store that the current build has migrated.
 function restoreReleasedFormat(project) {
   const database = join(project, '.runbook/state.db');
-  if (existsSync(database)) execFileSync('python3', ['-c', TO_FORMAT_2, database]);
+  if (existsSync(database)) execFileSync('python3', ['-c', TO_FORMAT_2, database], { env: environment() });
 }
 
 /// An installation prefix that holds either the released version or the current build, each with its own recipes.
@@ -64,7 +64,7 @@ export class Installation {
   }
 
   installCurrent() {
-    this.#install(join(top, 'build/runbook'), join(top, 'recipes'));
+    this.#install(runbook, join(top, 'recipes'));
   }
 
   #install(program, recipes) {
@@ -78,19 +78,18 @@ export class Installation {
   /// Runs `runbook ARGS --output json` with the installed version, which is first on PATH.
   /// `options` has `cwd` and `env`, and may have `killAt`, an event's sequence number, and `wrap`, a command prefix that
   /// ends by executing its arguments. Returns { exit, killed, events, stderr }.
-  async runbook(args, { cwd, env = process.env, killAt = Infinity, wrap = [] }) {
+  async runbook(args, { cwd, env, killAt = Infinity, wrap = [] }) {
     this.#projects.add(cwd);
-    const [program, ...rest] = [...wrap, this.program, ...args, '--output', 'json'];
-    const child = spawn(program, rest, { cwd, env: { ...env, PATH: `${this.bin}:${env.PATH}` }, stdio: ['ignore', 'pipe', 'pipe'] });
-    const result = { events: [], stderr: '' };
-    child.stderr.on('data', (text) => (result.stderr += text));
-    const closed = new Promise((resolve) => child.on('close', (exit, signal) => resolve({ exit, killed: signal === 'SIGKILL' })));
+    const argv = [...wrap, this.program, ...args, '--output', 'json'];
+    const { child, ended } = start(argv, { cwd, env: { ...env, PATH: `${this.bin}:${env.PATH}` } });
+    const events = [];
     for await (const line of createInterface({ input: child.stdout })) {
       if (!line.endsWith('}')) continue; // the kill cut the line short
-      result.events.push(JSON.parse(line));
-      if (result.events.at(-1).seq >= killAt) child.kill('SIGKILL');
+      events.push(JSON.parse(line));
+      if (events.at(-1).seq >= killAt) child.kill('SIGKILL');
     }
-    return { ...result, ...(await closed) };
+    const { code, signal, stderr } = await ended;
+    return { exit: code, killed: signal === 'SIGKILL', events, stderr };
   }
 
   /// Runs a command that must succeed, and returns its events.

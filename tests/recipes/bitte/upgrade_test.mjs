@@ -7,11 +7,14 @@ import { test } from 'node:test';
 
 import { Site } from '../../fakes/bitte/site.mjs';
 import { Started } from '../../fakes/started.mjs';
+import { top } from '../../support/paths.mjs';
+import { environment } from '../../support/processes.mjs';
+import { isBeforeV03 } from '../../support/released.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Account } from './account.mjs';
-import { answers, asked, behindHttp, cluster, isWhole, makeSite, parameters, startServers, things, top } from './cluster.mjs';
+import { answers, asked, behindHttp, cluster, isWhole, makeSite, parameters, startServers, things } from './cluster.mjs';
 
-const kills = (count) => Number(process.env.UPGRADE_KILLS ?? count);
 const opened = (events) => events.filter((event) => event.type === 'gate.opened');
 const where = (site) => ({ cwd: site.folder, env: site.env });
 
@@ -58,13 +61,13 @@ test('bootstrap and troubleshoot resume after an upgrade', async (t) => {
     whole = made.events;
     await upgradeTroubleshoot(t, installation, made.site);
   });
-  for (const killAt of killPoints(t, 'bootstrap', whole, kills(2))) {
+  for (const killAt of killPoints(t, 'bootstrap', whole, killCount(2))) {
     await t.test(`killed at event ${killAt}`, async (t) => {
       const { events } = await bootstrapped(t, (site, args) =>
         installation.resumesAfterUpgrade(args, { killAt, resumeArgs: answers, ...where(site) }),
       );
       assertAskedOnce(events);
-      const isShared = (path) => path !== 'cache the client systems'; // older versions lack this step
+      const isShared = (path) => !isBeforeV03() || path !== 'cache the client systems'; // older versions lack this step
       assert.deepEqual(stepPaths(events).filter(isShared), stepPaths(whole).filter(isShared));
     });
   }
@@ -113,12 +116,12 @@ test('prepare resumes after an upgrade, and creates one of each resource', async
   async function prepare(run) {
     const aws = await Started.begin(t, 'aws/aws.mjs');
     const account = new Account(aws, 'ada', 'eu-west-3', 'us-west-2');
-    const env = { ...process.env, HOME: aws.folder, ...aws.environment };
+    const env = environment({ HOME: aws.folder, ...aws.environment });
     const events = await run(['bitte/prepare', ...account.parameters()], { cwd: account.project, env });
     return { account, events };
   }
   const { events: whole } = await prepare((args, options) => installation.succeeds(['run', ...args], options));
-  for (const killAt of killPoints(t, 'prepare', whole, kills(1))) {
+  for (const killAt of killPoints(t, 'prepare', whole, killCount(1))) {
     const { account, events } = await prepare((args, options) =>
       installation.resumesAfterUpgrade(args, { killAt, ...options }),
     );

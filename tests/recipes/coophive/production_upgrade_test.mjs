@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { anvil } from '../../fakes/coophive/programs.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints } from '../upgrade.mjs';
 import { Site, call, ethers, names } from './site.mjs';
 
@@ -28,7 +29,7 @@ test('production resumes after an upgrade', async (t) => {
   const records = join(site.folder, 'checkout/hardhat/deployments/production');
   const sent = async () => Number(await call('eth_getTransactionCount', site.account('admin').address, 'latest'));
   const events = await installation.succeeds(['run', ...args], options);
-  for (const killAt of killPoints(t, 'production', events, Number(process.env.UPGRADE_KILLS ?? 2))) {
+  for (const killAt of killPoints(t, 'production', events, killCount(2))) {
     // Each trial is a new deployment on the same chain and hosts.
     for (const directory of [records, join(site.folder, '.runbook')]) rmSync(directory, { recursive: true });
     const before = await sent();

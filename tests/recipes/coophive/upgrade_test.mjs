@@ -5,13 +5,15 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { cache } from '../../support/paths.mjs';
 import { isFormat2Release, releasedRecipes } from '../../support/released.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
-import { Machine, api, cache } from './machine.mjs';
+import { Machine, api } from './machine.mjs';
 
 const ANVIL = ['coophive/boot', '-p', 'node=anvil'];
 const APPROVE = ['--approve', 'remove the chain'];
-const kills = Number(process.env.UPGRADE_KILLS ?? 2);
+const kills = killCount(2);
 
 /// Containers that respond like the faucet and the web application.
 function writeImages(site) {

@@ -4,10 +4,12 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
+import { top } from '../../support/paths.mjs';
 import { releasedCommit, releasedRecipes } from '../../support/released.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { startKubernetes } from './kubernetes.mjs';
-import { parameters, Project, top } from './project.mjs';
+import { parameters, Project } from './project.mjs';
 
 const mock = (name) => join(top, `tests/support/contracts/artifacts/${name}.bin`);
 const JUNE = { ocr3_bytecode_file: mock('OCR3Capability'), forwarder_bytecode_file: mock('KeystoneForwarder') };
@@ -128,7 +130,7 @@ test('recipes that deploy pods', async (t) => {
     deploy,
   ], {
     options: { env },
-    kills: Number(process.env.UPGRADE_KILLS ?? 2),
+    kills: killCount(2),
     async around(project, work) {
       const namespace = inNamespace(project);
       let report = Promise.resolve();
@@ -145,7 +147,7 @@ test('recipes that deploy pods', async (t) => {
   for (const name of ['purge', 'fresh']) {
     await t.test(name, (t) => checkUpgrade(t, [[...recipe(name, { ...cluster, new_namespace: `crib-after-${name}` }), ...approval]], {
       options: { env },
-      kills: Number(process.env.UPGRADE_KILLS ?? 1),
+      kills: killCount(1),
       resumeArgs: approval,
       async around(project, work) {
         const namespace = inNamespace(project);

@@ -5,6 +5,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { isBeforeV03 } from '../../support/released.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints } from '../upgrade.mjs';
 import { writeKaleidoProject } from './kaleido_project.mjs';
 import { Project, numbers, writeNodes } from './project.mjs';
@@ -47,7 +49,7 @@ test('cluster resumes after an upgrade', async (t) => {
     assert.equal(second.exit, 12, second.stderr);
     assert.match(JSON.stringify(second.events), /already has the built-in chain/);
   });
-  for (const killAt of killPoints(t, 'cluster', events, Number(process.env.UPGRADE_KILLS ?? 1))) {
+  for (const killAt of killPoints(t, 'cluster', events, killCount(1))) {
     await t.test(`killed at event ${killAt}`, async (t) => {
       const { project, played } = await emptyCluster(t);
       await installation.resumesAfterUpgrade(['kaleido/cluster'], { ...project.options, killAt });
@@ -57,7 +59,6 @@ test('cluster resumes after an upgrade', async (t) => {
   }
 });
 
-// The released version copies the files through `minikube mount`.
 test("a run with a user's manifests resumes after an upgrade", async (t) => {
   const installation = new Installation(t);
   let events;
@@ -69,13 +70,15 @@ test("a run with a user's manifests resumes after an upgrade", async (t) => {
     await assertOneBlock(project);
   });
   const copying = events.filter((event) => event.step?.startsWith('files of 5 nodes/'));
-  for (const killAt of killPoints(t, 'manifests', copying, Number(process.env.UPGRADE_KILLS ?? 1))) {
+  for (const killAt of killPoints(t, 'manifests', copying, killCount(1))) {
     await t.test(`killed at event ${killAt}, while it copies the files`, async (t) => {
       const project = await clusterForManifests(t);
       await installation.resumesAfterUpgrade(MANIFESTS, { ...project.options, killAt });
       await assertOneBlock(project);
     });
   }
+  // Only releases before 0.3.0 copy the files through `minikube mount`, which needs 9p.
+  if (!isBeforeV03()) return;
   await t.test('failed on a kernel without 9p', async (t) => {
     const project = await clusterForManifests(t);
     writeFileSync(join(project.folder, 'bin/no_9p'), '');

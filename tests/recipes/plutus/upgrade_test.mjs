@@ -5,12 +5,14 @@ import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { environment as explicitEnvironment } from '../../support/processes.mjs';
 import { isFormat2Release } from '../../support/released.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Site } from './site.mjs';
 
 const SHARED_GATE = 'change the shared revisions';
-const kills = Number(process.env.UPGRADE_KILLS ?? 2);
+const kills = killCount(2);
 const built = { check_runs: [{ name: 'hydra', status: 'completed', conclusion: 'success' }] };
 
 /// Runs the installed recipes in a site.
@@ -156,13 +158,14 @@ test('a released copy of any one recipe or library works with the current other 
   installation.installCurrent();
   const files = readdirSync(released, { recursive: true }).filter((file) => /(?<!_tests?)\.lua$/.test(file));
   assert.ok(files.includes('lib/jobs.lua'));
+  const env = explicitEnvironment({ HOME: installation.prefix });
   for (const file of files) {
     cpSync(shipped, project, { recursive: true });
     cpSync(join(released, file), join(project, file));
     // autodeploy's outputs are worded differently in the release with format 2, so it is checked by its own test.
     if (isFormat2Release && file === 'autodeploy.lua') cpSync(join(released, 'autodeploy_test.lua'), join(project, 'autodeploy_test.lua'));
     const filter = file === 'redeploy_changed.lua' ? 'one job that fails' : 'through crashes';
-    const { exit, events, stderr } = await installation.runbook(['test', '--filter', filter], { cwd: project });
+    const { exit, events, stderr } = await installation.runbook(['test', '--filter', filter], { cwd: project, env });
     assert.equal(exit, 0, `${file}: ${stderr}${JSON.stringify(events)}`);
     assert.ok(JSON.stringify(events).includes(filter), `${file}: no test ran`);
   }

@@ -5,18 +5,19 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
-import { isFormat2Release } from '../../support/released.mjs';
+import { isBeforeV03, isFormat2Release } from '../../support/released.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Host } from './host.mjs';
 import { Kubernetes } from './kubernetes.mjs';
 import { Machine } from './machine.mjs';
 
-const slowKills = Number(process.env.UPGRADE_KILLS ?? 1);
+const slowKills = killCount(1);
 const OVERRIDES = 'settings: { logLevel: DEBUG }\nservices: { validator: { settings: { own: 1 } } }\n';
 // The release with format 2 ignores the overrides file, and runs the archive services on every network.
 const readsOverrides = !isFormat2Release;
 const hasArchive = (network) => isFormat2Release || network === 'regtest';
-// The released recipes cannot start a private node unless the fake accepts their peer settings.
+// Releases before 0.3.0 cannot start a private node unless the fake accepts their peer settings.
 const LENIENT = 'standin_lenient_p2p=true';
 
 const optionsOf = (machine, more) => ({ cwd: machine.folder, env: machine.environment, ...more });
@@ -46,8 +47,9 @@ for (const network of ['regtest', 'testnet']) {
       if (!readsOverrides) rmSync(join(machine.folder, 'teranode.yaml'));
       await installation.succeeds(['run', 'teranode/status'], optionsOf(machine));
       await installation.succeeds(['run', ...args], optionsOf(machine));
-      // Nodes with the archive, which include all private nodes, get corrected settings.
-      if (!hasArchive(network)) assert.deepEqual(machine.processes('teranode.run -all=0'), pids, 'the node was restarted');
+      // Version 0.3.0 corrected the settings of nodes with the archive, which include all private nodes.
+      const getsNewSettings = isBeforeV03() && hasArchive(network);
+      if (!getsNewSettings) assert.deepEqual(machine.processes('teranode.run -all=0'), pids, 'the node was restarted');
       await installation.succeeds(['run', 'teranode/stop'], optionsOf(machine));
       assert.deepEqual(machine.processes('teranode.run -all=0'), []);
       const current = stepPaths(await installation.succeeds(['run', ...args], optionsOf(machine)));
@@ -58,7 +60,9 @@ for (const network of ['regtest', 'testnet']) {
         const [machine, args] = localNode(t, network);
         await installation.resumesAfterUpgrade(args, optionsOf(machine, { killAt }));
         assert.equal(machine.processes('teranode.run -all=0').length, 1);
-        assert.equal(machine.processes('-blockpersister=1 -utxopersister=1').length, hasArchive(network) ? 1 : 0);
+        assert.equal(machine.processes('-blockpersister=1').length, hasArchive(network) ? 1 : 0);
+        // Since 0.3.0, a new private node does not run utxopersister.
+        assert.equal(machine.processes('-blockpersister=1 -utxopersister=1').length, isBeforeV03() && hasArchive(network) ? 1 : 0);
         assert.equal(machine.processes('-validator=1').length, readsOverrides ? 1 : 0);
         assert.equal(read(machine, `teranode/${network}/settings.env`).includes('logLevel'), readsOverrides);
         if (network === 'regtest') assert.match(await machine.ends(machine.recipe('status')), /RUNNING, height 1\n/);
@@ -67,15 +71,17 @@ for (const network of ['regtest', 'testnet']) {
   });
 }
 
-test('processes: a run that failed on the released peer settings succeeds after the upgrade', async (t) => {
-  const [installation, machine] = [new Installation(t), new Machine(t)];
-  const values = ['from=program', 'nodes=2', `ports=${machine.ports}`, 'patience=1s'];
-  const failed = await installation.runbook(['run', 'teranode/binary', ...values.flatMap((value) => ['-p', value])], optionsOf(machine));
-  assert.equal(failed.exit, 1);
-  installation.installCurrent();
-  await installation.succeeds(['resume', '-p', 'patience=5m'], optionsOf(machine));
-  assert.match(await machine.ends(machine.recipe('status')), /regtest2 on regtest: RUNNING, height 1\n/);
-});
+if (isBeforeV03()) {
+  test('processes: a run that failed on the released peer settings succeeds after the upgrade', async (t) => {
+    const [installation, machine] = [new Installation(t), new Machine(t)];
+    const values = ['from=program', 'nodes=2', `ports=${machine.ports}`, 'patience=1s'];
+    const failed = await installation.runbook(['run', 'teranode/binary', ...values.flatMap((value) => ['-p', value])], optionsOf(machine));
+    assert.equal(failed.exit, 1);
+    installation.installCurrent();
+    await installation.succeeds(['resume', '-p', 'patience=5m'], optionsOf(machine));
+    assert.match(await machine.ends(machine.recipe('status')), /regtest2 on regtest: RUNNING, height 1\n/);
+  });
+}
 
 test('processes: stop and clean are resumed', async (t) => {
   const installation = new Installation(t);
