@@ -1,11 +1,11 @@
 // A stand-in (stand_in.mjs) as a test starts it, in a folder of its own. It ends with the test, also when that is killed.
-import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { eventually } from './coophive/programs.mjs';
+import { environment, start } from '../support/processes.mjs';
+import { waitForServer } from '../support/wait.mjs';
 
 export class Started {
   /// Starts `program`, a path from here, and waits until it answers.
@@ -15,15 +15,13 @@ export class Started {
     its.tell(told);
     const path = fileURLToPath(new URL(program, import.meta.url));
     const words = ['--pdeathsig', 'TERM', process.execPath, path, its.folder];
-    const child = spawn('setpriv', words, { stdio: ['ignore', 'pipe', 'inherit'] });
-    const ended = new Promise((resolve) => child.on('close', resolve));
-    its.end = () => child.kill() && ended;
+    const server = start(['setpriv', ...words], { env: environment({ HOME: its.folder }), stdio: ['ignore', 'pipe', 'inherit'] });
+    its.end = () => server.child.kill() && server.ended;
     t.after(async () => {
       await its.end();
       rmSync(its.folder, { recursive: true });
     });
-    const isReady = () => child.exitCode !== null || existsSync(join(its.folder, 'ready'));
-    await eventually(`${program} answers`, isReady);
+    await waitForServer(server, () => existsSync(join(its.folder, 'ready')), { seconds: 600 });
     const lines = its.read('ready').trimEnd().split('\n');
     its.environment = Object.fromEntries(lines.map((line) => /^(\w+)=(.*)$/.exec(line).slice(1)));
     return its;
@@ -45,18 +43,10 @@ export class Started {
   }
 
   /// Runs a program with this environment and more, and returns { code, out, error }.
-  run(words, { env = {}, ...options } = {}) {
-    const [program, ...rest] = typeof words === 'string' ? words.split(' ') : words;
-    const child = spawn(program, rest, {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: { PATH: process.env.PATH, HOME: this.folder, ...this.environment, ...env },
-      ...options,
-    });
-    const said = { out: '', error: '' };
-    child.stdout.on('data', (text) => (said.out += text));
-    child.stderr.on('data', (text) => (said.error += text));
-    return new Promise((resolve, reject) => {
-      child.on('error', reject).on('close', (code) => resolve({ code, ...said }));
-    });
+  async run(words, { env: variables, ...options } = {}) {
+    const argv = typeof words === 'string' ? words.split(' ') : words;
+    const env = environment({ HOME: this.folder, ...this.environment, ...variables });
+    const { code, stdout, stderr } = await start(argv, { env, ...options }).ended;
+    return { code, out: stdout, error: stderr };
   }
 }

@@ -1,9 +1,9 @@
 // The shipped recipes and the examples resume without questions or warnings.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { environment, start } from '../support/processes.mjs';
 import { Project, runbook, top } from '../support/project.mjs';
 
 /** Returns the Lua files below a directory of the repository, without tests. */
@@ -27,16 +27,11 @@ test('every shipped recipe sets on_replay in its header, and no example needs it
 });
 
 // engine/check/right_recipes_test.cc checks recipes/ and examples/.
-test('check does not warn about the examples of the modules', () => {
+test('check does not warn about the examples of the modules', async () => {
   const files = moduleExamples.filter(contains(/\b(step|each)\(/));
-  const { stdout, stderr } = spawnSync(runbook, ['check', ...files], { cwd: top, encoding: 'utf8' });
+  const { stdout, stderr } = await start([runbook, 'check', ...files], { cwd: top, env: environment() }).ended;
   assert.equal(stdout + stderr, `${files.length} recipes checked: no problems found\n`);
 });
-
-async function exits(project, expected, ...args) {
-  const { code, output } = await project.runbook(...args);
-  assert.equal(code, expected, output);
-}
 
 test('plutus: a branch is published after git failed to add its worktree and left HEAD locked', async (t) => {
   const project = new Project(t);
@@ -51,9 +46,9 @@ test('plutus: a branch is published after git failed to add its worktree and lef
   await project.sh('git init -b main origin && git -C origin commit --allow-empty -m First && git clone origin ops');
   const hook = (script) => project.write('ops/.git/hooks/post-checkout', `#!/bin/sh\n${script}\n`, 0o755);
   hook('git worktree lock "$PWD"; exit 1');
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   hook('touch "$(git rev-parse --git-path HEAD.lock)"');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   assert.equal(await project.sh('git -C origin show change:file'), 'new');
   assert.equal(await project.sh('git -C ops worktree list | wc -l'), '1');
 });
@@ -73,7 +68,7 @@ test('coophive: a resumed step does not stop the program that it started', async
         ['service.status'] = function() return { running = false, supervised = supervised } end,
       }, state = function() return { supervised = supervised } end })
     end)`);
-  await exits(project, 0, 'test', '--crash', '--cuts', 'all', 'r_test.lua');
+  await project.exits(0, 'test', '--crash', '--cuts', 'all', 'r_test.lua');
 });
 
 test("the reads of a service's ready function are not conflicts", async (t) => {
@@ -89,7 +84,7 @@ test("the reads of a service's ready function are not conflicts", async (t) => {
       service.start { 'sleep', '600', name = 'server', ready = { is_ready, every = '10ms' } }
       process.run { 'rm', 'online' }
     end)`);
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   project.write('online', '');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
 });

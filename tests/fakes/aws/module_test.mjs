@@ -4,12 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, beforeEach, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 
+import { runbook } from '../../support/paths.mjs';
 import { Started } from '../started.mjs';
 import './cli.mjs';
-
-const runbook = fileURLToPath(new URL('../../../build/runbook', import.meta.url));
 
 let aws;
 let end;

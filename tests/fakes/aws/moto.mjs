@@ -1,9 +1,11 @@
 // The real moto server, which answers nearly everything.
-import { spawn } from 'node:child_process';
-import { openSync } from 'node:fs';
+import { openSync, readFileSync } from 'node:fs';
 import { request as send } from 'node:http';
 import { join } from 'node:path';
 
+import { cache } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { freePort } from '../coophive/programs.mjs';
 import { folder } from '../stand_in.mjs';
 
@@ -13,23 +15,20 @@ let port;
 export async function startMoto() {
   port = await freePort();
   const log = openSync(join(folder, 'moto.log'), 'a');
-  const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
-  const env = {
-    ...process.env,
+  const env = environment({
+    HOME: folder,
+    AWS_EC2_METADATA_DISABLED: 'true',
     PATH: `${join(cache, 'bin')}:${process.env.PATH}`,
     MOTO_S3_ALLOW_CROSSACCOUNT_ACCESS: 'false',
     MOTO_EC2_LOAD_DEFAULT_AMIS: 'false', // hundreds of images in each region, which takes seconds
     MOTO_IAM_LOAD_MANAGED_POLICIES: 'true', // arn:aws:iam::aws:policy/AdministratorAccess and its like
-  };
+  });
   delete env.MOTO_ACCOUNT_ID;
   const words = ['--pdeathsig', 'KILL', 'moto_server', '-H', '127.0.0.1', '-p', port];
-  const server = spawn('setpriv', words, { env, stdio: ['ignore', log, log] });
-  for (;;) {
-    const answer = await pass({ method: 'GET', path: '/moto-api/', headers: {} }).catch(() => undefined);
-    if (answer) return;
-    if (server.exitCode !== null) throw new Error(`moto_server does not start: ${join(folder, 'moto.log')} says why`);
-    await new Promise((later) => setTimeout(later, 50));
-  }
+  const server = start(['setpriv', ...words], { env, stdio: ['ignore', log, log] });
+  const responds = () => pass({ method: 'GET', path: '/moto-api/', headers: {} });
+  const describe = () => readFileSync(join(folder, 'moto.log'), 'utf8');
+  await waitUntil(responds, { process: server, seconds: 600, every: 0.05, retryOn: Error, describe });
 }
 
 /// What moto answers to a request, as { status, headers, body }. With `account`, as if that account had asked.

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
+import { environment } from '../../support/processes.mjs';
 import { Started } from '../started.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -16,6 +17,7 @@ function make(t, program, ...settings) {
   const folder = mkdtempSync(join(tmpdir(), 'bitte-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const made = spawnSync(process.execPath, [join(here, program), join(folder, 'it'), ...settings], {
+    env: environment(),
     encoding: 'utf8',
   });
   assert.equal(made.status, 0, made.stderr);
@@ -26,8 +28,8 @@ test('make replaces the key pair once another file has come into secrets/, and n
   const folder = make(t, 'repository.mjs');
   const nix = '#!/bin/sh\necho "$2 $$" >"$3"\necho "$2" >"$4"\n';
   writeFileSync(join(folder, '../nix-store'), nix, { mode: 0o755 });
-  const run = (environment) => {
-    const env = { PATH: `${dirname(folder)}:${process.env.PATH}`, ...environment };
+  const run = (variables) => {
+    const env = environment({ PATH: `${dirname(folder)}:${process.env.PATH}`, ...variables });
     const { status, stderr } = spawnSync('make', ['secrets/nix-public-key-file'], {
       cwd: folder,
       env,
@@ -44,6 +46,7 @@ test('make replaces the key pair once another file has come into secrets/, and n
   utimesSync(join(folder, 'secrets/nix-secret-key-file'), 1, 1);
   assert.match(run({}), /^-0 /);
   const { stdout } = spawnSync('git', ['-C', folder, 'status', '--porcelain', '--untracked-files=all'], {
+    env: environment(),
     encoding: 'utf8',
   });
   assert.equal(stdout, '', 'secrets are ignored');
@@ -53,7 +56,7 @@ test('make replaces the key pair once another file has come into secrets/, and n
 async function beginGitHub(t) {
   const github = await Started.begin(t, 'github/github.mjs');
   const ops = join(github.folder, 'repositories/input-output-hk/plutus-ops.git');
-  const git = (words) => execFileSync('git', words, { encoding: 'utf8' });
+  const git = (words) => execFileSync('git', words, { env: environment(), encoding: 'utf8' });
   git(['clone', '--quiet', '--bare', make(t, 'plutus.mjs'), ops]);
   return Object.assign(github, { show: (...words) => git(['-C', ops, ...words]) });
 }

@@ -5,8 +5,9 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { waitUntil } from '../../support/wait.mjs';
 import { Started } from '../started.mjs';
-import { Site, eventually, here } from './site.mjs';
+import { Site, here } from './site.mjs';
 
 const tf = 'clusters.infra-production.tf';
 
@@ -167,7 +168,7 @@ test('"Gen C never checks the terraform exit status"; what failed to be provisio
 test('a cluster is bootstrapped: secrets, machines, certificates', async (t) => {
   const site = await Site.make(t);
   site.start('sh', join(here, '../../real/moto_server.sh'), join(site.folder, 'moto'));
-  await eventually('moto is ready', () => site.run('test -e ../moto/ready').then(({ exit }) => exit === 0));
+  await waitUntil(() => site.run('test -e ../moto/ready').then(({ exit }) => exit === 0), { seconds: 600, every: 0.05 });
   for (const line of readFileSync(join(site.folder, 'moto/environment'), 'utf8').trim().split('\n')) {
     const [name, value] = line.split(/=(.*)/s);
     site.env[name] = value;
@@ -193,7 +194,7 @@ test('a cluster is bootstrapped: secrets, machines, certificates', async (t) => 
   site.skipProvisioners();
   await site.apply('core');
   const machine = (name, line) => site.must(`bitte ssh ${name} -- '${line}'`);
-  await eventually('machines are ready', () => site.history(/^ready core-/).length === 3);
+  await waitUntil(() => site.history(/^ready core-/).length === 3, { seconds: 600 });
   assert.equal(await machine('core-2', 'hostname; cat /etc/ready'), 'core-2\ntrue');
 
   const provision = (name) => site.run(`bitte rebuild --only ${name}`);
@@ -211,7 +212,7 @@ test('a cluster is bootstrapped: secrets, machines, certificates', async (t) => 
   await provision('core-2');
   await provision('core-3');
   const isDone = () => machine('core-1', 'test -e /var/lib/nomad/.bootstrap-done && echo yes');
-  await eventually('nomad is bootstrapped', isDone);
+  await waitUntil(isDone, { seconds: 600, every: 0.05, retryOn: Error });
 
   site.start(
     'vault',
@@ -222,7 +223,7 @@ test('a cluster is bootstrapped: secrets, machines, certificates', async (t) => 
     '-dev-listen-address=127.0.0.1:8200',
   );
   Object.assign(site.env, { VAULT_ADDR: 'http://127.0.0.1:8200', VAULT_TOKEN: 'root' });
-  await eventually('vault is ready', () => site.run('vault secrets enable pki').then(({ exit }) => exit === 0));
+  await waitUntil(() => site.run('vault secrets enable pki').then(({ exit }) => exit === 0), { seconds: 600, every: 0.05 });
   await site.must('bitte certs --domain infra.cluster.test && git add encrypted');
   await site.must('openssl verify -CAfile secrets/ca.pem secrets/issuing.pem');
   await site.must('bitte rebuild --only core-3');
@@ -243,7 +244,7 @@ test('machines that have run for long lose their quorum when two are restarted a
     machines: { all: { joins_after: 600 }, 'core-3': { fails: { nomad: { says: 'no space left on device' } } } },
   });
   site.start(process.execPath, join(here, 'machines.mjs'), site.cloud, 'core-1', 'core-2', 'core-3');
-  await eventually('machines are ready', () => site.history(/^ready core-/).length === 3);
+  await waitUntil(() => site.history(/^ready core-/).length === 3, { seconds: 600 });
   const network = readFileSync(join(site.cloud, 'network'), 'utf8').trim();
   const options = `-i ${site.cloud}/key -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=${site.folder}/hosts`;
   const on = (place, line) => site.must(`ssh ${options} root@${network}.${place} '${line}'`);

@@ -1,34 +1,32 @@
 // For cluster_test.mjs: a cloud and a repository in a folder of their own, and what runs beside them.
 import { strict as assert } from 'node:assert';
-import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { eventually } from '../coophive/programs.mjs';
+import { cache } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer } from '../../support/wait.mjs';
 
-export { eventually };
 export const here = dirname(fileURLToPath(import.meta.url));
-export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
 
 export class Site {
   /// `script` makes the repository, with `settings`. Ends with the test `t`.
-  static async make(t, settings = {}, { terraform = 'terraform-0.12', script = 'repository.mjs', environment } = {}) {
+  static async make(t, settings = {}, { terraform = 'terraform-0.12', script = 'repository.mjs', environment: variables } = {}) {
     const site = new Site();
     site.folder = mkdtempSync(join(tmpdir(), 'bitte-'));
     site.running = [];
     t.after(() => site.end());
     site.cloud = join(site.folder, 'cloud');
     site.repository = join(site.folder, 'infra-ops');
-    site.env = {
+    site.env = environment({
       HOME: site.folder,
       PATH: `${site.cloud}/bin:${cache}/bin:${process.env.PATH}`,
-      RUNBOOK_REAL_CACHE: cache,
       TF_CLI_ARGS: '-no-color',
       BITTE_CLUSTER: 'infra-production',
-      ...environment,
-    };
+      ...variables,
+    });
     await site.must(
       `HOME=${process.env.HOME} sh ${here}/cloud.sh ${site.cloud} ${cache}/bin/${terraform}`,
       site.folder,
@@ -39,38 +37,34 @@ export class Site {
   }
 
   async end() {
-    for (const child of this.running) child.kill('SIGTERM');
-    await Promise.all(this.running.map((child) => child.ended));
+    for (const { child } of this.running) child.kill('SIGTERM');
+    await Promise.all(this.running.map(({ ended }) => ended));
     await this.run('chmod -R u+w .', this.folder);
     rmSync(this.folder, { recursive: true, force: true });
   }
 
   /// A program that runs until the test ends, or is killed.
   start(...words) {
-    const child = spawn('setpriv', ['--pdeathsig', 'TERM', ...words], {
+    const server = start(['setpriv', '--pdeathsig', 'TERM', ...words], {
       cwd: this.folder,
       env: this.env,
       stdio: ['ignore', 'ignore', 'inherit'],
     });
-    child.ended = new Promise((resolve) => child.on('exit', resolve).on('error', resolve));
-    this.running.push(child);
-    return child;
+    this.running.push(server);
+    return server;
   }
 
   /// A real nomad, which `run` and new machines know.
   async startNomad() {
-    this.start('sh', join(here, '../../real/nomad_agent.sh'), join(this.folder, 'nomad'));
-    await eventually('nomad is ready', () => existsSync(join(this.folder, 'nomad/ready')));
+    const nomad = this.start('sh', join(here, '../../real/nomad_agent.sh'), join(this.folder, 'nomad'));
+    await waitForServer(nomad, () => existsSync(join(this.folder, 'nomad/ready')), { seconds: 600 });
     this.env.NOMAD_ADDR = readFileSync(join(this.folder, 'nomad/address'), 'utf8').trim();
   }
 
   /// A line of shell in the repository: { exit, out, err }.
-  run(line, cwd = this.repository) {
-    const child = spawn('bash', ['-c', line], { cwd, env: this.env, stdio: ['ignore', 'pipe', 'pipe'] });
-    const result = { out: '', err: '' };
-    child.stdout.on('data', (text) => (result.out += text));
-    child.stderr.on('data', (text) => (result.err += text));
-    return new Promise((resolve) => child.on('close', (exit) => resolve({ exit, ...result })));
+  async run(line, cwd = this.repository) {
+    const { code, stdout, stderr } = await start(['bash', '-c', line], { cwd, env: this.env }).ended;
+    return { exit: code, out: stdout, err: stderr };
   }
 
   /// What it prints, if it ends well.

@@ -2,7 +2,7 @@
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
 
-import { eventually } from '../coophive/programs.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { journalctl, systemctl } from './systemctl.mjs';
 import { Consul, Units } from './units.mjs';
 
@@ -44,7 +44,7 @@ test('"three servers must start together: one alone never has a leader"; the boo
   assert.equal(await stateOf(nodes[0], 'vault'), 'activating');
   assert.equal((await run(nodes[0], '--failed --no-legend')).out, '');
   await nodes[2].startAll();
-  await eventually('the marks', () => marks.length === 3);
+  await waitUntil(() => marks.length === 3);
   assert.deepEqual(marks, [
     '/var/lib/vault/.bootstrap-done',
     '/var/lib/nomad/bootstrap.token',
@@ -101,12 +101,12 @@ test('"never restart two servers at once: quorum 2 of 3"', async (t) => {
   await run(nodes[0], 'restart consul');
   assert.equal(consul.peers().length, 2);
   assert.equal(consul.hasLeader(), true);
-  await eventually('it has joined', () => consul.peers().length === 3);
+  await waitUntil(() => consul.peers().length === 3);
   await run(nodes[1], 'restart consul');
   assert.deepEqual(said, []);
   await run(nodes[2], 'restart consul');
   assert.deepEqual(said, ['quorum lost: core-2 core-3']);
-  await eventually('there is a leader again', () => consul.hasLeader());
+  await waitUntil(() => consul.hasLeader());
 });
 
 test('several units are started in the order of their needs, and unknown ones are refused', async (t) => {

@@ -6,9 +6,10 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Programs, accounts, anvil, eventually, freePort, here, json, keysOf, solverAddress } from './programs.mjs';
+import { cache } from '../../support/paths.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { Programs, accounts, anvil, freePort, here, json, keysOf, solverAddress } from './programs.mjs';
 
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
 const packages = join(cache, 'hardhat/node_modules');
 const ethers = createRequire(join(packages, 'of.js'))('ethers');
 
@@ -28,11 +29,7 @@ const requiredDeposit = 2n * 10n ** 18n;
 /// A chain, a checkout that knows it, and the programs.
 class Site {
   constructor(t) {
-    this.programs = new Programs(
-      t,
-      { coophive: { packages }, 'eth-faucet': { packages } },
-      { RUNBOOK_REAL_CACHE: cache },
-    );
+    this.programs = new Programs(t, { coophive: { packages }, 'eth-faucet': { packages } });
     this.checkout = join(this.programs.folder, 'checkout');
     this.hardhatFolder = join(this.checkout, 'hardhat');
     cpSync(join(here, '../../../examples/demo/coophive/checkout'), this.checkout, { recursive: true });
@@ -78,7 +75,7 @@ class Site {
 
 async function begin(t) {
   const site = new Site(t);
-  assert.equal((await site.programs.run('yarn install --frozen-lockfile', {}, site.hardhatFolder)).exit, 0);
+  assert.equal((await site.programs.run('yarn install --frozen-lockfile', {}, site.hardhatFolder)).code, 0);
   site.url = await site.startChain();
   site.provider = new ethers.JsonRpcProvider(site.url, 1337, { staticNetwork: true, cacheTimeout: -1 });
   t.after(() => site.provider.destroy());
@@ -88,11 +85,11 @@ async function begin(t) {
 async function deploys(site) {
   const admin = site.wallet('admin');
   for (let nonce = 0; nonce < 6; nonce++) await (await admin.sendTransaction({ to: solverAddress, value: 1 })).wait();
-  const { exit, out } = await site.hardhat('deploy --network geth');
-  assert.equal(exit, 0, out);
-  assert.match(out, /^admin: 0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266$/m);
-  assert.match(out, /^deploying "CoopHiveToken" \(tx: 0x\w+\)\.\.\.: deployed at 0x0165\w+ with \d+ gas$/m);
-  assert.match(out, /^executing CoopHivePayments\.initialize \(tx: 0x\w+\) \.\.\.: performed with \d+ gas$/m);
+  const { code, output } = await site.hardhat('deploy --network geth');
+  assert.equal(code, 0, output);
+  assert.match(output, /^admin: 0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266$/m);
+  assert.match(output, /^deploying "CoopHiveToken" \(tx: 0x\w+\)\.\.\.: deployed at 0x0165\w+ with \d+ gas$/m);
+  assert.match(output, /^executing CoopHivePayments\.initialize \(tx: 0x\w+\) \.\.\.: performed with \d+ gas$/m);
   for (const [name, address] of Object.entries(addresses)) {
     assert.equal(site.deployment(`${name}.json`).address, address, name);
     assert.notEqual(await site.call('eth_getCode', address, 'latest'), '0x', name);
@@ -146,15 +143,15 @@ async function isWired(site) {
 
 async function isNotResumable(site) {
   const again = await site.hardhat('deploy --network geth');
-  assert.equal(again.exit, 0);
-  assert.match(again.out, /^Nothing to compile\n(No need to generate any newer typings\.\n)?$/);
+  assert.equal(again.code, 0);
+  assert.match(again.output, /^Nothing to compile\n(No need to generate any newer typings\.\n)?$/);
   const file = join(site.hardhatFolder, 'deployments/geth/.migrations.json');
   const { deployStorage, ...rest } = site.deployment('.migrations.json');
   writeFileSync(file, JSON.stringify(rest));
   const cut = await site.hardhat('deploy --network geth');
-  assert.equal(cut.exit, 1);
-  assert.match(cut.out, /reusing "CoopHiveStorage" at 0x6101/);
-  assert.match(cut.out, /Initializable: contract is already initialized/);
+  assert.equal(cut.code, 1);
+  assert.match(cut.output, /reusing "CoopHiveStorage" at 0x6101/);
+  assert.match(cut.output, /Initializable: contract is already initialized/);
   writeFileSync(file, JSON.stringify({ deployStorage, ...rest }));
 }
 
@@ -168,7 +165,7 @@ async function registers(site) {
   const users = site.contract('CoopHiveUsers');
   assert.deepEqual([...(await users.showUsersInList(0))], [solverAddress]);
   assert.equal((await users.getUser(solverAddress)).url, solver.SERVER_URL);
-  assert.deepEqual([wrong.exit, wrong.out, http.exit, http.out], [undefined, '', undefined, '']);
+  assert.deepEqual([wrong.hasEnded, wrong.output, http.hasEnded, http.output], [false, '', false, '']);
   for (const one of [wrong, http, first]) await programs.kill(one);
   await programs.until('solver exists', 'coophive solver', solver);
   site.api = `${solver.SERVER_URL}/api/v1`;
@@ -180,27 +177,27 @@ async function doesJobs(site) {
   programs.start('bacalhau serve');
   await programs.until('add resource offer', 'coophive resource-provider', site.keys('resource_provider'));
   const job = programs.start('coophive run cowsay:v0.0.1 -i Message=moo', site.keys('job_creator'));
-  await eventually('the complaint', () => programs.running.at(-2).out.match(/Insufficient balance/g)?.length > 1);
-  assert.equal(job.exit, undefined);
+  await waitUntil(() => programs.running.at(-2).output.match(/Insufficient balance/g)?.length > 1, { seconds: 600 });
+  assert.equal(job.hasEnded, false);
   const token = site.contract('CoopHiveToken');
   for (const name of ['resource_provider', 'job_creator', 'solver']) {
     await (await token.transfer(site.wallet(name).address, 10n ** 23n)).wait();
   }
-  assert.equal(await job.ended, 0);
-  assert.match(job.out, /job completed/);
+  assert.equal((await job.ended).code, 0);
+  assert.match(job.output, /job completed/);
 }
 
 async function doesJobsOnChain(site) {
   await site.programs.until('', 'coophive jobcreator', site.keys('solver'));
   const jobs = site.contract('CoopHiveOnChainJobCreator');
-  await eventually('the deposit', async () => (await jobs.getRequiredDeposit()) === requiredDeposit);
+  await waitUntil(async () => (await jobs.getRequiredDeposit()) === requiredDeposit, { seconds: 600, every: 0.05, retryOn: Error });
   const token = site.contract('CoopHiveToken', 'job_creator');
   const client = site.contract('ExampleClient', 'job_creator');
   await (await token.approve(solverAddress, requiredDeposit)).wait();
   const before = await token.balanceOf(solverAddress);
   const { logs } = await (await client.runCowsay('moo')).wait();
   const [id] = logs.map((log) => client.interface.parseLog(log)).find((event) => event?.name === 'JobCreated').args;
-  assert.match(await eventually('the result', () => client.getJobResult(id)), /^Qm/);
+  assert.match(await waitUntil(() => client.getJobResult(id), { seconds: 600, every: 0.05, retryOn: Error }), /^Qm/);
   assert.equal((await token.balanceOf(solverAddress)) - before, requiredDeposit);
 }
 
@@ -213,10 +210,10 @@ async function givesOnce(site) {
     ...environment,
     WEB3_PROVIDER: `http://127.0.0.1:${await freePort()}`,
   });
-  assert.match(lost.out, /^panic: /);
+  assert.match(lost.output, /^panic: /);
   site.programs.start(words, { ...environment, WEB3_PROVIDER: site.url.replace('127.0.0.1', 'geth') });
   const api = `http://127.0.0.1:${port}/api`;
-  const info = await eventually('the faucet', () => json(`${api}/info`));
+  const info = await waitUntil(() => json(`${api}/info`), { seconds: 600, every: 0.05, retryOn: Error });
   assert.deepEqual(info, { account: site.wallet('admin').address, network: 'testnet', payout: '100', symbol: 'ETH' });
   const claim = (body) => fetch(`${api}/claim`, { method: 'POST', body });
   const { address } = ethers.Wallet.createRandom();
@@ -232,9 +229,9 @@ async function givesOnce(site) {
 
 async function knowsItsChain(site) {
   const wrong = await site.hardhat('deploy --network geth', { GETH_URL: await site.startChain(31337) });
-  assert.match(wrong.out, /HH101: Hardhat was set to use chain id 1337, but connected to a chain with id 31337/);
+  assert.match(wrong.output, /HH101: Hardhat was set to use chain id 1337, but connected to a chain with id 31337/);
   const down = await site.hardhat('deploy --network geth', { GETH_URL: `http://127.0.0.1:${await freePort()}` });
-  assert.match(down.out, /HH108: Cannot connect to the network geth/);
+  assert.match(down.output, /HH108: Cannot connect to the network geth/);
 }
 
 async function readsKeysTooEarly(site) {
@@ -250,21 +247,21 @@ async function readsKeysTooEarly(site) {
       'export default config;\n',
   );
   const words = '--config production.config.ts deploy --network production';
-  const { exit, out } = await site.hardhat(words, { DOTENV_CONFIG_PATH: '../prod.env' });
-  assert.equal(exit, 1);
-  assert.match(out, /admin: 0xf39Fd6/);
-  assert.match(out, /Unknown Signer for account: 0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266/);
+  const { code, output } = await site.hardhat(words, { DOTENV_CONFIG_PATH: '../prod.env' });
+  assert.equal(code, 1);
+  assert.match(output, /admin: 0xf39Fd6/);
+  assert.match(output, /Unknown Signer for account: 0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266/);
   await site.call('anvil_setBalance', address, ethers.toQuantity(10n ** 19n));
   const right = await site.hardhat(words, { ADMIN_PRIVATE_KEY: privateKey, ADMIN_ADDRESS: address });
-  assert.equal(right.exit, 0, right.out);
-  assert.match(right.out, new RegExp(`admin: ${address}`));
+  assert.equal(right.code, 0, right.output);
+  assert.match(right.output, new RegExp(`admin: ${address}`));
 }
 
 async function forgetsNothing(site) {
   await site.call('anvil_reset');
-  const { exit, out } = await site.hardhat('deploy --network geth');
-  assert.equal(exit, 0);
-  assert.match(out, /^Nothing to compile\n/);
+  const { code, output } = await site.hardhat('deploy --network geth');
+  assert.equal(code, 0);
+  assert.match(output, /^Nothing to compile\n/);
   assert.equal(await site.call('eth_getCode', addresses.CoopHiveToken, 'latest'), '0x');
 }
 

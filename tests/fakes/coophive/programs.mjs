@@ -1,9 +1,12 @@
 // The stand-ins in a folder of the test's own. What a test starts ends with it.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+
+import { environment, start } from '../../support/processes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 export const here = dirname(fileURLToPath(import.meta.url));
 
@@ -19,22 +22,11 @@ export function anvil() {
 
 export { freePort } from '../../support/ports.mjs';
 
-/// Asks twenty times a second, for ten minutes at most: a machine may be slow.
-export async function eventually(what, ask) {
-  for (const end = Date.now() + 600000; Date.now() < end; await new Promise((resolve) => setTimeout(resolve, 50))) {
-    const found = await Promise.resolve()
-      .then(ask)
-      .catch(() => undefined);
-    if (found) return found;
-  }
-  throw new Error(`never: ${what}`);
-}
-
 export const json = async (url, options) => (await fetch(url, options)).json();
 
 export class Programs {
   /// `told`: what the files beside them tell, by program. Ends with the test `t`.
-  constructor(t, told = {}, environment = {}) {
+  constructor(t, told = {}, variables = {}) {
     this.folder = mkdtempSync(join(tmpdir(), 'coophive-'));
     this.running = [];
     t.after(() => {
@@ -43,13 +35,13 @@ export class Programs {
     });
     spawnSync('sh', [join(here, 'install.sh'), this.folder]);
     for (const [program, its] of Object.entries(told)) this.tell(program, its);
-    this.environment = {
+    this.environment = environment({
       PATH: `${this.folder}:${process.env.PATH}`,
       HOME: this.folder,
       DATA_DIR: join(this.folder, 'data'),
       COOPHIVE_RECORDS: this.folder,
-      ...environment,
-    };
+      ...variables,
+    });
   }
 
   tell(program, its) {
@@ -62,34 +54,23 @@ export class Programs {
     return readFileSync(join(this.folder, name), 'utf8');
   }
 
-  /// { child, out, exit }: what it has said until now, both streams together, and its exit code once it has ended.
-  start(words, environment = {}, cwd = this.folder) {
-    const [program, ...rest] = words.split(' ');
-    const child = spawn(program, rest, { cwd, env: { ...this.environment, ...environment } });
-    const started = { child, out: '' };
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (text) => {
-        started.out += text;
-      });
-    started.ended = new Promise((resolve) => child.on('close', (code) => resolve((started.exit = code))));
+  /// Starts a command line, which is split at spaces.
+  start(words, variables = {}, cwd = this.folder) {
+    const started = start(words.split(' '), { cwd, env: { ...this.environment, ...variables } });
     this.running.push(started);
     return started;
   }
 
   /// Waits for its end.
-  async run(words, environment, cwd) {
-    const started = this.start(words, environment, cwd);
-    await started.ended;
-    return started;
+  run(words, variables, cwd) {
+    return this.start(words, variables, cwd).ended;
   }
 
   /// Starts it, and waits for words of it.
-  async until(text, words, environment, cwd) {
-    const started = this.start(words, environment, cwd);
-    const hasSaid = () => started.out.replace(/\x1b\[[0-9;]*m/g, '').includes(text);
-    await eventually(`${words} says ${text}`, hasSaid).catch(({ message }) => {
-      throw new Error(`${message}, but: ${started.out}`);
-    });
+  async until(text, words, variables, cwd) {
+    const started = this.start(words, variables, cwd);
+    const hasSaid = () => started.output.replace(/\x1b\[[0-9;]*m/g, '').includes(text);
+    await waitUntil(hasSaid, { process: started, seconds: 600, describe: () => text });
     return started;
   }
 

@@ -3,7 +3,8 @@ import { strict as assert } from 'node:assert';
 import { get } from 'node:http';
 import { test } from 'node:test';
 
-import { Programs, eventually, freePort, json, keysOf, solverAddress } from './programs.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { Programs, freePort, json, keysOf, solverAddress } from './programs.mjs';
 
 /// Programs without a chain, the variables of the solver, and its address.
 async function begin(t, told = {}) {
@@ -32,7 +33,7 @@ async function beginJobs(t, told) {
     'bacalhau serve --node-type compute,requester --peer none --private-internal-ipfs=false ' +
       '--job-selection-accept-networked',
   );
-  await eventually('bacalhau', () => fetch(`http://127.0.0.1:${all.bacalhau}/`));
+  await waitUntil(() => fetch(`http://127.0.0.1:${all.bacalhau}/`), { retryOn: Error });
   all.provider = await all.programs.until(
     'add resource offer=',
     'coophive resource-provider',
@@ -47,12 +48,12 @@ test(
   async (t) => {
     const { programs, solver, api } = await begin(t);
     const first = await programs.until(`🟡 SOL solver registered=${solverAddress}`, 'coophive solver', solver);
-    assert.match(plain(first.out), /INF \S+ > 🟡 SOL solver registering=[^]* SOL submitted users.AddUserToList=/);
-    assert.match(first.out, /\x1b\[\d+m🟡 SOL solver registered=\x1b\[0m/);
-    await eventually('the api', () => isUp(`${api}/deals`));
+    assert.match(plain(first.output), /INF \S+ > 🟡 SOL solver registering=[^]* SOL submitted users.AddUserToList=/);
+    assert.match(first.output, /\x1b\[\d+m🟡 SOL solver registered=\x1b\[0m/);
+    await waitUntil(() => isUp(`${api}/deals`));
     await programs.kill(first);
     const second = await programs.until(`SOL solver exists=${solverAddress}`, 'coophive solver', solver);
-    assert.doesNotMatch(second.out, /registered|url change/);
+    assert.doesNotMatch(second.output, /registered|url change/);
     await programs.kill(second);
     const moved = { ...solver, SERVER_URL: 'http://127.0.0.1:1' };
     await programs.until('SOL url change=http://127.0.0.1:1', 'coophive solver', moved);
@@ -66,16 +67,16 @@ test('"The HTTP listener starts only after that line"; "LOG_LEVEL must be ≤ in
   programs.tell('coophive', { chain: false, solver: { listens_after: 0.1 } });
   const port = await freePort();
   const quiet = programs.start('coophive solver', { ...solver, SERVER_PORT: port, LOG_LEVEL: 'warn' });
-  await eventually('the second api', () => isUp(`http://localhost:${port}/api/v1/deals`));
-  assert.equal(quiet.out, '');
+  await waitUntil(() => isUp(`http://localhost:${port}/api/v1/deals`), { process: quiet });
+  assert.equal(quiet.output, '');
 });
 
 test('"mediator / RP / jobcreator started before registration exit at once: no solver found"', async (t) => {
   const { programs } = await begin(t);
   for (const service of ['mediator', 'resource-provider', 'jobcreator']) {
-    const { exit, out } = await programs.run(`coophive ${service}`, keysOf('mediator'));
-    assert.equal(exit, 1);
-    assert.equal(out, `no solver found for address: ${solverAddress}\n`);
+    const { code, output } = await programs.run(`coophive ${service}`, keysOf('mediator'));
+    assert.equal(code, 1);
+    assert.equal(output, `no solver found for address: ${solverAddress}\n`);
   }
 });
 
@@ -88,14 +89,14 @@ test(
     await programs.kill(first);
     const failed = /WebSocket connection failed: .+\nReconnecting in 2 seconds\.\.\.\n/;
     const provider = await programs.until('Reconnecting', 'coophive resource-provider', keysOf('resource_provider'));
-    assert.match(provider.out, failed);
-    assert.equal(provider.exit, undefined);
+    assert.match(provider.output, failed);
+    assert.equal(provider.hasEnded, false);
     for (let start = 0; start < 2; start++) {
       const again = programs.start('coophive solver', solver);
-      const [offer] = await eventually('an offer', async () => {
+      const [offer] = await waitUntil(async () => {
         const offers = await json(`${api}/resource_offers`);
         return offers.length > 0 && offers;
-      });
+      }, { process: again, retryOn: Error });
       assert.deepEqual(offer.job_offer.spec, { cpu: 1000, gpu: 0, ram: 1024 });
       await programs.kill(again);
     }
@@ -106,8 +107,8 @@ test("missing values are said, and a service that forgets its chain would use so
   const { programs, solver } = await begin(t);
   const says = async (words, environment, text, exit = 1) => {
     const ended = await programs.run(words, environment);
-    assert.equal(ended.exit, exit);
-    assert.match(ended.out, text);
+    assert.equal(ended.code, exit);
+    assert.match(ended.output, text);
   };
   await says('coophive solver', {}, /^WEB3_PRIVATE_KEY is required/);
   await says('coophive solver', keysOf('solver'), /^SERVER_URL is required/);
@@ -127,26 +128,25 @@ test('a service hangs, or exits early for some starts, as it is told', async (t)
     coophive: { solver: { exits_after: 0, exit: 3, says: 'panic: no', times: 2 } },
   });
   for (let start = 0; start < 2; start++) {
-    const { exit, out } = await programs.run('coophive solver', solver);
-    assert.deepEqual([exit, out], [3, 'panic: no\n']);
+    const { code, output } = await programs.run('coophive solver', solver);
+    assert.deepEqual([code, output], [3, 'panic: no\n']);
   }
   await programs.kill(await programs.until('solver registered', 'coophive solver', solver));
   programs.tell('coophive', { chain: false, solver: { hangs: true } });
   const silent = programs.start('coophive solver', solver);
-  await new Promise((resolve) => setTimeout(resolve, 500));
-  assert.deepEqual([silent.exit, silent.out], [undefined, '']);
+  assert.deepEqual([await silent.endsWithin(0.5), silent.output], [false, '']);
 });
 
 const cow = 'coophive run cowsay:v0.0.1 -i Message=moo';
 
 test('"Job submitted … Deal agreed … Results submitted … Results accepted … job completed"', async (t) => {
   const { programs, api } = await beginJobs(t);
-  const { exit, out } = await programs.run(cow, keysOf('job_creator'));
-  assert.equal(exit, 0);
+  const { code, output } = await programs.run(cow, keysOf('job_creator'));
+  assert.equal(code, 0);
   const states = ['Job submitted. Neg', 'Deal agreed. Run', 'Results submitted. Await', 'Results accepted. Down'];
   const lines = states.map((words) => `∙∙∙ ${words}.*\\.\\.\\.\n\\S+  ${words}.*\\.\\.\\.\n`);
-  assert.match(out, new RegExp(`${lines.join('')}\n`));
-  const [, folder, id] = /job completed, try 👇\n\topen (\S+\/(\w+))\n\tcat \S+\/stdout\n/.exec(out);
+  assert.match(output, new RegExp(`${lines.join('')}\n`));
+  const [, folder, id] = /job completed, try 👇\n\topen (\S+\/(\w+))\n\tcat \S+\/stdout\n/.exec(output);
   assert.match(programs.read(`data/downloaded-files/${id}/stdout`), /< moo >/);
   assert.equal(folder, `${programs.folder}/data/downloaded-files/${id}`);
   const result = await json(`${api}/deals/${id}/result`);
@@ -156,7 +156,7 @@ test('"Job submitted … Deal agreed … Results submitted … Results accepted 
   const { Spec } = JSON.parse(programs.read(`data/bacalhau-job-specs/${id}/job.json`));
   assert.deepEqual(Spec.Docker.Entrypoint, ['/usr/games/cowsay', 'moo']);
   const offers = async (query) => (await json(`${api}/resource_offers${query}`)).length;
-  await eventually('a new offer', async () => (await offers('?not_matched=true')) === 1);
+  await waitUntil(async () => (await offers('?not_matched=true')) === 1);
   assert.deepEqual([await offers('?active=true'), await offers('')], [1, 2]);
   const missing = await fetch(`${api}/deals/Qm0/result`);
   assert.deepEqual([missing.status, await missing.text()], [500, 'result not found\n']);
@@ -166,24 +166,24 @@ test('"A job that is ordered while another one runs hangs for ever, and blocks t
   const { programs, api, bacalhau } = await beginJobs(t, { bacalhau: { holds_jobs: true } });
   const first = await programs.until('Deal agreed', cow, keysOf('job_creator'));
   const second = programs.start(cow, keysOf('solver'));
-  await eventually('the second order', async () => (await json(`${api}/job_offers`)).length === 2);
+  await waitUntil(async () => (await json(`${api}/job_offers`)).length === 2);
   programs.tell('bacalhau', { port: bacalhau });
-  assert.equal(await first.ended, 0);
+  assert.equal((await first.ended).code, 0);
   const isAgreed = ({ transactions: its }) => its.resource_provider.agree && its.job_creator.agree;
-  await eventually('both agreements', async () => (await json(`${api}/deals`)).filter(isAgreed).length === 2);
+  await waitUntil(async () => (await json(`${api}/deals`)).filter(isAgreed).length === 2);
   const states = (await json(`${api}/deals`)).map(({ state }) => state);
   assert.deepEqual(states, [3, 0]);
   assert.deepEqual(await json(`${api}/resource_offers?not_matched=true`), []);
-  assert.equal(second.exit, undefined);
+  assert.equal(second.hasEnded, false);
 });
 
 test('"-i" takes a second = only in a line of CSV, as its flag does in Go', async (t) => {
   const { programs, api } = await beginJobs(t);
   const words = 'coophive run sdxl:v0.2.9 -i "PromptEnv=PROMPT=cat,dog",Seed=7 -i "Size"="1"';
-  assert.equal((await programs.run(words, keysOf('job_creator'))).exit, 0);
+  assert.equal((await programs.run(words, keysOf('job_creator'))).code, 0);
   const [{ deal }] = await json(`${api}/deals`);
   assert.deepEqual(deal.job_offer.inputs, { PromptEnv: 'PROMPT=cat,dog', Seed: '7', 'Size"': '"1' });
-  assert.match((await programs.run('coophive run sdxl:v0.2.9 -i cat', keysOf('job_creator'))).out, /key=value/);
+  assert.match((await programs.run('coophive run sdxl:v0.2.9 -i cat', keysOf('job_creator'))).output, /key=value/);
 });
 
 test(
@@ -192,9 +192,9 @@ test(
   async (t) => {
     const { programs, api, bacalhau } = await beginJobs(t, { bacalhau: { create_error: 'not enough nodes' } });
     const fails = async (error) => {
-      const { exit, out } = await programs.run(cow, keysOf('job_creator'));
-      assert.equal(exit, 0);
-      const [, id] = /job completed[^]*hive inspect (\w+)/.exec(out);
+      const { code, output } = await programs.run(cow, keysOf('job_creator'));
+      assert.equal(code, 0);
+      const [, id] = /job completed[^]*hive inspect (\w+)/.exec(output);
       assert.match((await json(`${api}/deals/${id}/result`)).error, error);
     };
     await fails(/^error running job: error copying results: exit status 1$/);
@@ -206,25 +206,25 @@ test(
 test('"A solver that restarts during a job forgets the deal: it refuses the result and run hangs"', async (t) => {
   const { programs, solver, provider, api, bacalhau } = await beginJobs(t, { bacalhau: { holds_jobs: true } });
   const job = await programs.until('Deal agreed', cow, keysOf('job_creator'));
-  await eventually('the job', () => /run job/.test(provider.out));
+  await waitUntil(() => /run job/.test(provider.output), { process: provider });
   const [{ job_creator }] = await json(`${api}/job_offers`);
   const ordered = async () => (await json(`${api}/job_offers?job_creator=${job_creator}`)).length;
   assert.equal(await ordered(), 1);
   await programs.kill(programs.running[0]);
   programs.start('coophive solver', solver);
-  await eventually('the new solver', () => job.out.includes('Reconnecting') && isUp(`${api}/deals`));
+  await waitUntil(() => job.output.includes('Reconnecting') && isUp(`${api}/deals`));
   programs.tell('bacalhau', { port: bacalhau });
-  await eventually('the refusal', () => /error posting result/.test(provider.out));
-  assert.equal(job.exit, undefined);
-  assert.match(job.out, /Read error: .+\nReconnecting in 2 seconds\.\.\.\n/);
+  await waitUntil(() => /error posting result/.test(provider.output), { process: provider });
+  assert.equal(job.hasEnded, false);
+  assert.match(job.output, /Read error: .+\nReconnecting in 2 seconds\.\.\.\n/);
   assert.equal(await ordered(), 0);
 });
 
 test('"run sees 2 positional args, ignores both, and fails on an empty module name"', async (t) => {
   const { programs } = await begin(t);
-  const { exit, out } = await programs.run('coophive run cowsay:v0.0.1 moo', keysOf('job_creator'));
-  assert.equal(exit, 1);
-  assert.match(out, /module name is empty/);
+  const { code, output } = await programs.run('coophive run cowsay:v0.0.1 moo', keysOf('job_creator'));
+  assert.equal(code, 1);
+  assert.match(output, /module name is empty/);
 });
 
 test('"claim = POST /api/claim → 200 Txhash: 0x…, TokenTxhash: 0x…; 429 when the same client IP claims again"', async (t) => {
@@ -234,7 +234,7 @@ test('"claim = POST /api/claim → 200 Txhash: 0x…, TokenTxhash: 0x…; 429 wh
   const key = keysOf('admin').WEB3_PRIVATE_KEY.slice(2);
   programs.start('eth-faucet --faucet.amount=100 --faucet.tokenamount=100 --faucet.minutes=1', { PRIVATE_KEY: key });
   const api = `http://127.0.0.1:${port}/api`;
-  const { account } = await eventually('the faucet', () => json(`${api}/info`));
+  const { account } = await waitUntil(() => json(`${api}/info`), { retryOn: Error });
   assert.equal(account, '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266');
   const claim = (address) => fetch(`${api}/claim`, { method: 'POST', body: JSON.stringify({ address }) });
   assert.match(await (await claim(solverAddress)).text(), /"Txhash: 0x\w{64}, TokenTxhash: 0x\w{64}"/);
@@ -244,7 +244,7 @@ test('"claim = POST /api/claim → 200 Txhash: 0x…, TokenTxhash: 0x…; 429 wh
 test('"Must pass websockets (Upgrade) for /api/v1/ws"', async (t) => {
   const { programs, solver, port, api } = await begin(t);
   programs.start('coophive solver', solver);
-  await eventually('the api', () => isUp(`${api}/deals`));
+  await waitUntil(() => isUp(`${api}/deals`));
   const headers = { Connection: 'Upgrade', Upgrade: 'websocket', 'Sec-WebSocket-Key': 'dGhlIHNhbXBsZSBub25jZQ==' };
   const accept = await new Promise((resolve, reject) => {
     get({ host: '127.0.0.1', port, path: '/api/v1/ws', headers }, reject).on('upgrade', (response, socket) => {
@@ -267,12 +267,12 @@ test(
     assert.equal((await fetch(`http://127.0.0.1:${port}/api/v1/modules`)).status, 502);
     await programs.kill(first);
     programs.start('coophive solver', { ...solver, SERVER_URL: solver.SERVER_URL.replace('localhost', '172.17.0.1') });
-    await eventually('the modules', () => isUp(`http://127.0.0.1:${port}/api/v1/modules`));
+    await waitUntil(() => isUp(`http://127.0.0.1:${port}/api/v1/modules`));
     assert.match(
-      saas.out,
+      saas.output,
       /created job runner\ncreated store\ncreated controller\nstarted controller\nstarted server\n/,
     );
-    assert.match(saas.out, /CoopSaaS server listening on 0\.0\.0\.0:\d+/);
+    assert.match(saas.output, /CoopSaaS server listening on 0\.0\.0\.0:\d+/);
     saas.child.kill();
     await saas.ended;
   },
@@ -281,8 +281,8 @@ test(
 test('go run and go build of a checkout lead to the stand-in', async (t) => {
   const { programs } = await begin(t);
   const ran = await programs.run('go run . mediator', keysOf('mediator'));
-  assert.equal(ran.exit, 1);
-  assert.match(ran.out, /no solver found[^]*exit status 1/);
-  assert.equal((await programs.run('go build -o built .')).exit, 0);
-  assert.equal((await programs.run('./built mediator')).out, 'WEB3_PRIVATE_KEY is required\n');
+  assert.equal(ran.code, 1);
+  assert.match(ran.output, /no solver found[^]*exit status 1/);
+  assert.equal((await programs.run('go build -o built .')).code, 0);
+  assert.equal((await programs.run('./built mediator')).output, 'WEB3_PRIVATE_KEY is required\n');
 });

@@ -1,15 +1,11 @@
-// The GitHub clients of recipes/plutus and recipes/teranode against the mock. Needs the built program: RUNBOOK, or
-// build/runbook.
+// The GitHub clients of recipes/plutus and recipes/teranode against the mock.
 import { strict as assert } from 'node:assert';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 
+import { runbook, top } from '../../support/paths.mjs';
 import { Started } from '../started.mjs';
-
-const top = fileURLToPath(new URL('../../..', import.meta.url));
-const runbook = process.env.RUNBOOK ?? join(top, 'build/runbook');
 
 /// Starts the mock with the repository iohk/ops, and returns a function that runs Lua as the body of a step.
 async function begin(t, told) {

@@ -3,11 +3,11 @@ import { strict as assert } from 'node:assert';
 import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 
+import { cache, runbook } from '../../support/paths.mjs';
 import { Started } from '../started.mjs';
 
-const bin = join(process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real'), 'bin');
+const bin = join(cache, 'bin');
 const programs = readdirSync(bin).filter((name) => /^(terraform|tofu)(-[\d.]+)?$/.test(name));
 assert.ok(programs.length > 0, `${bin} has neither terraform nor tofu: sh tests/real/setup.sh terraform tofu`);
 
@@ -95,7 +95,6 @@ for (const program of programs) {
   });
 }
 
-const runbook = fileURLToPath(new URL('../../../build/runbook', import.meta.url));
 const cloudBlock = () =>
   '  cloud {\n    hostname = "app.terraform.io"\n    organization = "iohk"\n' +
   '    workspaces {\n      name = "infra-production_core"\n    }\n  }';

@@ -1,6 +1,5 @@
 // The stand-in for Quorum's nodes against what is known of the real ones; each test quotes that.
 import { strict as assert } from 'node:assert';
-import { spawn } from 'node:child_process';
 import { createECDH, randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +7,9 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { eventually, freePort } from '../coophive/programs.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { freePort } from '../coophive/programs.mjs';
 
 const config = { homesteadBlock: 0, byzantiumBlock: 0, eip150Block: 0, eip155Block: 0, eip158Block: 0, isQuorum: true };
 
@@ -29,14 +30,10 @@ class Cluster {
     };
     for (const i of written) this.write(i);
     const program = join(dirname(fileURLToPath(import.meta.url)), 'quorum.mjs');
-    const child = spawn('node', [program, this.folder], { stdio: ['ignore', 'pipe', 'inherit'] });
-    this.out = '';
-    child.stdout.on('data', (text) => {
-      this.out += text;
-    });
+    this.process = start(['node', program, this.folder], { env: environment() });
     t.after(async () => {
-      child.kill();
-      await new Promise((resolve) => child.on('close', resolve));
+      this.process.child.kill();
+      await this.process.ended;
       rmSync(this.folder, { recursive: true });
     });
     return this;
@@ -67,7 +64,7 @@ class Cluster {
   }
 
   peers(i, count) {
-    return eventually(`${count} peers`, async () => (await this.ask(i, 'net_peerCount')) === `0x${count}`);
+    return waitUntil(async () => (await this.ask(i, 'net_peerCount')) === `0x${count}`, { process: this.process, retryOn: Error });
   }
 
   pay(i) {
@@ -92,9 +89,7 @@ test(
     assert.ok(cluster.ids.includes(await cluster.ask(5, 'raft_leader')));
     const hash = await cluster.pay(2);
     for (const i of [1, 2, 3, 4, 5]) {
-      const { blockNumber, status } = await eventually('receipt', () =>
-        cluster.ask(i, 'eth_getTransactionReceipt', hash),
-      );
+      const { blockNumber, status } = await waitUntil(() => cluster.ask(i, 'eth_getTransactionReceipt', hash), { retryOn: Error });
       assert.deepEqual([blockNumber, status], ['0x1', '0x1']);
       assert.equal(await cluster.ask(i, 'eth_blockNumber'), '0x1');
     }
@@ -114,15 +109,15 @@ test(
   async (t) => {
     const cluster = await new Cluster().begin(t, { written: [1, 2] });
     await cluster.peers(1, 1);
-    assert.match(cluster.out, /qdata_3: Bootstrap failed/);
+    assert.match(cluster.process.stdout, /qdata_3: Bootstrap failed/);
     assert.equal(await cluster.ask(1, 'raft_role'), '');
     await assert.rejects(cluster.ask(1, 'raft_leader'), /no leader/);
     const hash = await cluster.pay(1);
     assert.equal(await cluster.ask(1, 'eth_getTransactionReceipt', hash), null);
     cluster.write(3);
-    await eventually('the receipt', () => cluster.ask(1, 'eth_getTransactionReceipt', hash));
+    await waitUntil(() => cluster.ask(1, 'eth_getTransactionReceipt', hash), { retryOn: Error });
     cluster.tell({ down: [1] });
-    await eventually('no leader', async () => (await cluster.ask(2, 'raft_role')) === '');
+    await waitUntil(async () => (await cluster.ask(2, 'raft_role')) === '', { retryOn: Error });
   },
 );
 
@@ -130,19 +125,19 @@ test('"static-nodes.json contains 172.13.0.x docker-network addresses that do no
   const reached_at = [1, 2, 3, 4, 5].map((i) => `10.96.0.${100 + i}`);
   const cluster = await new Cluster().begin(t, { reached_at, written: [] });
   for (const i of [1, 2, 3, 4, 5]) cluster.write(i, (node) => `172.13.0.${2 * node + 1}`);
-  await eventually('all nodes', () => /(started[^]*){5}/.test(cluster.out));
+  await waitUntil(() => /(started[^]*){5}/.test(cluster.process.stdout), { process: cluster.process });
   await cluster.peers(5, 0);
   assert.equal(await cluster.ask(5, 'raft_role'), '');
 });
 
 test('"That version refuses the genesis (eip158Block not enabled)"', async (t) => {
   const cluster = await new Cluster().begin(t, { changes: { eip158Block: undefined } });
-  await eventually('the refusal', () => /qdata_5: Fatal: eip158Block not enabled/.test(cluster.out));
-  assert.doesNotMatch(cluster.out, /started/);
+  await waitUntil(() => /qdata_5: Fatal: eip158Block not enabled/.test(cluster.process.stdout), { process: cluster.process });
+  assert.doesNotMatch(cluster.process.stdout, /started/);
 });
 
 test('"racecourse: GET / on 3000 = 200"', async (t) => {
   const web = await freePort();
   await new Cluster().begin(t, { web, written: [] });
-  await eventually('the page', async () => (await fetch(`http://127.0.0.1:${web}/`)).status === 200);
+  await waitUntil(async () => (await fetch(`http://127.0.0.1:${web}/`)).status === 200, { retryOn: Error });
 });

@@ -1,25 +1,24 @@
 // The stand-in for Teranode's operator against what is known of the real one; each test quotes that. Needs a control plane.
 import { strict as assert } from 'node:assert';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { eventually } from '../coophive/programs.mjs';
+import { cache } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer, waitUntil } from '../../support/wait.mjs';
 import { freePort } from './node.mjs';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'teranode-'));
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
-const env = {
-  ...process.env,
+const env = environment({
   HOME: folder,
-  RUNBOOK_REAL_CACHE: cache,
   PATH: `${here}bin:${cache}/bin:${process.env.PATH}`,
   KUBECONFIG: join(folder, 'plane/kubeconfig'),
-};
+});
 let server;
 
 /// Returns what it says. Throws its error.
@@ -55,8 +54,8 @@ const cluster = {
 
 before(async () => {
   const words = ['--pdeathsig', 'TERM', process.execPath, join(here, 'cluster.mjs'), folder, 'miner1', 'miner2'];
-  server = spawn('setpriv', words, { env, stdio: ['ignore', 'inherit', 'inherit'] });
-  await eventually('the cluster', () => server.exitCode !== null || existsSync(join(folder, 'ready')));
+  server = start(['setpriv', ...words], { env, stdio: ['ignore', 'inherit', 'inherit'] });
+  await waitForServer(server, () => existsSync(join(folder, 'ready')), { seconds: 600 });
   run(`kubectl apply --server-side -f ${here}operator/crds`);
   apply(
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'miner1' } },
@@ -76,8 +75,8 @@ before(async () => {
 });
 
 after(async () => {
-  server.kill();
-  if (server.exitCode === null) await new Promise((resolve) => server.on('close', resolve));
+  server.child.kill();
+  await server.ended;
   rmSync(folder, { recursive: true });
 });
 
@@ -97,7 +96,7 @@ test('"What it makes: resources CLUSTER-blockchain …, deployments (label app),
   assert.equal(get('pvc/cluster-storage').spec.accessModes[0], 'ReadWriteMany');
   patch({ asset: on, rpc: on, blockAssembly: on, blockValidator: on });
   for (const name of ['asset', 'rpc', 'block-assembly', 'block-validator']) {
-    await eventually(name, () => available(name));
+    await waitUntil(() => available(name), { seconds: 600, every: 0.05, retryOn: Error });
   }
   assert.equal(get('deployment/asset').spec.replicas, 2);
   assert.equal(get('service/block-validation').spec.ports[0].port, 8088);
@@ -110,12 +109,12 @@ test('"kubectl exec … teranode-cli"; the login of the JSON-RPC is that of the 
   assert.match(cli('setfsmstate --fsmstate running'), /FSM state set to: RUNNING/);
   assert.throws(() => cli('setfsmstate --fsmstate running'), /exit code 1/);
   const port = await freePort();
-  const forward = spawn('kubectl', ['port-forward', '-n', 'miner1', 'deployment/rpc', `${port}:9292`], { env, stdio: 'ignore' });
-  t.after(() => forward.kill());
+  const forward = start(['kubectl', 'port-forward', '-n', 'miner1', 'deployment/rpc', `${port}:9292`], { env, stdio: 'ignore' });
+  t.after(() => forward.child.kill());
   const headers = { authorization: `Basic ${Buffer.from('me:secret').toString('base64')}` };
   const ask = (method, ...params) =>
     fetch(`http://127.0.0.1:${port}`, { method: 'POST', headers, body: JSON.stringify({ method, params }) });
-  await eventually('the port', () => ask('version'));
+  await waitUntil(() => ask('version'), { seconds: 600, every: 0.05, retryOn: Error });
   await ask('generate', 2);
   assert.equal((await (await ask('getmininginfo')).json()).result.blocks, 2);
 });
@@ -130,21 +129,21 @@ test('Pods of a broken image never become ready, and the old ones stay', async (
   const ready = () => get('deployment/rpc').status.readyReplicas;
   patch({ image: 'ghcr.io/bsv-blockchain/teranode:v0.15.0-broken' });
   const waits = ({ status }) => status.containerStatuses?.[0].state.waiting?.reason === 'CrashLoopBackOff';
-  await eventually('a crash', () => get('pods -l app=rpc').items.some(waits));
+  await waitUntil(() => get('pods -l app=rpc').items.some(waits), { seconds: 600, every: 0.05, retryOn: Error });
   assert.throws(() => run('kubectl rollout status -n miner1 deployment/rpc --timeout=2s'), /timed out/);
   assert.equal(ready(), 1);
   patch({ image: 'ghcr.io/bsv-blockchain/teranode:v0.14.4' });
-  await eventually('all are well', () => get('pods').items.every((pod) => !waits(pod)));
+  await waitUntil(() => get('pods').items.every((pod) => !waits(pod)), { seconds: 600, every: 0.05, retryOn: Error });
   available('rpc');
 });
 
 test('"Disabled service: its CR is deleted"; only the namespaces of the chart are watched', async () => {
   patch({ asset: off });
   const has = (what) => run(`kubectl get -n miner1 --ignore-not-found ${what}`) !== '';
-  await eventually('no asset', () => !has('asset/one-asset') && !has('deployment/asset'));
+  await waitUntil(() => !has('asset/one-asset') && !has('deployment/asset'), { seconds: 600, every: 0.05, retryOn: Error });
   apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'miner2' } });
   apply({ ...cluster, metadata: { name: 'two', namespace: 'miner2' } });
   run('kubectl delete -n miner1 cluster/one');
-  await eventually('nothing is left', () => !has('deployments') && !has('pods') && !has('pvc'));
+  await waitUntil(() => !has('deployments') && !has('pods') && !has('pvc'), { seconds: 600, every: 0.05, retryOn: Error });
   assert.equal(get('cluster/two', 'miner2').status, undefined);
 });

@@ -1,12 +1,14 @@
 // Nodes of the stand-in, as tests start them: with ports and a folder of their own.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { eventually, freePort } from '../coophive/programs.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer, waitUntil } from '../../support/wait.mjs';
+import { freePort } from '../coophive/programs.mjs';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
@@ -56,39 +58,34 @@ export class Node {
     appendFileSync(join(this.folder, 'settings_local.conf'), lines.join(''));
   }
 
-  /// A process with these services, or with all. `out` is what it has said, `exit` its code once it has ended.
+  /// A process with these services, or with all. It also has the methods `kill`, `feels` and `isWell`.
   async start(services = [], env = {}) {
     const health = await freePort();
     const flags = services.length > 0 ? ['-all=0', ...services.map((name) => `-${name}=1`)] : [];
     const words = ['--pdeathsig', 'KILL', join(this.folder, 'teranode.run'), ...flags];
-    const child = spawn('setpriv', words, {
+    const one = start(['setpriv', ...words], {
       cwd: this.folder,
-      env: { PATH: process.env.PATH, SETTINGS_CONTEXT: 'dev', HEALTH_CHECK_PORT: health, PROFILE_PORT: await freePort(), ...env },
-      stdio: ['ignore', 'pipe', 'inherit'],
+      env: environment({ SETTINGS_CONTEXT: 'dev', HEALTH_CHECK_PORT: health, PROFILE_PORT: await freePort(), ...env }),
     });
-    const one = { child, services, health, out: '' };
-    child.stdout.on('data', (text) => (one.out += text));
-    one.ended = new Promise((resolve) => child.on('close', (code) => resolve((one.exit = code))));
-    one.kill = (signal = 'SIGKILL') => child.kill(signal) && one.ended;
+    one.health = health;
+    one.kill = (signal = 'SIGKILL') => one.child.kill(signal) && one.ended;
     /// The health that it tells of: "200", "503", or nothing while it does not answer.
     one.feels = async () => {
       const answer = await fetch(`http://127.0.0.1:${health}/health`).catch(() => undefined);
       return answer && (await answer.json()).status;
     };
     one.isWell = async () => {
-      const name = services.join(' ') || 'the node';
-      await eventually(`${name} is healthy`, async () => one.exit !== undefined || (await one.feels()) === '200');
-      if (one.exit !== undefined) throw new Error(`${name} exited with ${one.exit}:\n${one.out}`);
+      await waitUntil(async () => (await one.feels()) === '200', { process: one, retryOn: Error });
       // Some services report that they are healthy before they open their ports.
       const report = await (await fetch(`http://127.0.0.1:${health}/health`)).json();
-      await eventually(`${name} has started`, () => one.out.match(/ started$/gm).length >= report.services.length);
+      await waitUntil(() => one.stdout.match(/ started$/gm)?.length >= report.services.length, { process: one });
     };
     this.running.push(one);
     return one;
   }
 
   cli(...words) {
-    const env = { PATH: process.env.PATH, SETTINGS_CONTEXT: 'dev' };
+    const env = environment({ SETTINGS_CONTEXT: 'dev' });
     const { status, stdout, stderr } = spawnSync(join(this.folder, 'teranode-cli'), words, { cwd: this.folder, env, encoding: 'utf8' });
     return { code: status, out: stdout, error: stderr };
   }
@@ -115,7 +112,7 @@ export class Node {
 
   /// Once its state machine answers.
   state() {
-    return eventually('a state', () => /^Current state: (\w+)$/m.exec(this.cli('getfsmstate').out)?.[1]);
+    return waitUntil(() => /^Current state: (\w+)$/m.exec(this.cli('getfsmstate').out)?.[1]);
   }
 }
 
@@ -130,19 +127,19 @@ export async function startDependencies(t) {
     `network { service { \n address 127.0.0.1 \n port ${aerospike} \n } }\n namespace utxo-store { }\n`,
   );
   const logins = [1, 2, 3].map((number) => `miner${number}:secret@teranode${number}`);
-  const children = [
+  const servers = [
     ['redpanda', 'start', '--kafka-addr', `127.0.0.1:${kafka}`],
     ['asd', '--config-file', 'aerospike.conf'],
     ['postgres', `127.0.0.1:${postgres}`, ...logins],
-  ].map(([argv0, ...words]) => spawn(join(folder, 'teranode.run'), words, { argv0, cwd: folder, stdio: 'inherit' }));
+  ].map(([argv0, ...words]) => start([join(folder, 'teranode.run'), ...words], { argv0, cwd: folder, env: environment() }));
   t.after(async () => {
-    for (const child of children) {
+    for (const { child, ended } of servers) {
       child.kill();
-      await new Promise((resolve) => (child.exitCode === null && child.signalCode === null ? child.on('close', resolve) : resolve()));
+      await ended;
     }
     rmSync(folder, { recursive: true });
   });
-  for (const port of [kafka, aerospike, postgres]) await eventually(`port ${port}`, () => isOpen(port));
+  for (const [index, port] of [kafka, aerospike, postgres].entries()) await waitForServer(servers[index], () => isOpen(port));
   return {
     settings: {
       'KAFKA_SCHEMA.dev': 'kafka',

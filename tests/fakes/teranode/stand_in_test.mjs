@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { eventually } from '../coophive/programs.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Node, install, startDependencies } from './node.mjs';
 
 const services = [
@@ -17,12 +17,12 @@ test('"Services blocked in IDLE never open ports"; "T11 answers HTTP 200 even wh
   const all = await node.start();
   assert.equal(await node.state(), 'IDLE');
   const waiting = ['P2P', 'Asset', 'SubtreeValidation', 'BlockValidation', 'Validator', 'Propagation'];
-  const { answer, body, ill } = await eventually('the services that do not wait have begun', async () => {
+  const { answer, body, ill } = await waitUntil(async () => {
     const answer = await fetch(`http://127.0.0.1:${all.health}/health/readiness`);
     const body = await answer.json();
     const ill = body.services.filter(({ status }) => status === '503').map(({ service }) => service);
     return ill.length <= waiting.length && { answer, body, ill };
-  });
+  }, { retryOn: Error });
   assert.deepEqual([answer.status, body.status], [200, '503']);
   assert.deepEqual(ill, waiting);
   await assert.rejects(node.asset('/api/v1/fsm/state'));
@@ -44,19 +44,19 @@ test('"Services blocked in IDLE never open ports"; "T11 answers HTTP 200 even wh
 test('"Flag -NAME=1, compared letter by letter; -all=0 turns off the rest"; "No service at all: usage"', async (t) => {
   const node = await Node.begin(t);
   const one = await node.start(['Blockchain']);
-  assert.equal(await one.ended, 0);
-  assert.match(one.out, /^usage: /);
+  assert.equal((await one.ended).code, 0);
+  assert.match(one.stdout, /^usage: /);
   await node.start(['blockchain']);
   assert.equal(await node.state(), 'IDLE');
   // In docker.m a flag is needed, except for rpc.
   const container = { SETTINGS_CONTEXT: 'docker.m', standin_here: 'localhost', blockchain_grpcAddress: 'localhost:1' };
   const rpc = await node.start([], container);
-  await eventually('its health', () => rpc.feels());
+  await waitUntil(() => rpc.feels(), { retryOn: Error });
   const { services: running } = await (await fetch(`http://127.0.0.1:${rpc.health}/health`)).json();
   assert.deepEqual(running.map(({ service }) => service), ['RPC']);
   const impatient = await node.start([], { ...container, standin_patience: 1 });
   await impatient.ended;
-  assert.match(impatient.out, /no answer from localhost:1/);
+  assert.match(impatient.stdout, /no answer from localhost:1/);
 });
 
 test('JSON-RPC: "Wrong: 401", "More than rpc_max_clients (3) at once: 503", "Cached 10 s"', async (t) => {
@@ -105,10 +105,10 @@ test('"A stored state wins at restart"; "Switching network requires wiping data"
   assert.equal(await node.state(), 'RUNNING');
   await second.isWell();
   assert.equal(await node.height(), 5);
-  assert.equal(await second.kill('SIGTERM'), 0);
+  assert.equal((await second.kill('SIGTERM')).code, 0);
   const third = await node.start([], { network: 'testnet' });
-  assert.equal(await third.ended, 1);
-  assert.match(third.out, /the store has the blocks of regtest, the setting network is testnet/);
+  assert.equal((await third.ended).code, 1);
+  assert.match(third.stdout, /the store has the blocks of regtest, the setting network is testnet/);
 });
 
 /// Three miners; `peers[i]` are the numbers of those that miner i + 1 has in its settings.
@@ -122,7 +122,7 @@ async function miners(t, peers, settings = {}) {
   const ids = [];
   for (const node of nodes) {
     const alone = await node.start(['blockchain', 'p2p', 'blockvalidation'], { local_test_start_from_state: 'RUNNING' });
-    ids.push(await eventually('an id', () => /peer ID: (\w+)/.exec(alone.out)?.[1]));
+    ids.push(await waitUntil(() => /peer ID: (\w+)/.exec(alone.stdout)?.[1], { process: alone }));
     await alone.kill();
   }
   for (const [index, node] of nodes.entries()) {
@@ -140,9 +140,9 @@ async function miners(t, peers, settings = {}) {
 test('Blocks reach only the peers in the settings, and are "fetched by HTTP from the announcer"', async (t) => {
   const [one, two, three] = await miners(t, [[2], [], []]);
   await one.rpc('generate', 3);
-  await eventually('the blocks of miner 1', async () => (await two.height()) === 3 && (await two.state()) === 'RUNNING');
+  await waitUntil(async () => (await two.height()) === 3 && (await two.state()) === 'RUNNING', { retryOn: Error });
   await two.rpc('generate', 1);
-  await eventually('the block of miner 2', async () => (await one.height()) === 4);
+  await waitUntil(async () => (await one.height()) === 4, { retryOn: Error });
   assert.equal(await one.rpc('getbestblockhash'), await two.rpc('getbestblockhash'));
   assert.equal((await one.rpc('getpeerinfo')).length, 1);
   assert.equal(await three.height(), 0);
@@ -151,7 +151,7 @@ test('Blocks reach only the peers in the settings, and are "fetched by HTTP from
   two.process = await two.start([], { asset_httpPublicAddress: 'http://127.0.0.1:1/api/v1' });
   await two.process.isWell();
   await two.rpc('generate', 1);
-  await eventually('it fails', () => /dial tcp 127.0.0.1:1: Connection refused/.test(one.process.out));
+  await waitUntil(() => /dial tcp 127.0.0.1:1: Connection refused/.test(one.process.stdout), { process: one.process });
   assert.equal(await one.height(), 4);
 });
 
@@ -160,8 +160,8 @@ test('"crash-loop until blockchain answers", and nothing starts without its data
   const node = await Node.begin(t, { ...settings, blockchain_store: database(1) });
   const fails = async (name, reason, env) => {
     const one = await node.start([name], env);
-    assert.equal(await one.ended, 1);
-    assert.match(one.out, reason);
+    assert.equal((await one.ended).code, 1);
+    assert.match(one.stdout, reason);
   };
   await fails('blockchain', /password authentication failed for user "miner1"/, {
     blockchain_store: database(1).replace('secret', 'wrong'),
@@ -234,7 +234,7 @@ test('A public network brings blocks, and "the node goes to RUNNING by itself"; 
   const one = await node.start();
   await node.state();
   node.cli('setfsmstate', '--fsmstate', 'legacysyncing');
-  await eventually('RUNNING', async () => (await node.state()) === 'RUNNING');
+  await waitUntil(async () => (await node.state()) === 'RUNNING', { process: one });
   await one.isWell();
   assert.ok((await node.height()) >= 20);
   await assert.rejects(node.rpc('generate', 1));
@@ -272,11 +272,11 @@ test('What the stand-in is told to do wrong', async (t) => {
   await (await node.start(['blockchain', 'blockassembly'])).isWell();
   const pruner = await node.start(['pruner']);
   await (await node.start(['rpc'])).isWell();
-  assert.equal(await (await node.start(['asset'])).ended, 2);
-  assert.equal(await eventually('its health', pruner.feels), '503');
+  assert.equal((await (await node.start(['asset'])).ended).code, 2);
+  assert.equal(await waitUntil(pruner.feels, { retryOn: Error }), '503');
   node.set({ standin_never_healthy: '' });
   await pruner.isWell();
-  await eventually('rpc', () => node.rpc('generate', 2).then(() => true));
+  await waitUntil(() => node.rpc('generate', 2).then(() => true), { retryOn: Error });
   await assert.rejects(node.rpc('generate', 1), /told to stop at height 2/);
 });
 
@@ -287,8 +287,8 @@ test('invalid peer settings end the process with status 0, after it has logged i
     [{ p2p_bootstrap_peers: '' }, /ERROR .* public IPFS servers/],
   ]) {
     const started = await node.start([], { ...env, rpc_pass: 'hunter2' });
-    assert.equal(await started.ended, 0);
-    assert.match(started.out, error);
-    assert.match(started.out, /^rpc_pass\[ENV\]=hunter2$/m);
+    assert.equal((await started.ended).code, 0);
+    assert.match(started.stdout, error);
+    assert.match(started.stdout, /^rpc_pass\[ENV\]=hunter2$/m);
   }
 });

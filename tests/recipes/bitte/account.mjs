@@ -1,11 +1,11 @@
 // Runs bitte/prepare against the AWS fake, and checks the resources that it creates.
 import { strict as assert } from 'node:assert';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-const top = fileURLToPath(new URL('../../..', import.meta.url));
+import { runbook, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
 
 /// A cluster of this name in a region of its own, with clients in another one, and the project that prepares it.
 export class Account {
@@ -17,14 +17,9 @@ export class Account {
     cpSync(join(top, 'recipes/bitte'), join(this.project, 'recipes'), { recursive: true });
   }
 
-  /// { child, out, exit }: what runbook has said until now, and its exit code once it has ended.
   runbook(...words) {
-    const env = { ...process.env, HOME: this.aws.folder, ...this.aws.environment, ...this.env };
-    const child = spawn(join(top, 'build/runbook'), [...words, '--output', 'plain'], { cwd: this.project, env });
-    const run = { child, out: '' };
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (run.out += text));
-    run.ended = new Promise((resolve) => child.on('close', (code) => resolve((run.exit = code))));
-    return run;
+    const env = environment({ HOME: this.aws.folder, ...this.aws.environment, ...this.env });
+    return start([runbook, ...words, '--output', 'plain'], { cwd: this.project, env });
   }
 
   prepare(changed) {

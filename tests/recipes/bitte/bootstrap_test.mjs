@@ -3,42 +3,28 @@
 // AWS, the machines and the place of terraform's state are stand-ins. In a network of its own (tests/real/parts.sh says
 // how), as root. RUNBOOK_KILLS=12 kills it so often, RUNBOOK_SEED=7 always at the same places.
 import { strict as assert } from 'node:assert';
-import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
-import { eventually } from '../../fakes/bitte/site.mjs';
 import { answerFor } from '../../fakes/https_names.mjs';
-import {
-  answers, asked, behindHttp, cluster, google, isWhole, makeSite, parameters, startServers, things, top, verify,
-} from './cluster.mjs';
+import { runbook, top } from '../../support/paths.mjs';
+import { start } from '../../support/processes.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { killCount } from '../../support/share.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { answers, asked, behindHttp, cluster, google, isWhole, makeSite, parameters, startServers, things, verify } from './cluster.mjs';
 
-const kills = Number(process.env.RUNBOOK_KILLS ?? 12);
-const seed = Number(process.env.RUNBOOK_SEED ?? Date.now() % 1000000);
+const kills = killCount(12);
 
-/// One session of the recipe; whoever is asked says yes, and has a login of Google. { exit, out }
+/// One session of the recipe; whoever is asked says yes, and has a login of Google.
 function session(site, ...words) {
-  const child = spawn(join(top, 'build/runbook'), [...words, '--output', 'plain', ...answers], {
-    cwd: site.folder,
-    env: site.env,
-  });
-  const its = { child, out: '' };
+  const run = start([runbook, ...words, '--output', 'plain', ...answers], { cwd: site.folder, env: site.env });
   const log = process.env.BOOTSTRAP_LOG; // a file that shows how far it is
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (text) => {
-      its.out += text;
-      if (log) appendFileSync(log, text);
-    });
-  its.ended = new Promise((resolve) =>
-    child.on('close', (code) => {
-      site.isOver ||= code !== null; // not killed
-      resolve((its.exit = code ?? 'killed'));
-    }),
-  );
-  return its;
+  if (log) for (const stream of [run.child.stdout, run.child.stderr]) stream.on('data', (text) => appendFileSync(log, text));
+  run.child.on('exit', (code) => (site.isOver ||= code !== null)); // not killed
+  return run;
 }
 
 /// Terraform Cloud, where the first generation keeps its state, and the login that `terraform login` leaves.
@@ -63,33 +49,31 @@ function bootstrap(site, more) {
 
 const inCloud = { email: 'ada@example.com', invite: 'grace@example.com' };
 
-async function ends(run) {
-  await run.ended;
-  assert.equal(run.exit, 0, run.out);
+async function ends(run, expected = 0) {
+  const { code, output } = await run.ended;
+  assert.equal(code, expected, output);
 }
 
 /// Kills the session when a step starts, and resumes the run. Call it before the run can reach the step: a resumed
 /// session does not start a completed step again.
 async function killAt(site, run, step) {
-  await eventually(`it is at ${step}`, () => run.exit !== undefined || run.out.includes(`running     ${step}`));
+  await waitUntil(() => run.output.includes(`running     ${step}`), { process: run, seconds: 600 });
   run.child.kill('SIGKILL');
-  await run.ended;
-  assert.equal(run.exit, 'killed', `the session exited with ${run.exit} before the kill at "${step}":\n${run.out}`);
+  const { code, signal } = await run.ended;
+  assert.equal(signal, 'SIGKILL', `the session exited with ${code} before the kill at "${step}":\n${run.output}`);
   return session(site, 'resume', '@last');
 }
 
 /// Kills sessions again and again, each somewhere behind the one before, and returns the last one.
 async function killedOften(site, run) {
   console.log(`RUNBOOK_KILLS=${kills} RUNBOOK_SEED=${seed}`);
-  let state = seed;
-  const random = () => (state = (state * 48271 + 11) % 2147483647) / 2147483647;
+  const random = new Random(seed, 'kills');
   for (let left = kills; left > 0; left--) {
-    const events = 1 + Math.floor(random() * 24);
-    const isThere = () => run.exit !== undefined || run.out.match(/^\S+ (running|ok) /gm)?.length >= events;
-    await eventually(`event ${events}`, isThere);
-    await Promise.race([run.ended, sleep(random() * 1000)]);
-    if (run.exit !== undefined) break;
-    console.log(`killed in: ${run.out.match(/(?<=^\S+ running +)\S.*$/gm)?.at(-1)}`);
+    const events = 1 + random.below(24);
+    const isThere = () => run.hasEnded || run.output.match(/^\S+ (running|ok) /gm)?.length >= events;
+    await waitUntil(isThere, { seconds: 600 });
+    if (await run.endsWithin(random.fraction())) break;
+    console.log(`killed in: ${run.output.match(/(?<=^\S+ running +)\S.*$/gm)?.at(-1)}`);
     run.child.kill('SIGKILL');
     await run.ended;
     run = session(site, 'resume', '@last');
@@ -138,9 +122,8 @@ test('a cluster of generation C is made by OpenTofu in a new account, with the l
   site.aws.tell({ faults: [{ request, error: 'UnsupportedOperation', message, times: 9 }] });
   site.told = { refuses: { aws_launch_configuration: `UnsupportedOperation: ${message}` } };
   let run = bootstrap(site, behindHttp(site));
-  await run.ended;
-  assert.equal(run.exit, 12, run.out);
-  assert.match(run.out, /clients are configured in us-east-2, but no client image is set for that region/);
+  await ends(run, 12);
+  assert.match(run.output, /clients are configured in us-east-2, but no client image is set for that region/);
   site.isOver = false;
   const file = '../ours/clusters/infra/production/default.nix';
   site.write(file, site.read(file).replace('amis = {', `amis = { us-east-2 = "${elsewhere}";`));
@@ -165,7 +148,7 @@ test('a cluster of generation C is made by OpenTofu in a new account, with the l
   assert.equal(id, `OAUTH2_PROXY_CLIENT_ID=${google.client_id}`);
   assert.equal(secret, `OAUTH2_PROXY_CLIENT_SECRET=${google.client_secret}`);
   assert.match(cookies, /^OAUTH2_PROXY_COOKIE_SECRET=\w{32}$/);
-  assert.doesNotMatch(run.out, /correct-horse/);
+  assert.doesNotMatch(run.output, /correct-horse/);
 
   // What has failed there for good is restarted until it runs, and what somebody has stopped is started.
   const fails = { nomad: { times: 2, says: 'no space left on device' } };
@@ -179,16 +162,15 @@ test('a cluster of generation C is made by OpenTofu in a new account, with the l
   assert.equal((await systemctl('core-3', 'stop nomad')).exit, 0);
   const helped = session(site, 'run', join(top, 'recipes/bitte/troubleshoot.lua'), ...asked({ cluster, folder: 'ours' }));
   await ends(helped);
-  assert.match(helped.out, / ok +round 1\/restart nomad\/core-3.* ok +round 2\/restart nomad\/core-2/s);
+  assert.match(helped.output, / ok +round 1\/restart nomad\/core-3.* ok +round 2\/restart nomad\/core-2/s);
   assert.deepEqual(site.history(/^quorum lost/), []);
 });
 
 test('a newer bitte is refused before anything is made', async (t) => {
   const site = await makeSite(t, { generation: 'D' });
   const run = bootstrap(site, inCloud);
-  await run.ended;
-  assert.equal(run.exit, 12, run.out);
-  assert.match(run.out, /uses a newer version of bitte/);
+  await ends(run, 12);
+  assert.match(run.output, /uses a newer version of bitte/);
   assert.equal(existsSync(site.ours), false);
   assert.deepEqual(readdirSync(join(site.cloud, 'things')), []);
 });
@@ -213,10 +195,10 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   const skeleton = await keepBehindLogin(t, site);
   const refused = bootstrap(site, { ...behindHttp(site), skeleton });
   await refused.ended;
-  assert.match(refused.out, /the URL in the skeleton parameter contains a password.*SKELETON_URL/s);
+  assert.match(refused.output, /the URL in the skeleton parameter contains a password.*SKELETON_URL/s);
   site.env.SKELETON_URL = skeleton;
   let run = bootstrap(site, { ...behindHttp(site), skeleton: undefined });
-  await eventually('the plan of the network', () => run.exit !== undefined || run.out.includes('running     plan network'));
+  await waitUntil(() => run.output.includes('running     plan network'), { process: run, seconds: 600 });
   run.child.kill('SIGKILL');
   await run.ended;
   const key = join(site.ours, 'secrets/nix-secret-key-file');
@@ -228,38 +210,38 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
 
   run = session(site, 'resume', '@last', '--rerun', 'make the key pair of the nix cache, once', '--until', 'plan network');
   await run.ended;
-  assert.equal(readFileSync(key, 'utf8'), before, run.out);
-  assert.doesNotMatch(run.out, / FAIL /);
+  assert.equal(readFileSync(key, 'utf8'), before, run.output);
+  assert.doesNotMatch(run.output, / FAIL /);
   assert.equal((await site.run('grep -rlE "battery.{1,3}staple" .runbook', site.folder)).out, '');
 });
 
 test('the gate prints the whole diff, the commands in the hints work, and local state is kept per workspace', async (t) => {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
-  const runbook = async (exit, line) => {
-    const ran = await site.run(`${top}/build/runbook ${line} --output plain 2>&1`, site.folder);
+  const exits = async (exit, line) => {
+    const ran = await site.run(`${runbook} ${line} --output plain 2>&1`, site.folder);
     assert.equal(ran.exit, exit, ran.out);
     return ran.out;
   };
   const typed = (out, pattern) => out.match(pattern)?.[1] ?? assert.fail(`${pattern} is not in:\n${out}`);
-  const start = (more) => `run ${top}/recipes/bitte/bootstrap.lua ${parameters(site, { backend: 'local', ...more }).join(' ')}`;
+  const command = (more) => `run ${top}/recipes/bitte/bootstrap.lua ${parameters(site, { backend: 'local', ...more }).join(' ')}`;
 
-  await runbook(0, typed(await runbook(12, start({ admins: 'grace' })), /hint +runbook (cancel [^;]+);/));
-  const gate = await runbook(10, start());
+  await exits(0, typed(await exits(12, command({ admins: 'grace' })), /hint +runbook (cancel [^;]+);/));
+  const gate = await exits(10, command());
   for (const line of [`name = "${cluster}";`, 'domain = "infra.example.org";', 's3Bucket = "infra-bucket";'])
     assert.match(gate, new RegExp(`^ +\\+ +${line}$`, 'm'));
-  await runbook(0, typed(gate, /run `runbook (cancel [^`]+)`/));
+  await exits(0, typed(gate, /run `runbook (cancel [^`]+)`/));
 
   // The plan fails because of an edit of the repository, which is then reverted.
   const file = '../ours/bitte/terraform.nix';
   const working = site.read(file);
   site.write(file, working.replaceAll('cidr_block', 'cidr_blocc'));
   const flags = answers.map((word) => `'${word}'`).join(' ');
-  const failed = await runbook(2, `${start()} ${flags}`);
+  const failed = await exits(2, `${command()} ${flags}`);
   site.write(file, working);
   const rerun = typed(failed, /after an edit of the repository, run: runbook (resume .*)/);
-  assert.match(await runbook(10, rerun), /waiting +approve network/);
+  assert.match(await exits(10, rerun), /waiting +approve network/);
 
-  await site.run(`${top}/build/runbook resume ${flags} --until 'apply core'`, site.folder);
+  await site.run(`${runbook} resume ${flags} --until 'apply core'`, site.folder);
   const types = (workspace) => JSON.parse(site.read(`../ours/secrets/${workspace}.tfstate`)).resources.map(({ type }) => type);
   assert.deepEqual([types('network').includes('aws_instance'), types('core').includes('aws_instance')], [false, true]);
   assert.deepEqual(site.history(/^destroyed/), []);

@@ -3,13 +3,14 @@ import { strict as assert } from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-import { Site, eventually } from '../../fakes/bitte/site.mjs';
+import { Site } from '../../fakes/bitte/site.mjs';
 import { Started } from '../../fakes/started.mjs';
+import { top } from '../../support/paths.mjs';
+import { environment } from '../../support/processes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Servers } from './servers.mjs';
 
-export const top = fileURLToPath(new URL('../../..', import.meta.url));
 const gates = ['the repository', 'network', 'core', 'consul', 'clients'].map((name) => `approve ${name}`);
 export const cluster = 'infra-production';
 export const google = { client_id: '1-a.apps.googleusercontent.com', client_secret: 'correct-horse' };
@@ -24,9 +25,9 @@ export const answers = [
 export async function makeSite(t, settings, terraform) {
   const aws = await Started.begin(t, 'aws/aws.mjs');
   const states = await Started.begin(t, 'hashicorp_cloud/hashicorp_cloud.mjs');
-  const environment = { ...aws.environment, ...states.environment, AWS_PROFILE: 'cluster', AWS_REGION: 'eu-central-1' };
+  const variables = { ...aws.environment, ...states.environment, AWS_PROFILE: 'cluster', AWS_REGION: 'eu-central-1' };
   const others = { cluster: 'other/playground', keys: 'yes', secrets: 'yes' };
-  const site = await Site.make(t, { ...others, ...settings }, { terraform, environment });
+  const site = await Site.make(t, { ...others, ...settings }, { terraform, environment: variables });
   const ask = (line) => site.must(`aws --output text ${line}`, site.folder).then((text) => text.trim());
   site.user = await ask('sts get-caller-identity --query Arn');
   await ask('iam create-user --user-name grace');
@@ -71,7 +72,7 @@ export async function startServers(t, site) {
   site.tell(site.told);
   const servers = new Servers(t, { folder: join(site.folder, 'servers'), repository: site.ours, environment: site.env });
   const last = join(site.ours, 'encrypted/nomad.json');
-  await eventually('there are secrets', () => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0);
+  await waitUntil(() => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0, { seconds: 600 });
   await servers.startVault(site.user, site.env.AWS_ENDPOINT_URL);
   await servers.startConsul();
   site.told = { ...site.told, machines: { all: { real_consul: true, nomad_token: await servers.startNomad() } } };
@@ -80,7 +81,7 @@ export async function startServers(t, site) {
 }
 
 export const verify = (site, ...words) =>
-  execFileSync('openssl', ['verify', ...words], { cwd: join(site.ours, 'secrets'), encoding: 'utf8' });
+  execFileSync('openssl', ['verify', ...words], { cwd: join(site.ours, 'secrets'), env: environment(), encoding: 'utf8' });
 
 /// What terraform has made of a type, and not removed: attributes.
 export function things(site, type) {

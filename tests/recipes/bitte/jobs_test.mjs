@@ -1,25 +1,23 @@
 // recipes/bitte/jobs with a real nomad, and a repository that the real nix evaluates. In a network of its own
 // (tests/real/parts.sh says how), as root.
 import { strict as assert } from 'node:assert';
-import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Site, here } from '../../fakes/bitte/site.mjs';
-
-const top = join(here, '../../..');
+import { Site } from '../../fakes/bitte/site.mjs';
+import { runbook as program, top } from '../../support/paths.mjs';
 
 test('a job is made from a template, fails with its reason, and overwrites nobody', async (t) => {
   const site = await Site.make(t, { keys: 'yes' });
   await site.startNomad();
-  const runbook = (line) => site.run(`${top}/build/runbook ${line} --output plain`, site.folder);
-  const jobs = (line = '') => runbook(`run ${top}/recipes/bitte/jobs.lua ${line}`);
+  const runbook = (line) => site.run(`${program} ${line} --output plain`, site.folder);
+  const jobs = (line = '') => runbook(`run ${top}recipes/bitte/jobs.lua ${line}`);
   const says = ({ out, err }) => out + err;
 
   const listed = await jobs();
   assert.equal(listed.exit, 0, says(listed));
   assert.match(says(listed), /\bweb\b/);
 
-  const template = `${top}/tests/recipes/bitte/service.nomad.hcl`;
+  const template = `${top}tests/recipes/bitte/service.nomad.hcl`;
   const values = JSON.stringify({ does: 'sleep 1000' });
   const made = await jobs(`-p job=api -p template=${template} -p values='${values}' --approve approve`);
   assert.equal(made.exit, 0, says(made));
@@ -61,8 +59,8 @@ test('a job is made from a template, fails with its reason, and overwrites nobod
 test('a failure of cue does not hide other jobs, and a corrected job of cue is rendered again', async (t) => {
   const site = await Site.make(t, { keys: 'yes' });
   await site.startNomad();
-  const runbook = (line) => site.run(`${top}/build/runbook ${line} --output plain 2>&1`, site.folder);
-  const jobs = (line = '') => runbook(`run ${top}/recipes/bitte/jobs.lua ${line}`);
+  const runbook = (line) => site.run(`${program} ${line} --output plain 2>&1`, site.folder);
+  const jobs = (line = '') => runbook(`run ${top}recipes/bitte/jobs.lua ${line}`);
   await site.must('mkdir cue.mod');
   site.write('cue.mod/module.cue', 'module: "example.com/ops"\n');
   site.write('deploy.cue', 'package ops\nimport "example.com/ops/missing"\nrendered: missing.all\n');

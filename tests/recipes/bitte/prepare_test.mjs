@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { Started } from '../../fakes/started.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { killCount } from '../../support/share.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Account } from './account.mjs';
 
-const kills = Number(process.env.RUNBOOK_KILLS ?? 12);
-const seed = Number(process.env.RUNBOOK_SEED ?? Date.now() % 1000000);
-const pause = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds));
+const kills = killCount(12);
 
 let aws; // one for all tests: it takes seconds to start
 let end;
@@ -27,9 +28,9 @@ function changes(first = 0) {
 }
 
 async function ends(run, exit = 0) {
-  await run.ended;
-  assert.equal(run.exit, exit, run.out);
-  return run.out;
+  const { code, output } = await run.ended;
+  assert.equal(code, exit, output);
+  return output;
 }
 
 test('an account is prepared, though AWS hears late of a new user; run again nothing changes', async () => {
@@ -37,9 +38,8 @@ test('an account is prepared, though AWS hears late of a new user; run again not
   ada.env.CI = 'true';
   aws.tell({ takes: { iam: 3600 } });
   const first = ada.prepare();
-  const isExplained = () => /a newly created principal is not visible to KMS yet/.test(first.out);
-  while (first.exit === undefined && !isExplained()) await pause(100);
-  assert.ok(isExplained(), first.out);
+  const isExplained = () => /a newly created principal is not visible to KMS yet/.test(first.output);
+  await waitUntil(isExplained, { process: first, seconds: 1800 });
   aws.tell({});
   await ends(first);
   await ada.isPrepared();
@@ -50,14 +50,12 @@ test('an account is prepared, though AWS hears late of a new user; run again not
 
 test(`killed ${kills} times and resumed it has made one of each (seed ${seed})`, async () => {
   const joan = new Account(aws, 'joan', 'eu-north-1', 'ap-south-1');
-  let state = seed;
-  const random = () => (state = (state * 48271 + 11) % 2147483647) / 2147483647;
+  const random = new Random(seed, 'kills');
   let run = joan.prepare({ group: 'joans' });
   for (let left = kills; left > 0; left--) {
-    const due = changes().length + 1 + Math.floor(random() * 1.6);
-    while (run.exit === undefined && changes().length < due) await pause(10);
-    if (run.exit !== undefined) break;
-    await pause(random() * 400); // AWS has done it: aws may have said so, or not yet
+    const due = changes().length + 1 + Math.floor(random.fraction() * 1.6);
+    await waitUntil(() => run.hasEnded || changes().length >= due, { seconds: 1800 });
+    if (await run.endsWithin(random.fraction() * 0.4)) break; // AWS has made the change, and the CLI may not have reported it yet
     run.child.kill('SIGKILL');
     await run.ended;
     run = joan.runbook('resume', '@last');

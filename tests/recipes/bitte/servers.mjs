@@ -1,12 +1,15 @@
 // What runs on the machines of the cluster, for real: vault with its login by AWS, three servers of consul and of nomad,
 // and two machines for jobs, with the certificates and keys that the recipe has made.
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { request as send } from 'node:https';
 import { join } from 'node:path';
 
-import { cache } from '../../fakes/bitte/site.mjs';
-import { eventually } from '../../fakes/coophive/programs.mjs';
+import { cache } from '../../support/paths.mjs';
+import { start } from '../../support/processes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+
+const STARTUP = { seconds: 600, every: 0.05, retryOn: Error };
 
 export class Servers {
   constructor(t, { folder, repository, environment }) {
@@ -16,7 +19,7 @@ export class Servers {
   }
 
   end() {
-    for (const child of this.running) child.kill('SIGKILL');
+    for (const { child } of this.running) child.kill('SIGKILL');
   }
 
   secret(name) {
@@ -25,13 +28,13 @@ export class Servers {
 
   decrypted(name) {
     const words = ['--decrypt', join(this.repository, 'encrypted', name)];
-    return JSON.parse(execFileSync(join(cache, 'bin/sops'), words, { env: { ...process.env, ...this.environment } }));
+    return JSON.parse(execFileSync(join(cache, 'bin/sops'), words, { env: this.environment }));
   }
 
   start(name, words) {
     const log = openSync(join(this.folder, `${name}.log`), 'a');
-    const env = { ...process.env, ...this.environment, HOME: this.folder };
-    this.running.push(spawn(join(cache, 'bin', words[0]), words.slice(1), { stdio: ['ignore', log, log], env }));
+    const env = { ...this.environment, HOME: this.folder };
+    this.running.push(start([join(cache, 'bin', words[0]), ...words.slice(1)], { stdio: ['ignore', log, log], env }));
   }
 
   /// One request to what the certificates of the cluster are for; what it answers.
@@ -71,12 +74,10 @@ listener "tcp" {
 `,
     );
     this.start('vault', ['vault', 'server', '-config', file]);
-    const made = await eventually('vault answers', () =>
-      this.vault('PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 }),
-    );
+    const made = await waitUntil(() => this.vault('PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 }), STARTUP);
     this.root = made.root_token;
     await this.vault('PUT', 'sys/unseal', { key: made.keys[0] });
-    await eventually('vault is active', () => this.vault('GET', 'sys/health'));
+    await waitUntil(() => this.vault('GET', 'sys/health'), STARTUP);
     await this.vault('POST', 'sys/mounts/pki', { type: 'pki', config: { max_lease_ttl: '87600h' } });
     await this.vault('POST', 'sys/auth/aws', { type: 'aws' });
     await this.vault('PUT', 'sys/policies/acl/admin', {
@@ -122,10 +123,10 @@ listener "tcp" {
       writeFileSync(join(this.folder, `${name}.json`), JSON.stringify(settings));
       this.start(name, ['consul', 'agent', '-config-file', join(this.folder, `${name}.json`)]);
     }
-    await eventually('consul has a leader', async () => {
+    await waitUntil(async () => {
       const leader = await fetch('http://127.0.0.1:8500/v1/status/leader');
       return (await leader.json()) !== '';
-    });
+    }, STARTUP);
   }
 
   /// Three servers, and two machines for jobs. Returns the token that may do everything.
@@ -162,7 +163,7 @@ listener "tcp" {
       writeFileSync(join(this.folder, `${name}.json`), JSON.stringify(settings));
       this.start(name, ['nomad', 'agent', '-config', join(this.folder, `${name}.json`)]);
     }
-    const made = await eventually('nomad has a leader', () => this.ask(4646, 'POST', 'acl/bootstrap', {}));
+    const made = await waitUntil(() => this.ask(4646, 'POST', 'acl/bootstrap', {}), STARTUP);
     return made.SecretID;
   }
 }

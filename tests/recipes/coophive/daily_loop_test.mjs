@@ -6,7 +6,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Machine, api, top } from './machine.mjs';
+import { runbook, top } from '../../support/paths.mjs';
+import { environment } from '../../support/processes.mjs';
+import { Machine, api } from './machine.mjs';
 
 /// A Go program that prints its version, and then becomes the fake coophive.
 const goProgram = (fake) => `package main
@@ -44,13 +46,15 @@ test('the daily loop', async (t) => {
   const machine = await Machine.begin(t);
   const checkout = join(machine.folder, 'site/coophive');
   const contracts = join(checkout, 'hardhat/contracts');
-  const typed = (command, exit) => machine.ends(command.replace(/^runbook run recipes/, `${top}/build/runbook run ${top}/recipes`), exit);
+  const typed = (command, exit) => machine.ends(command.replace(/^runbook run recipes/, `${runbook} run ${top}recipes`), exit);
   const readme = readFileSync(join(top, 'recipes/coophive/README.md'), 'utf8');
   const documented = (edited) => new RegExp(`^\\| ${edited} \\| \`(runbook run [^\`]*)\``, 'm').exec(readme)[1];
   const solverLog = async () => readFileSync(/\/\S+solver\.log/.exec(await machine.does('status'))[0], 'utf8');
 
   for (const name of ['go', 'runbook']) rmSync(join(machine.folder, name));
-  machine.environment.GOCACHE = execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim();
+  const { HOME, XDG_CACHE_HOME, GOCACHE } = process.env; // to find the user's build cache
+  const env = environment({ HOME, XDG_CACHE_HOME, GOCACHE });
+  machine.environment.GOCACHE = execFileSync('go', ['env', 'GOCACHE'], { env, encoding: 'utf8' }).trim();
   writeFileSync(join(checkout, 'main.go'), goProgram(join(machine.folder, 'coophive')));
   writeFileSync(join(contracts, 'Extra.sol'), extraContracts);
   writeFileSync(join(checkout, 'hardhat/deploy/008_extra.ts'), extraScript);
@@ -59,7 +63,7 @@ test('the daily loop', async (t) => {
 
   await t.test('boot continues with anvil, as its hint says', async () => {
     const [, resume] = /runbook (resume -p node=anvil)/.exec(await machine.does('boot', '', 1));
-    await machine.ends(`${top}/build/runbook ${resume}`);
+    await machine.ends(`${runbook} ${resume}`);
     await machine.does('services');
     assert.match(await solverLog(), /version one/);
   });

@@ -1,22 +1,21 @@
 // A developer's machine for the tests of the local stack. Needs root, and what `tests/real/setup.sh docker geth hardhat`
 // installs.
 import { strict as assert } from 'node:assert';
-import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { runbook } from '../../support/project.mjs';
-import { Programs, anvil, eventually, here } from '../../fakes/coophive/programs.mjs';
+import { Programs, anvil, here } from '../../fakes/coophive/programs.mjs';
+import { cache, runbook, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer, waitUntil } from '../../support/wait.mjs';
 
-export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
-export const top = join(here, '../../..');
 export const api = 'http://127.0.0.1:8080/api/v1';
 const admin = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
 
 /// A machine of its own: processes, network and Docker. It ends with the test, and all that runs on it.
 export class Machine extends Programs {
   static async begin(t) {
-    const machine = new Machine(t, {}, { RUNBOOK_REAL_CACHE: cache, HARDHAT_DISABLE_TELEMETRY_PROMPT: 'true' });
+    const machine = new Machine(t, {}, { HARDHAT_DISABLE_TELEMETRY_PROMPT: 'true' });
     await machine.startDocker(t);
     const { folder } = machine;
     const programs = [anvil(), runbook, join(cache, 'bin/docker'), join(cache, 'bin/geth')];
@@ -29,10 +28,10 @@ export class Machine extends Programs {
 
   async startDocker(t) {
     const folder = join(this.folder, 'docker-daemon');
-    const daemon = spawn('sh', [join(top, 'tests/real/docker_daemon.sh'), folder], { stdio: 'inherit' });
-    const ended = new Promise((resolve) => daemon.on('close', resolve));
-    t.after(() => daemon.kill() && ended);
-    await eventually('docker', () => existsSync(join(folder, 'ready')));
+    const env = environment({ HOME: this.folder });
+    const daemon = start(['sh', join(top, 'tests/real/docker_daemon.sh'), folder], { env, stdio: 'inherit' });
+    t.after(() => daemon.child.kill() && daemon.ended);
+    await waitForServer(daemon, () => existsSync(join(folder, 'ready')), { seconds: 600 });
     const pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
     // What runs there ends at once when it is killed here.
     this.inside =
@@ -59,12 +58,13 @@ export class Machine extends Programs {
   /// Restarts the chain's container, and waits until it responds and the four programs that use it are disconnected.
   async restartChain() {
     await this.ends('docker restart coophive-geth');
-    await eventually('the chain', () => this.sent());
-    await eventually('disconnected programs', async () => (await this.does('status')).match(/ disconnected /g).length === 4);
+    await waitUntil(() => this.sent(), { seconds: 600, every: 0.05, retryOn: Error });
+    const areDisconnected = async () => (await this.does('status')).match(/ disconnected /g)?.length === 4;
+    await waitUntil(areDisconnected, { seconds: 600, every: 0.05, retryOn: Error });
   }
 
   recipe(name, words = '') {
-    return `${runbook} run ${top}/recipes/coophive/${name}.lua ${words}`.trim();
+    return `${runbook} run ${top}recipes/coophive/${name}.lua ${words}`.trim();
   }
 
   /// What the recipe has said, when it has ended as it should.
@@ -74,17 +74,15 @@ export class Machine extends Programs {
 
   async ends(words, exit = 0) {
     const ended = await this.run(words);
-    assert.equal(ended.exit, exit, `${words}\n${ended.out}`);
-    return ended.out;
+    assert.equal(ended.code, exit, `${words}\n${ended.output}`);
+    return ended.output;
   }
 
   /// Kills a recipe when it has said something. What the two sessions said:
   async isResumed(name, text) {
-    const killed = this.start(this.recipe(name));
-    await eventually(text, () => killed.out.includes(text) || killed.exit !== undefined);
-    assert.ok(killed.out.includes(text), killed.out);
+    const killed = await this.until(text, this.recipe(name));
     await this.kill(killed);
-    return [killed.out, await this.ends('runbook resume')];
+    return [killed.output, await this.ends('runbook resume')];
   }
 
   /// What the programs of the checkout are told.

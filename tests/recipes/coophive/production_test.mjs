@@ -5,12 +5,13 @@ import { appendFileSync, existsSync, readFileSync, renameSync, statSync, writeFi
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { anvil, eventually, json } from '../../fakes/coophive/programs.mjs';
+import { anvil, json } from '../../fakes/coophive/programs.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Site, call, ethers, names, url } from './site.mjs';
 
 async function ends(run) {
-  await run.ended;
-  assert.equal(run.exit, 0, run.out);
+  const { code, output } = await run.ended;
+  assert.equal(code, 0, output);
 }
 
 const sentBy = async (site, name) =>
@@ -18,11 +19,10 @@ const sentBy = async (site, name) =>
 
 /// Nothing happens before the accounts have money.
 async function isPaidFor(site, first) {
-  await eventually('the keys are made', () => existsSync(join(site.folder, 'keys/coophive/directory.key')));
+  await waitUntil(() => existsSync(join(site.folder, 'keys/coophive/directory.key')), { process: first, seconds: 600 });
   assert.equal(statSync(join(site.folder, 'keys/coophive/admin.key')).mode & 0o777, 0o600);
-  await eventually('it says who lacks money', () =>
-    names.slice(0, 6).every((name) => first.out.includes(`ether at the address ${site.account(name).address}`)),
-  );
+  const isNamed = (name) => first.output.includes(`ether at the address ${site.account(name).address}`);
+  await waitUntil(() => names.slice(0, 6).every(isNamed), { process: first, seconds: 600, every: 0.05, retryOn: Error });
   assert.equal(await sentBy(site, 'admin'), 0);
   for (const name of names.slice(0, 6)) {
     await call('anvil_setBalance', site.account(name).address, ethers.toQuantity(ethers.parseEther('5')));
@@ -79,14 +79,14 @@ function order(site) {
 async function takesNewVersion(site) {
   site.signal('vm2', 'STOP', 'bacalhau');
   const job = order(site);
-  await eventually('the job runs', () => job.exit ?? job.out.includes('Deal agreed'));
+  await waitUntil(() => job.output.includes('Deal agreed'), { process: job, seconds: 600 });
   appendFileSync(join(site.folder, 'coophive'), '# a new version\n');
   const upgrade = site.produce();
-  await eventually('it waits for the job', () => upgrade.exit ?? upgrade.out.includes('one job is running'));
+  await waitUntil(() => upgrade.output.includes('one job is running'), { process: upgrade, seconds: 600 });
   assert.deepEqual(site.started('vm1'), ['solver', 'nginx', 'mediator', 'job-creator']);
   site.signal('vm2', 'CONT', 'bacalhau');
   await ends(job);
-  assert.match(readFileSync(/cat (\/.*stdout)\n/.exec(job.out)[1], 'utf8'), /< moo >/);
+  assert.match(readFileSync(/cat (\/.*stdout)\n/.exec(job.output)[1], 'utf8'), /< moo >/);
   await ends(upgrade);
   assert.deepEqual(site.started('vm1').slice(4), ['solver', 'mediator', 'job-creator']);
   assert.deepEqual(site.started('vm2'), ['bacalhau', 'resource-provider', 'resource-provider']);
@@ -108,8 +108,8 @@ async function keepsContracts(site) {
   const source = join(site.folder, 'checkout/hardhat/contracts/ExampleClient.sol');
   writeFileSync(source, readFileSync(source, 'utf8').replace('cowsay:v0.0.1', 'cowsay:v0.0.2'));
   const rejected = site.produce();
-  assert.equal(await rejected.ended, 12, rejected.out);
-  assert.match(rejected.out, /since they were deployed: ExampleClient\n[^]*-p keep_contracts=true/);
+  assert.equal((await rejected.ended).code, 12, rejected.output);
+  assert.match(rejected.output, /since they were deployed: ExampleClient\n[^]*-p keep_contracts=true/);
   await ends(site.produce(' -p keep_contracts=true'));
   assert.equal(await sentBy(site, 'admin'), 20 + 4);
 }
@@ -126,11 +126,11 @@ async function replacesContracts(site, deployments) {
 async function isInReach(site) {
   const stopped = site.runbook('run recipes/units.lua --output plain -p action=stop -p host=vm2');
   await ends(stopped);
-  assert.match(stopped.out, /resource-provider +\w+ on vm2/);
+  assert.match(stopped.output, /resource-provider +\w+ on vm2/);
   const shown = site.runbook('run recipes/units.lua --output plain');
   await ends(shown);
-  assert.equal(shown.out.match(/ active on vm1 /g)?.length, 3, shown.out);
-  assert.doesNotMatch(shown.out, / active on vm2 /);
+  assert.equal(shown.output.match(/ active on vm1 /g)?.length, 3, shown.output);
+  assert.doesNotMatch(shown.output, / active on vm2 /);
 }
 
 test('a public deployment, killed in the middle, takes a new version when no job runs', async (t) => {
@@ -144,8 +144,8 @@ test('a public deployment, killed in the middle, takes a new version when no job
   await isPaidFor(site, first);
   const hardhat = join(site.folder, 'checkout/hardhat');
   const deployments = join(hardhat, 'deployments/production');
-  await eventually('contracts are compiled', () => first.exit ?? existsSync(join(hardhat, 'artifacts/contracts')));
-  await eventually('contracts are deployed', () => first.exit ?? existsSync(join(deployments, 'CoopHiveUsers.json')));
+  await waitUntil(() => existsSync(join(hardhat, 'artifacts/contracts')), { process: first, seconds: 600 });
+  await waitUntil(() => existsSync(join(deployments, 'CoopHiveUsers.json')), { process: first, seconds: 600 });
   await site.programs.kill(first);
   await ends(site.runbook('resume @last --output plain'));
 

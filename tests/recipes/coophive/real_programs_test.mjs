@@ -5,8 +5,9 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
-import { Machine, api, top } from './machine.mjs';
+import { top } from '../../support/paths.mjs';
+import { waitForServer } from '../../support/wait.mjs';
+import { Machine, api } from './machine.mjs';
 
 const MODULE = '/tmp/coophive/data/repos/coophive/coophive-module-cowsay';
 
@@ -37,8 +38,8 @@ async function installPrograms(machine) {
 /** Puts a module into CoopHive's cache, in place of cowsay. It prints its message, and fails for "fail" and "no-image". */
 async function installModule(machine) {
   const [registry, source] = ['registry', 'module'].map((name) => join(machine.folder, name));
-  machine.start(`sh ${top}/tests/real/registry.sh ${registry}`); // bacalhau needs an image with a repository digest
-  await eventually('the registry', () => existsSync(join(registry, 'ready')));
+  const server = machine.start(`sh ${top}tests/real/registry.sh ${registry}`); // bacalhau needs an image with a repository digest
+  await waitForServer(server, () => existsSync(join(registry, 'ready')), { seconds: 600 });
   const image = `${readFileSync(join(registry, 'address'), 'utf8').trim()}/box`;
   mkdirSync(source);
   writeFileSync(join(source, 'module.coophive'), `{

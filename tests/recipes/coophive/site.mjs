@@ -6,10 +6,11 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-import { Programs, eventually, here, json } from '../../fakes/coophive/programs.mjs';
+import { Programs, here, json } from '../../fakes/coophive/programs.mjs';
+import { cache, runbook, top } from '../../support/paths.mjs';
+import { environment } from '../../support/processes.mjs';
+import { waitForServer } from '../../support/wait.mjs';
 
-const top = join(here, '../../..');
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
 const packages = join(cache, 'hardhat/node_modules');
 export const ethers = createRequire(join(packages, 'of.js'))('ethers');
 const rpc = 'http://127.0.0.1:8545';
@@ -24,14 +25,14 @@ export const call = async (method, ...params) => {
 };
 
 function must(...words) {
-  const { status, stdout, stderr } = spawnSync(words[0], words.slice(1), { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(words[0], words.slice(1), { env: environment(), encoding: 'utf8' });
   assert.equal(status, 0, `${words.join(' ')}\n${stdout}${stderr}`);
   return stdout;
 }
 
 export class Site {
   constructor(t) {
-    this.programs = new Programs(t, { coophive: { packages } }, { RUNBOOK_REAL_CACHE: cache });
+    this.programs = new Programs(t, { coophive: { packages } });
     this.folder = this.programs.folder;
     cpSync(join(here, '../../../examples/demo/coophive/checkout'), join(this.folder, 'checkout'), { recursive: true });
     cpSync(join(top, 'recipes/coophive'), join(this.folder, 'recipes'), { recursive: true });
@@ -54,10 +55,10 @@ export class Site {
   }
 
   async startHosts(...hosts) {
-    for (const host of hosts) this.programs.start(`sh ${here}/production_host.sh ${join(this.folder, host)}`);
+    const servers = hosts.map((host) => this.programs.start(`sh ${here}/production_host.sh ${join(this.folder, host)}`));
     let config = '';
-    for (const host of hosts) {
-      await eventually(`${host} runs`, () => existsSync(join(this.folder, host, 'ready')));
+    for (const [index, host] of hosts.entries()) {
+      await waitForServer(servers[index], () => existsSync(join(this.folder, host, 'ready')), { seconds: 600 });
       config += readFileSync(join(this.folder, host, 'config'), 'utf8').replace('Host server', `Host ${host}`);
       this.on(host, `echo '${JSON.stringify({ packages })}' >/usr/bin/coophive.json`);
     }
@@ -91,7 +92,7 @@ export class Site {
   }
 
   runbook(words) {
-    return this.programs.start(`${top}/build/runbook ${words}`, { HOME: this.folder });
+    return this.programs.start(`${runbook} ${words}`, { HOME: this.folder });
   }
 
   parameters() {

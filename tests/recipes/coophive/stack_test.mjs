@@ -1,16 +1,15 @@
 // The recipes as somebody types them, on real chains, with the real Docker and Hardhat, and the programs that stand in
 // for CoopHive's. Needs root, and what `tests/real/setup.sh docker geth hardhat` installs.
 import { strict as assert } from 'node:assert';
-import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Machine, api } from './machine.mjs';
 
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
-const seed = process.env.RUNBOOK_SEED ?? '1';
 
 /// Where CoopHive's docker-compose.yaml expects it.
 const controller = '0x59b670e9fA9D0A427751Af201D676719a970857b';
@@ -44,8 +43,8 @@ async function waitsForEach(machine) {
 async function startsAgain(machine) {
   const [log] = /\/\S+solver\.log/.exec(await machine.does('status'));
   await machine.ends(`kill -9 ${machine.solver}`);
-  await eventually('the solver again', () => readFileSync(log, 'utf8').includes('solver exists'));
-  await eventually('its offers', async () => (await machine.ask(`${api}/resource_offers`)).length);
+  await waitUntil(() => readFileSync(log, 'utf8').includes('solver exists'), { seconds: 600, every: 0.05, retryOn: Error });
+  await waitUntil(async () => (await machine.ask(`${api}/resource_offers`)).length, { seconds: 600, every: 0.05, retryOn: Error });
 }
 
 async function reconnects(machine) {
@@ -117,11 +116,11 @@ async function deploysWhatWasSkipped(machine) {
 async function survives(machine, count) {
   await machine.does('stop');
   const boot = machine.start(machine.recipe('boot', '-p node=anvil'));
-  await eventually(`${count} transactions`, async () => (await machine.sent()) >= count);
+  await waitUntil(async () => (await machine.sent()) >= count, { seconds: 600, every: 0.05, retryOn: Error });
   await machine.kill(boot);
   const said = await machine.does('boot', '-p node=anvil --continue');
   assert.match(said, /controller: 0x/);
-  assert.equal(await machine.sent(), contracts + 6, boot.out + said);
+  assert.equal(await machine.sent(), contracts + 6, boot.output + said);
 }
 
 test('the stack', async (t) => {
@@ -144,7 +143,7 @@ test('the stack', async (t) => {
   await says('geth of this machine, after another chain', bootsGeth);
   await says('anvil; a script that hardhat would skip is run', deploysWhatWasSkipped);
   for (let kills = Math.ceil(12 * share); kills > 0; kills--) {
-    const count = createHash('sha256').update(`${seed} ${kills}`).digest().readUInt32BE() % (contracts + 6);
+    const count = new Random(seed, kills).below(contracts + 6);
     await says(`a boot that is killed when it has sent ${count} transactions`, () => survives(machine, count));
   }
 });

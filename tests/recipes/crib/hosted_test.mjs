@@ -1,27 +1,24 @@
 // 01_deploy_contracts through each kind of hosted endpoint, on anvil and fake nodes.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { promisify } from 'node:util';
 
-import { runbook } from '../../support/project.mjs';
 import { KINDS, startHostedEndpoint } from '../../support/hosted_endpoint.mjs';
-import { parameters, Project, top } from './project.mjs';
+import { top } from '../../support/paths.mjs';
+import { seed } from '../../support/random.mjs';
+import { parameters, Project } from './project.mjs';
 
-const seed = process.env.RUNBOOK_SEED ?? '1';
 const LATEST_CONFIG_DETAILS = '0x81ff7048';
 /** Two deployments, two configurations and four top-ups. */
 const TRANSACTIONS = 8;
 
 async function deployContracts(project, url) {
-  const command = (...args) => promisify(execFile)(runbook, args, project.options);
-  await command('run', 'recipes/crib/01_deploy_contracts', '--no-input', ...parameters({
+  await project.run(0, 'run', 'recipes/crib/01_deploy_contracts', '--no-input', ...parameters({
     rpc_url: url, node_list: 'nodes.txt', era: '2024-06', set_forwarder_config: true,
     ocr3_bytecode_file: 'OCR3Capability.bin', forwarder_bytecode_file: 'KeystoneForwarder.bin',
   }));
-  return JSON.parse((await command('status', '--output', 'json')).stdout).outputs;
+  return JSON.parse((await project.run(0, 'status', '--output', 'json')).stdout).outputs;
 }
 
 for (const kind of KINDS) {

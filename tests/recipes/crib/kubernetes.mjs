@@ -1,12 +1,13 @@
 // A real Kubernetes control plane, and a fake devspace that runs the pipeline of recipes/crib/README.md in sh.
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { eventually, freePort } from '../../fakes/coophive/programs.mjs';
-import { cache, top } from './project.mjs';
+import { freePort } from '../../fakes/coophive/programs.mjs';
+import { cache, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer } from '../../support/wait.mjs';
 
 function writeDevspace(directory) {
   const [, config] = readFileSync(join(top, 'recipes/crib/README.md'), 'utf8').match(/```yaml\n(pipelines:.*?)```/s);
@@ -44,15 +45,14 @@ create_deployments() {
 export async function startKubernetes(t, planeEnv = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'crib-kubernetes-'));
   const args = [join(top, 'tests/real/control_plane.sh'), directory, String(await freePort()), String(await freePort())];
-  const plane = spawn('sh', args, { env: { ...process.env, ...planeEnv }, stdio: ['ignore', 'ignore', 'inherit'] });
-  const closed = once(plane, 'close');
+  const plane = start(['sh', ...args], { env: environment({ HOME: directory, ...planeEnv }), stdio: ['ignore', 'ignore', 'inherit'] });
   t.after(async () => {
-    plane.kill();
-    await closed;
+    plane.child.kill();
+    await plane.ended;
     rmSync(directory, { recursive: true, force: true });
   });
   writeDevspace(directory);
-  await eventually('the control plane', () => existsSync(join(directory, 'ready')));
+  await waitForServer(plane, () => existsSync(join(directory, 'ready')), { seconds: 600 });
   const env = {
     PATH: `${directory}:${cache}/bin:${process.env.PATH}`,
     KUBECONFIG: join(directory, 'kubeconfig'),

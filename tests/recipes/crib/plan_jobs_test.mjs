@@ -29,19 +29,14 @@ test('the plan is empty after a run, and shows an OCR3 job that was added since'
   project.write('add.lua', ADD_JOB);
   const recipe = [join(top, 'recipes/crib/04_delete_ocr3_jobs.lua'), '-p', 'namespace=crib-test', '-p', 'node_list=nodes.txt'];
   const jobCount = async () => (await (await fetch(`${urls[1]}/stand_in/state`)).json()).jobs.length;
-  async function expect(status, ...args) {
-    const { code, output } = await project.runbook(...args);
-    assert.equal(code, status, output);
-    return output;
-  }
 
-  await expect(0, 'run', 'add.lua', '-p', `url=${urls[1]}`);
-  await expect(0, 'run', ...recipe);
+  await project.exits(0, 'run', 'add.lua', '-p', `url=${urls[1]}`);
+  await project.exits(0, 'run', ...recipe);
   assert.equal(await jobCount(), 0);
-  await expect(0, 'plan', '--exit-code', ...recipe);
+  await project.exits(0, 'plan', '--exit-code', ...recipe);
 
-  await expect(0, 'run', 'add.lua', '-p', `url=${urls[1]}`);
-  const output = await expect(4, 'plan', '--exit-code', ...recipe);
+  await project.exits(0, 'run', 'add.lua', '-p', `url=${urls[1]}`);
+  const output = await project.exits(4, 'plan', '--exit-code', ...recipe);
   assert.match(output, /deletes job \d+ "ocr3_bootstrap" of type bootstrap/);
   assert.match(output, /1 to change/);
   assert.doesNotMatch(output, /node-password|deleted job/);

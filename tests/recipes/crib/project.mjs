@@ -1,18 +1,15 @@
 // A project directory for the crib recipes, with its own anvil and fake Chainlink nodes.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 
-import { eventually, freePort } from '../../fakes/coophive/programs.mjs';
+import { freePort } from '../../fakes/coophive/programs.mjs';
+import { runbook, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer } from '../../support/wait.mjs';
 
-export const top = fileURLToPath(new URL('../../..', import.meta.url));
-export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
 export const DEPLOYER = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
 const DEPLOYER_KEY = '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80';
 const SEPOLIA = '11155111';
@@ -40,7 +37,7 @@ export class Project {
       await project.#start(nodes, nodeSettings, env);
       return await work(project);
     } finally {
-      for (const child of project.#children) child.kill('SIGKILL');
+      for (const { child } of project.#children) child.kill('SIGKILL');
       rmSync(project.cwd, { recursive: true, force: true });
     }
   }
@@ -49,10 +46,18 @@ export class Project {
   #nodeProcesses = [];
   cwd = mkdtempSync(join(tmpdir(), 'crib-'));
 
-  #spawn(program, args) {
-    const child = spawn(program, args, { cwd: this.cwd, stdio: ['ignore', 'pipe', 'inherit'] });
-    this.#children.push(child);
-    return child;
+  /// Starts a program that ends with the project.
+  start(...argv) {
+    const started = start(argv, this.options);
+    this.#children.push(started);
+    return started;
+  }
+
+  /// Runs runbook, which must end with this exit code. Returns { stdout, stderr, output }.
+  async run(expected, ...args) {
+    const result = await this.start(runbook, ...args).ended;
+    assert.equal(result.code, expected, `runbook ${args.join(' ')}\n${result.output}`);
+    return result;
   }
 
   async #start(count, nodeSettings, env) {
@@ -60,8 +65,11 @@ export class Project {
     const anvil = join(packages, readdirSync(packages).find((name) => name.startsWith('anvil-')), 'bin/anvil');
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
-    this.#spawn(anvil, ['--silent', '--port', String(port), '--chain-id', SEPOLIA]);
-    await eventually('anvil', () => this.rpc('eth_chainId'));
+    this.env = environment({
+      HOME: this.cwd, DEVSPACE_NAMESPACE: 'crib-test', KEYSTONE_ETH_HTTP_URL: this.url, KEYSTONE_ACCOUNT_KEY: DEPLOYER_KEY, ...env,
+    });
+    const chain = this.start(anvil, '--silent', '--port', String(port), '--chain-id', SEPOLIA);
+    await waitForServer(chain, () => this.rpc('eth_chainId'), { retryOn: Error });
     this.keys = nodeKeys().slice(0, count);
     this.nodes = await Promise.all(this.keys.map(async (keys, index) => {
       this.write(`node${index}.json`, JSON.stringify({ keys, password: 'node-password', ...nodeSettings[index] }));
@@ -70,23 +78,18 @@ export class Project {
     this.write('nodes.txt', this.nodes.map((url) => `${url} admin@chain.link node-password\n`).join(''));
     copyFileSync(join(top, 'recipes/crib/templates/ocr_config.json'), join(this.cwd, 'ocr_config.json'));
     mkdirSync(join(this.cwd, 'crib'));
-    this.env = {
-      PATH: process.env.PATH, HOME: this.cwd, DEVSPACE_NAMESPACE: 'crib-test', KEYSTONE_ETH_HTTP_URL: this.url,
-      KEYSTONE_ACCOUNT_KEY: DEPLOYER_KEY, ...env,
-    };
   }
 
   async #startNode(index, port) {
-    const node = this.#spawn(join(top, 'build/mock-chainlink-node'), [`node${index}.json`, port]);
+    const node = this.start(join(dirname(runbook), 'mock-chainlink-node'), `node${index}.json`, port);
     this.#nodeProcesses[index] = node;
-    const [actualPort] = await once(createInterface({ input: node.stdout }), 'line');
-    return actualPort;
+    return waitForServer(node, () => /^(\d+)\n/.exec(node.stdout)?.[1]);
   }
 
   /// Calls `work` while a node is stopped. The node keeps its jobs if it has the setting `state`.
   async withoutNode(index, work) {
-    this.#nodeProcesses[index].kill();
-    await once(this.#nodeProcesses[index], 'exit');
+    this.#nodeProcesses[index].child.kill();
+    await this.#nodeProcesses[index].ended;
     await work();
     await this.#startNode(index, new URL(this.nodes[index]).port);
   }

@@ -1,13 +1,15 @@
 // Runs a real Chainlink node for each Deployment of a namespace, in place of the controllers, the kubelet and the ingress.
 // Each node has its own loopback address. Requires the namespaces of real_nodes.sh.
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { createServer } from 'node:https';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+
+import { start } from '../../support/processes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 
 const { RUNBOOK_CHAINLINK, CRIB_NETWORK } = process.env;
 const addresses = new Map();
@@ -67,23 +69,18 @@ class Node {
     const log = openSync(join(this.directory, 'log'), 'a');
     const args = ['-c', 'config.toml', '-c', 'overrides.toml', '-s', 'secrets.toml', 'node', 'start', '-a', 'api'];
     const env = { PATH: dirname(RUNBOOK_CHAINLINK), HOME: this.directory, TMPDIR: this.directory };
-    this.child = spawn(RUNBOOK_CHAINLINK, args, { cwd: this.directory, env, detached: true, stdio: ['ignore', log, log] });
+    this.process = start([RUNBOOK_CHAINLINK, ...args], { cwd: this.directory, env, detached: true, stdio: ['ignore', log, log] });
     closeSync(log);
     this.starts++;
-    while (!(await fetch(`http://${this.address}:6688/health`).catch(() => false))) {
-      if (!this.#isRunning) throw new Error(`a node exited: ${readFileSync(join(this.directory, 'log'), 'utf8').slice(-2000)}`);
-      await sleep(1000);
-    }
-  }
-
-  get #isRunning() {
-    return this.child?.exitCode === null && this.child.signalCode === null;
+    const responds = () => fetch(`http://${this.address}:6688/health`);
+    const describe = () => readFileSync(join(this.directory, 'log'), 'utf8').slice(-2000);
+    await waitUntil(responds, { process: this.process, seconds: 1800, every: 1, retryOn: Error, describe });
   }
 
   async stop() {
-    if (!this.#isRunning) return;
-    process.kill(-this.child.pid, 'SIGKILL'); // the group includes the OCR3 plugin
-    await once(this.child, 'exit');
+    if (!this.process || this.process.hasEnded) return;
+    process.kill(-this.process.child.pid, 'SIGKILL'); // the group includes the OCR3 plugin
+    await this.process.ended;
   }
 }
 

@@ -1,7 +1,6 @@
 // The commands of recipes/crib/README.md with real Chainlink nodes and the published contracts. Run it with real_nodes.sh.
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
@@ -10,8 +9,10 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 
 import { startPostgres } from '../../support/postgres.mjs';
+import { cache, runbook, top } from '../../support/paths.mjs';
+import { start } from '../../support/processes.mjs';
 import { startKubernetes } from './kubernetes.mjs';
-import { cache, Project, top } from './project.mjs';
+import { Project } from './project.mjs';
 import { withRealNodes } from './real_nodes.mjs';
 
 const CONTEXT = 'main-stage-cluster-crib';
@@ -25,14 +26,14 @@ function commandsOf(heading) {
 
 /// Runs runbook, and kills it at the first event that `killAt` accepts. Returns the last line of JSON.
 async function execute(options, args, killAt) {
-  const child = spawn(join(top, 'build/runbook'), [...args, '--output', 'json'], { ...options, stdio: ['ignore', 'pipe', 'inherit'] });
-  const closed = once(child, 'close');
+  const { child, ended } = start([runbook, ...args, '--output', 'json'], { ...options, stdio: ['ignore', 'pipe', 'inherit'] });
   let last;
   for await (const line of createInterface({ input: child.stdout })) {
     if (!child.killed) last = JSON.parse(line);
     if (killAt?.(last)) child.kill('SIGKILL');
   }
-  assert.deepEqual(await closed, killAt ? [null, 'SIGKILL'] : [0, null], `${args.join(' ')}: ${JSON.stringify(last)}`);
+  const { code, signal } = await ended;
+  assert.deepEqual([code, signal], killAt ? [null, 'SIGKILL'] : [0, null], `${args.join(' ')}: ${JSON.stringify(last)}`);
   return last;
 }
 

@@ -1,30 +1,28 @@
 // Compares the recipes' output, and the expected values of the default tests, with Chainlink's test data.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { top } from './project.mjs';
+import { runbook, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
 import { ABIS, readUpstream, signatures } from './upstream.mjs';
 
-const runbook = resolve(process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook'));
 const skip = !process.env.RUNBOOK_CRIB_DATA && 'RUNBOOK_CRIB_DATA is not set';
 const upstream = skip ? undefined : readUpstream(process.env.RUNBOOK_CRIB_DATA);
 const ownData = (name) => JSON.parse(readFileSync(join(top, 'tests/recipes/crib/data', name)));
 
 /// Runs render.lua in a temporary project that has the recipes' libraries and templates.
-function render(inputs) {
+async function render(inputs) {
   const cwd = mkdtempSync(join(tmpdir(), 'crib-upstream-'));
   try {
     for (const name of ['lib', 'templates']) cpSync(join(top, 'recipes/crib', name), join(cwd, name), { recursive: true });
     cpSync(join(top, 'tests/recipes/crib/render.lua'), join(cwd, 'render.lua'));
     writeFileSync(join(cwd, 'inputs.json'), JSON.stringify(inputs));
-    const run = spawnSync(runbook, ['run', 'render.lua'], { cwd, env: { PATH: process.env.PATH, HOME: cwd }, encoding: 'utf8' });
-    assert.ifError(run.error);
-    assert.equal(run.status, 0, run.stdout + run.stderr);
+    const { code, output } = await start([runbook, 'run', 'render.lua'], { cwd, env: environment({ HOME: cwd }) }).ended;
+    assert.equal(code, 0, output);
     return JSON.parse(readFileSync(join(cwd, 'rendered.json')));
   } finally {
     rmSync(cwd, { recursive: true });
@@ -47,8 +45,8 @@ function withOwnValues(name, text) {
   return text.replace(/[\w.-]+/g, (value) => replacements.get(value) ?? value);
 }
 
-test("job specs and overrides match upstream's snapshots byte for byte", { skip }, () => {
-  assert.deepEqual(render({ seed: upstream.seed, late: upstream.late }), upstream.texts);
+test("job specs and overrides match upstream's snapshots byte for byte", { skip }, async () => {
+  assert.deepEqual(await render({ seed: upstream.seed, late: upstream.late }), upstream.texts);
 });
 
 test("the checksums in rendering.json are those of upstream's snapshots with our values", { skip }, () => {
@@ -57,10 +55,10 @@ test("the checksums in rendering.json are those of upstream's snapshots with our
   assert.deepEqual(ownData('rendering.json').sha256, Object.fromEntries(checksums));
 });
 
-test("setConfig arguments match upstream's snapshots", { skip }, () => {
+test("setConfig arguments match upstream's snapshots", { skip }, async () => {
   for (const [era, nodes] of [['seed', upstream.seed.nodes], ['late', upstream.late.dons[0].nodes.slice(1)]]) {
     const multichain = era === 'late';
-    const { call } = render({ ocr3: { nodes, config: upstream.sampleConfig, multichain } });
+    const { call } = await render({ ocr3: { nodes, config: upstream.sampleConfig, multichain } });
     assert.deepEqual({
       F: call.f,
       OffchainConfig: call.offchain_config.replace(/^0x.+/, '<nonemptyvalue>'), // the snapshots mask it
@@ -72,15 +70,15 @@ test("setConfig arguments match upstream's snapshots", { skip }, () => {
   }
 });
 
-test("upstream's ocr_config.json is accepted without warnings", { skip }, () => {
-  assert.deepEqual(render({ ocr3: { nodes: upstream.seed.nodes.slice(1), config: upstream.config } }).warnings, []);
+test("upstream's ocr_config.json is accepted without warnings", { skip }, async () => {
+  assert.deepEqual((await render({ ocr3: { nodes: upstream.seed.nodes.slice(1), config: upstream.config } })).warnings, []);
 });
 
 const skipVectors = skip || (!upstream.vectors && 'RUNBOOK_CRIB_DATA has no vectors/ocr3_setconfig_vectors.json');
-test("calldata and digests match the vectors for upstream's keys", { skip: skipVectors }, () => {
+test("calldata and digests match the vectors for upstream's keys", { skip: skipVectors }, async () => {
   assert.ok(upstream.vectors.length > 0, 'the file has no vectors');
   for (const vector of upstream.vectors) {
-    const { call, digest } = render({
+    const { call, digest } = await render({
       ocr3: {
         nodes: vector.nodes, config: vector.oracleConfig, multichain: vector.multichainSigners,
         chain_id: vector.chainID, contract: vector.contractAddress, config_count: vector.configCount,

@@ -5,8 +5,10 @@ import { createServer } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Machine, eventually, top } from './machine.mjs';
+import { top } from '../../support/paths.mjs';
 import { sampledTest } from '../../support/share.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { Machine } from './machine.mjs';
 
 const ENDING = /Demo passed[^]*runbook new hello\.lua\n$/;
 
@@ -102,7 +104,7 @@ sampledTest("at a terminal, the pause runs commands in the demo's environment", 
   session.child.stdin.write('runbook resume\n');
   await session.shows('demo$ ', 4);
   session.child.stdin.write('\n');
-  assert.equal(await session.ended, 0, session.output);
+  assert.equal((await session.ended).code, 0, session.output);
   assert.match(session.output, /Demo passed/);
   machine.assertClean();
 });
@@ -113,7 +115,7 @@ sampledTest('at a terminal, Ctrl-C at the pause ends the demo', async (t) => {
   const session = machine.start('script', '-qefc', `exec '${machine.program}' demo`, '/dev/null');
   await session.shows('demo$ ');
   session.child.stdin.write('\x03');
-  assert.equal(await session.ended, 130, session.output);
+  assert.equal((await session.ended).code, 130, session.output);
   machine.assertClean();
 });
 
@@ -124,9 +126,10 @@ for (const [signal, expected] of [['SIGINT', 130], ['SIGTERM', 143], ['SIGHUP', 
     await session.shows('$ runbook run ');
     assert.ok(machine.processes().length > 6);
     session.child.kill(signal);
-    assert.equal(await session.ended, expected, session.output);
+    const result = await session.ended;
+    assert.equal(result.code ?? result.signal, expected, session.output);
     assert.doesNotMatch(session.output, /Demo passed/);
-    await eventually(() => signal !== 'SIGKILL' || machine.processes().length === 0, () => machine.processes());
+    if (signal === 'SIGKILL') await waitUntil(() => machine.processes().length === 0, { describe: () => machine.processes().join(' ') });
     machine.assertClean();
   });
 }
@@ -142,7 +145,7 @@ sampledTest('a closed pipe stops the services and removes the directory', async 
 sampledTest('the picture for the README can be generated', async (t) => {
   const machine = new Machine(t);
   const session = machine.start('node', join(top, 'examples/demo/picture.mjs'), machine.program, machine.path('demo.svg'));
-  assert.equal(await session.ended, 0, session.output);
+  assert.equal((await session.ended).code, 0, session.output);
   assert.match(fs.readFileSync(machine.path('demo.svg'), 'utf8'), /^<svg [^]*kill\s-9[^]*runbook\sresume/);
 });
 

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { Machine, top } from './machine.mjs';
+import { top } from '../../support/paths.mjs';
 import { sampledTest } from '../../support/share.mjs';
+import { Machine } from './machine.mjs';
 
 /// Copies the checkout's anvil to a place that the ordinary user can read.
 function copyAnvil(destination) {

@@ -1,31 +1,24 @@
 // A user's machine for the tests of `runbook demo`: its own HOME, TMPDIR and working directory.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
-import { killAll } from '../../support/processes.mjs';
+import { dirname, join } from 'node:path';
 
-export const top = resolve(dirname(fileURLToPath(import.meta.url)), '../../..');
-export const built = process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook');
+import { runbook } from '../../support/paths.mjs';
+import { environment, killAll, start } from '../../support/processes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+
 const NOBODY = 65534;
 
-export async function eventually(condition, describe) {
-  for (const end = Date.now() + 120_000; !condition(); await sleep(20)) {
-    assert.ok(Date.now() < end, `timed out: ${describe()}`);
-  }
-}
-
 export class Machine {
-  program = built;
+  program = runbook;
   user = {};
 
   constructor(t) {
     this.root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'demo-test-')));
     for (const name of ['home', 'tmp dir', 'work']) fs.mkdirSync(this.path(name));
-    this.env = { PATH: process.env.PATH, HOME: this.path('home'), TMPDIR: this.path('tmp dir') };
+    this.env = environment({ HOME: this.path('home'), TMPDIR: this.path('tmp dir'), LANG: undefined });
     t.after(() => {
       killAll(() => this.processes());
       fs.rmSync(this.root, { recursive: true, force: true });
@@ -38,7 +31,7 @@ export class Machine {
 
   /// Switches to an installed tree and an ordinary user, with a PATH that lacks anvil, Node.js and npm.
   install() {
-    execFileSync('cmake', ['--install', dirname(built), '--prefix', this.path('usr')]);
+    execFileSync('cmake', ['--install', dirname(runbook), '--prefix', this.path('usr')], { env: environment() });
     this.program = this.path('usr/bin/runbook');
     fs.mkdirSync(this.path('bin'));
     for (const name of fs.readdirSync('/usr/bin')) {
@@ -53,20 +46,18 @@ export class Machine {
     return this;
   }
 
-  /// Starts a command. `output` grows with its stdout and stderr; `ended` resolves to its exit code or signal.
-  start(command, ...args) {
-    const child = spawn(command, args, { cwd: this.path('work'), env: this.env, ...this.user });
-    const session = { child, output: '' };
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (session.output += data));
-    session.ended = new Promise((done) => child.on('close', (code, signal) => done(code ?? signal)));
-    session.shows = (text, times = 1) => eventually(() => session.output.split(text).length > times, () => session.output);
+  /// Starts a command with a pipe as its stdin. `shows` waits for a text in its output.
+  start(...argv) {
+    const session = start(argv, { cwd: this.path('work'), env: this.env, stdio: 'pipe', ...this.user });
+    session.shows = (text, times = 1) =>
+      waitUntil(() => session.output.split(text).length > times, { process: session, describe: () => text });
     return session;
   }
 
   /// Runs runbook, checks its exit code, and returns its output.
   async run(expected, ...args) {
     const session = this.start(this.program, ...args);
-    assert.equal(await session.ended, expected, session.output);
+    assert.equal((await session.ended).code, expected, session.output);
     return session.output;
   }
 

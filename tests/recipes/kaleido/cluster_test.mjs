@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { Random, seed } from '../../support/random.mjs';
 import { writeKaleidoProject } from './kaleido_project.mjs';
 import { Project, numbers, writeNodes } from './project.mjs';
 
@@ -16,12 +17,11 @@ function opens(project, keystore, account, password) {
 
 /// Runs the recipe to its end, and kills it twelve times on the way, at instants that follow from a seed.
 async function bringUp(t, project, parameters = []) {
-  let state = Number(process.env.RUNBOOK_SEED ?? 1 + (Date.now() % 1000000));
-  t.diagnostic(`RUNBOOK_SEED=${state} repeats the instants`);
+  const random = new Random(seed, 'kills');
+  t.diagnostic(`RUNBOOK_SEED=${seed} repeats the instants`);
   let ended = { code: null };
   for (let kills = 0; ended.code === null; kills++) {
-    state = (state * 48271) % 2147483647;
-    ended = await project.bringUp(parameters, kills < 12 ? 1 + (state % 12) : Infinity);
+    ended = await project.bringUp(parameters, kills < 12 ? 1 + random.below(12) : Infinity);
   }
   assert.equal(ended.code, 0, ended.said);
   return ended.outputs;

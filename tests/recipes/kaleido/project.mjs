@@ -1,12 +1,14 @@
 // A project for the recipe kaleido: its `minikube` leads to a real control plane, and its nodes are played.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { cache, runbook, top } from '../../support/project.mjs';
-import { eventually, freePort } from '../../fakes/coophive/programs.mjs';
+import { freePort } from '../../fakes/coophive/programs.mjs';
+import { cache, runbook, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer, waitUntil } from '../../support/wait.mjs';
 
 export const numbers = [1, 2, 3, 4, 5];
 
@@ -17,9 +19,9 @@ export class Project {
     t.after(async () => {
       this.isOver = true;
       this.run('runbook', 'cancel', '--no-input');
-      for (const child of this.children) {
+      for (const { child, ended } of this.children) {
         child.kill();
-        if (child.exitCode === null) await new Promise((resolve) => child.on('close', resolve));
+        await ended;
       }
       rmSync(this.folder, { recursive: true, force: true });
     });
@@ -31,16 +33,16 @@ export class Project {
     writeFileSync(join(this.folder, 'bin/ip'), `127.0.0.1:${this.web}\n`);
     symlinkSync(runbook, join(this.folder, 'bin/runbook'));
     symlinkSync(join(top, 'recipes'), join(this.folder, 'recipes'));
-    const env = { ...process.env, HOME: this.folder, RUNBOOK_REAL_CACHE: cache };
-    env.PATH = `${this.folder}/bin:${cache}/bin:${env.PATH}`;
-    delete env.KUBECONFIG;
+    const env = environment({ HOME: this.folder, PATH: `${this.folder}/bin:${cache}/bin:${process.env.PATH}` });
     this.options = { cwd: this.folder, env, encoding: 'utf8', maxBuffer: 1 << 26 };
     await this.startPlane();
     return this;
   }
 
   start(...words) {
-    this.children.unshift(spawn(words[0], words.slice(1), { ...this.options, stdio: ['ignore', 'ignore', 'inherit'] }));
+    const server = start(words, { ...this.options, stdio: ['ignore', 'ignore', 'inherit'] });
+    this.children.unshift(server);
+    return server;
   }
 
   run(program, ...words) {
@@ -60,8 +62,8 @@ export class Project {
     const forwards = numbers.flatMap((number) => [forward('node', number), forward('node-set', number)]);
     writeFileSync(join(plane, 'forwards.yaml'), forwards.map((one) => JSON.stringify(one)).join('\n---\n'));
     const ports = [await freePort(), await freePort()].map(String);
-    this.start('sh', join(top, 'tests/real/control_plane.sh'), plane, ...ports);
-    await eventually('the control plane', () => existsSync(join(plane, 'ready')));
+    const server = this.start('sh', join(top, 'tests/real/control_plane.sh'), plane, ...ports);
+    await waitForServer(server, () => existsSync(join(plane, 'ready')), { seconds: 600 });
     // As minikube names the context.
     const config = readFileSync(join(plane, 'kubeconfig'), 'utf8');
     writeFileSync(join(this.folder, 'bin/kubeconfig'), config.replace(/admin(?=\n|, context)/g, 'minikube'));
@@ -78,7 +80,7 @@ export class Project {
 
   /// False if the test is over before the cluster has it.
   async has(name) {
-    while (!this.isOver && !this.object(name)) await new Promise((resolve) => setTimeout(resolve, 200));
+    await waitUntil(() => this.isOver || this.object(name), { seconds: Infinity, every: 0.2 });
     return !this.isOver;
   }
 
@@ -104,23 +106,12 @@ export class Project {
 
   /// Begins a run of the recipe, or goes on with it, and kills it when it has said so many lines. Its exit code, null if
   /// it was killed, what it has said, and its outputs.
-  bringUp(parameters = [], lines = Infinity) {
+  async bringUp(parameters = [], lines = Infinity) {
     const words = ['run', '--continue', 'recipes/kaleido/cluster', ...parameters.flatMap((one) => ['-p', one])];
-    const child = spawn('runbook', words, this.options);
-    let out = '';
-    let said = '';
-    child.stdout.on('data', (text) => {
-      out += text;
-    });
-    child.stderr.on('data', (text) => {
-      said += text;
-      if (said.split('\n').length > lines) child.kill('SIGKILL');
-    });
-    return new Promise((resolve) => {
-      child.on('close', (code) => {
-        resolve({ code, said, outputs: Object.fromEntries(out.split('\n').map((line) => line.split(': '))) });
-      });
-    });
+    const run = start([runbook, ...words], this.options);
+    run.child.stderr.on('data', () => run.stderr.split('\n').length > lines && run.child.kill('SIGKILL'));
+    const { code, stdout, stderr } = await run.ended;
+    return { code, said: stderr, outputs: Object.fromEntries(stdout.split('\n').map((line) => line.split(': '))) };
   }
 
   async ask(number, method, ...params) {

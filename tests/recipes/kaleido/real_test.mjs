@@ -16,7 +16,7 @@ const RUN = ['run', 'recipes/kaleido/cluster', '-p', `racecourse=${racecourse}`]
 
 async function killAt(project, step, args) {
   const session = project.start(runbook, ...args);
-  await waitUntil(() => session.hasEnded || new RegExp(`running +${step}`).test(session.output), 900);
+  await waitUntil(() => new RegExp(`running +${step}`).test(session.output), { process: session, seconds: 900 });
   assert.ok(!session.hasEnded, session.output);
   session.child.kill('SIGKILL');
   await session.ended;
@@ -47,15 +47,18 @@ async function play(project, { web, connect_to: url }) {
   async function visit(isDone, action) {
     const socket = connect(web, options).on('action', ({ payload }) => Object.assign(seen, payload));
     if (action) socket.emit('action', action);
-    await waitUntil(() => socket.connected);
-    await waitUntil(isDone, 15);
+    // Either period may pass without success, and the caller then connects again.
+    const connecting = AbortSignal.timeout(120_000);
+    await waitUntil(() => socket.connected || connecting.aborted, { seconds: Infinity });
+    const responding = AbortSignal.timeout(15_000);
+    await waitUntil(() => isDone() || responding.aborted);
     socket.close();
     return isDone();
   }
   async function act(type, payload, isDone) {
     await visit(isDone, { type, payload });
-    await waitUntil(() => isDone() || visit(isDone), 300);
-    assert.ok(isDone(), `${type}: ${await project.sh('kubectl logs deployment/racecourse')}`);
+    const describe = async () => `${type}: ${await project.sh('kubectl logs deployment/racecourse')}`;
+    await waitUntil(() => isDone() || visit(isDone), { seconds: 300, describe });
   }
 
   await act('LOGIN', { url }, () => seen.sessionData?.contractAddress && seen.contractState);

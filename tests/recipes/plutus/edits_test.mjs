@@ -11,9 +11,9 @@ test('a branch of marlowe-cardano deploys by the edited script, which GitHub run
   site.must(['git', '-C', 'marlowe-cardano', 'push', '--quiet', 'origin', 'HEAD:refs/heads/feature/Hernan2']);
   const params = { environment: 'hernan', branch: 'feature/Hernan2', upstream: 'marlowe-cardano' };
   const answers = ['--approve', 'marlowe-cardano/publish it', '--approve', 'deploy these commits'];
-  const { exit, out } = await site.run('autodeploy', params, ...answers);
-  assert.equal(exit, 0, out);
-  assert.match(out, /git merge origin\/\w+; git push/);
+  const { code, output } = await site.run('autodeploy', params, ...answers);
+  assert.equal(code, 0, output);
+  assert.match(output, /git merge origin\/\w+; git push/);
   const head = site.must(['git', '-C', 'marlowe-cardano', 'rev-parse', 'HEAD']).trim();
   assert.equal(revision(site.show('plutus-ops', 'revisions/hernan/marlowe.cue')), head);
 
@@ -25,7 +25,7 @@ test('a branch of marlowe-cardano deploys by the edited script, which GitHub run
   assert.equal(revision(site.show('plutus-ops', 'revisions/hernan/marlowe.cue')), pushed);
 
   const again = await site.run('autodeploy', params, ...answers);
-  assert.equal(again.exit, 0, again.out);
+  assert.equal(again.code, 0, again.output);
   assert.equal(site.github.count('POST pulls'), 1);
 });
 
@@ -44,11 +44,11 @@ test('a revision is written again when the file has changed, and by a pull reque
       check_runs: [{ name: 'hydra', status: 'completed', conclusion: 'success' }],
       faults: [{ request: 'PUT contents', status: 409, error: said }],
     });
-    const { exit, out } = await site.run('update_revisions', {
+    const { code, output } = await site.run('update_revisions', {
       environment: 'staging',
       revisions: `{"marlowe": "${head}"}`,
     });
-    assert.equal(exit, 0, out);
+    assert.equal(code, 0, output);
     assert.equal(site.show('plutus-ops', file, branch), `package staging\n\nmarlowe: "${head}"\n`);
   }
   assert.equal(site.github.count('POST pulls'), 1);
@@ -60,11 +60,11 @@ test('the gates name the environments that share the revisions, and every check 
   site.push('plutus-ops', 'deploy.cue', (text) => text.replace('revisions["hernan"]', 'revisions["staging"]'));
   const head = site.must(['git', '-C', 'marlowe-cardano', 'rev-parse', 'HEAD']).trim();
   const shared = await site.run('update_revisions', { environment: 'hernan', revisions: `{"marlowe": "${head}"}` });
-  assert.equal(shared.exit, 10, shared.out);
-  assert.match(shared.out, /revisions\/staging is also used by staging/);
+  assert.equal(shared.code, 10, shared.output);
+  assert.match(shared.output, /revisions\/staging is also used by staging/);
 
   const unbuilt = site.runbook('resume', '--approve', 'change the shared revisions');
-  assert.equal(await unbuilt.ended, 10, unbuilt.out);
-  for (const { name } of checks) assert.match(unbuilt.out, new RegExp(`${name}: queued`));
+  assert.equal((await unbuilt.ended).code, 10, unbuilt.output);
+  for (const { name } of checks) assert.match(unbuilt.output, new RegExp(`${name}: queued`));
   assert.equal(site.github.count('PUT contents'), 0);
 });

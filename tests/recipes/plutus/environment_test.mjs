@@ -1,41 +1,37 @@
 // An environment on a real nomad, from the pull request to its last day. As root, in a network and with mounts of its own:
-// sh tests/real/run.sh plutus. PLUTUS_KILLS=12 kills the recipe so often, RUNBOOK_SEED=7 always at the same places.
+// sh tests/real/run.sh plutus. RUNBOOK_KILLS=12 kills the recipe so often, RUNBOOK_SEED=7 always at the same places.
 import { strict as assert } from 'node:assert';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cache, here } from '../../fakes/bitte/site.mjs';
+import { here } from '../../fakes/bitte/site.mjs';
+import { cache, runbook } from '../../support/paths.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { killCount } from '../../support/share.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Site } from './site.mjs';
 
-const kills = Number(process.env.PLUTUS_KILLS ?? 2);
-const seed = Number(process.env.RUNBOOK_SEED ?? Math.floor(Math.random() * 1e6));
+const kills = killCount(2);
 const jobs = ['marlowe-playground', 'marlowe-run', 'marlowe-website', 'web-ghc-server'];
 
-/// Numbers below 1, always the same for a seed.
-function numbers(state) {
-  return () => (state = (state * 16807 + 11) % 2147483647) / 2147483647;
-}
-
-/// Kills a run again and again, and resumes it each time, until it has ended: { exit, out }.
+/// Kills a run again and again, and resumes it each time, until it has ended: { code, output }.
 async function killed(site, run) {
-  const next = numbers(seed);
-  console.log(`PLUTUS_KILLS=${kills} RUNBOOK_SEED=${seed}`);
-  let out = '';
+  const random = new Random(seed, 'kills');
+  console.log(`RUNBOOK_KILLS=${kills} RUNBOOK_SEED=${seed}`);
+  let output = '';
   for (let left = kills; left > 0; left--) {
-    const events = 1 + Math.floor(next() * 6); // each session comes further than the one before
-    const isThere = () => run.exitCode !== null || run.out.match(/^\S+ (running|ok) /gm)?.length >= events;
-    while (!isThere()) await sleep(50);
-    await Promise.race([run.ended, sleep(next() * 1000)]);
-    if (run.exitCode !== null) break;
-    console.log(`killed in: ${run.out.match(/(?<=^\S+ running +)\S.*$/gm)?.at(-1)}`);
-    run.kill('SIGKILL');
+    const events = 1 + random.below(6); // each session comes further than the one before
+    const isThere = () => run.hasEnded || run.output.match(/^\S+ (running|ok) /gm)?.length >= events;
+    await waitUntil(isThere, { seconds: 1800 });
+    if (await run.endsWithin(random.fraction())) break;
+    console.log(`killed in: ${run.output.match(/(?<=^\S+ running +)\S.*$/gm)?.at(-1)}`);
+    run.child.kill('SIGKILL');
     await run.ended;
-    out += `${run.out}\n--- killed\n`;
+    output += `${run.output}\n--- killed\n`;
     run = site.runbook('resume', '@last', '--approve', 'publish it');
   }
-  return { exit: await run.ended, out: out + run.out };
+  return { code: (await run.ended).code, output: output + run.output };
 }
 
 const ports = async (site, space) => {
@@ -58,8 +54,8 @@ test('an environment is merged, deployed and taken away, whatever kills the reci
 
   const words = ['-p', 'ops=plutus-ops', '-p', 'environment=erin', '--approve', 'publish it'];
   const first = await killed(site, site.runbook('run', 'recipes/adhoc_environment.lua', ...words));
-  assert.equal(first.exit, 0, first.out);
-  assert.match(first.out, /marlowe-run: "?https:\/\/marlowe-run-erin\.plutus\.test/);
+  assert.equal(first.code, 0, first.output);
+  assert.match(first.output, /marlowe-run: "?https:\/\/marlowe-run-erin\.plutus\.test/);
   assert.equal(site.github.count('POST pulls'), 1);
   const its = await site.nomad('/v1/jobs?namespace=erin');
   assert.deepEqual(its.map(({ ID, Version, Status }) => [ID, Version ?? 0, Status]).sort(), jobs.map((job) => [job, 0, 'running']));
@@ -68,15 +64,15 @@ test('an environment is merged, deployed and taken away, whatever kills the reci
   const clone = site.clone('plutus-ops');
   site.must(['cue', 'vet', '-c', './...'], clone);
   const again = await site.run('adhoc_environment', { environment: 'erin' });
-  assert.equal(again.exit, 0, again.out);
+  assert.equal(again.code, 0, again.output);
   assert.equal(site.github.count('POST pulls'), 1);
 
   // core-1 knows none of the namespaces that were made without it, and brings the list to what was merged.
   await site.nomad('/v1/namespace/forgotten', { method: 'PUT', body: '{"Name": "forgotten"}' }).catch(() => {});
   const yes = ['--approve', 'publish it', '--approve', 'deploy core-1'];
   const second = await site.run('adhoc_environment', { environment: 'ada', core }, ...yes);
-  assert.equal(second.exit, 0, second.out);
-  const asked = site.must([join(here, '../../../build/runbook'), 'show', '@last', 'deploy core-1']);
+  assert.equal(second.code, 0, second.output);
+  const asked = site.must([runbook, 'show', '@last', 'deploy core-1']);
   assert.match(asked, /would restart the following units: nomad-namespaces\.service/);
   assert.match(asked, /deletes_namespaces \(1 item\):\n.* - forgotten\n/);
   assert.equal((await ports(site, 'ada'))[0], 1842);
@@ -86,7 +82,7 @@ test('an environment is merged, deployed and taken away, whatever kills the reci
   assert.match(system, /\/store\/\w+-nixos-system-core-1-/);
 
   const removed = await site.run('remove_environment', { environment: 'erin' }, '--approve', 'publish it');
-  assert.equal(removed.exit, 0, removed.out);
+  assert.equal(removed.code, 0, removed.output);
   assert.ok(!(await site.nomad('/v1/namespaces')).some(({ Name }) => Name === 'erin'));
   assert.doesNotMatch(site.show('plutus-ops', 'deploy.cue'), /erin/);
   site.must(['cue', 'vet', '-c', './...'], site.clone('plutus-ops'));
@@ -99,28 +95,28 @@ test('a job that fails says why, and what somebody else has changed is not overw
   await site.nomad('/v1/namespace/staging', { method: 'PUT', body: space }).catch(() => {});
   const params = { environment: 'staging', job: 'marlowe-website' };
   const done = await site.run('deploy_job', params, '--approve', 'approve');
-  assert.equal(done.exit, 0, done.out);
+  assert.equal(done.code, 0, done.output);
 
   site.write('broken', '#!/bin/sh\necho "no such database: marlowe" >&2\nexit 3\n');
   site.must(['chmod', '+x', 'broken']);
   const program = site.read('plutus-ops/jobs/program.cue');
   site.write('plutus-ops/jobs/program.cue', program.replace(/#program: .*/, `#program: "${site.folder}/broken"`));
   const planned = await site.run('deploy_job', params);
-  assert.equal(planned.exit, 10, planned.out);
+  assert.equal(planned.code, 10, planned.output);
   const job = await site.nomad('/v1/job/marlowe-website?namespace=staging');
   job.Meta = { theirs: 'yes' };
   await site.nomad('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: job }) });
   const refused = site.runbook('resume', '@last', '--approve', 'approve');
-  assert.notEqual(await refused.ended, 0);
-  assert.match(refused.out, /job marlowe-website was modified after the plan/);
+  assert.notEqual((await refused.ended).code, 0);
+  assert.match(refused.output, /job marlowe-website was modified after the plan/);
 
-  assert.match(refused.out, /--rerun 'plan\/marlowe-website' --rerun approve/);
+  assert.match(refused.output, /--rerun 'plan\/marlowe-website' --rerun approve/);
   const asked = site.runbook('resume', '@last', '--rerun', 'plan/marlowe-website', '--rerun', 'approve');
-  assert.equal(await asked.ended, 10, asked.out); // nobody has seen the new plan
+  assert.equal((await asked.ended).code, 10, asked.output); // nobody has seen the new plan
 
   const failed = site.runbook('resume', '@last', '--approve', 'approve');
-  assert.notEqual(await failed.ended, 0);
-  assert.match(failed.out, /no such database: marlowe/);
+  assert.notEqual((await failed.ended).code, 0);
+  assert.match(failed.output, /no such database: marlowe/);
 });
 
 test("the playground's login is in vault before the merge, and what nomad refuses is named", async (t) => {
@@ -131,19 +127,19 @@ test("the playground's login is in vault before the merge, and what nomad refuse
   site.must(['vault', 'secrets', 'enable', '-path=kv', '-version=2', 'kv']);
   const title = 'make the secret marlowe github';
   const answers = ['CLIENT_ID=id-of-erin', 'CLIENT_SECRET=correct-horse'].flatMap((one) => ['--answer', `${title}.GITHUB_${one}`]);
-  const { exit, out } = await site.run('adhoc_environment', { environment: 'erin' }, '--approve', 'publish it', ...answers);
-  assert.notEqual(exit, 0);
-  assert.match(out, /the job is invalid: Vault ("default" )?not enabled/);
-  assert.doesNotMatch(out, /correct-horse/);
+  const { code, output } = await site.run('adhoc_environment', { environment: 'erin' }, '--approve', 'publish it', ...answers);
+  assert.notEqual(code, 0);
+  assert.match(output, /the job is invalid: Vault ("default" )?not enabled/);
+  assert.doesNotMatch(output, /correct-horse/);
   const kept = JSON.parse(site.must(['vault', 'kv', 'get', '-format=json', 'kv/nomad-cluster/erin/marlowe/github']));
   assert.deepEqual(kept.data.data, { GITHUB_CLIENT_ID: 'id-of-erin', GITHUB_CLIENT_SECRET: 'correct-horse' });
 
-  assert.match(out, /push the fix; then runbook resume --rerun 'validate the merged jobs'/);
+  assert.match(output, /push the fix; then runbook resume --rerun 'validate the merged jobs'/);
   site.push('plutus-ops', 'jobs/program.cue', (text) => text.replace('null', JSON.stringify(join(here, 'task.mjs'))));
   const parts = ['web-ghc', 'marlowe-playground', 'marlowe-website', 'marlowe-run'];
   await site.startProxy(t, parts.map((part) => `${part}-erin.plutus.test`));
   const fixed = site.runbook('resume', '--rerun', 'check what was merged');
-  assert.equal(await fixed.ended, 0, fixed.out);
+  assert.equal((await fixed.ended).code, 0, fixed.output);
   assert.deepEqual((await site.nomad('/v1/jobs?namespace=erin')).map(({ ID }) => ID).sort(), jobs);
 });
 
@@ -157,13 +153,13 @@ test('a current cue deploys a job after cue mod fix', async (t) => {
   site.must(['git', '-C', 'plutus-ops', 'rm', '--quiet', 'flake.nix']); // no dev shell to fall back on
   const params = { environment: 'staging', job: 'marlowe-website' };
   const rejected = await site.run('deploy_job', params);
-  assert.equal(rejected.exit, 40, rejected.out);
-  assert.match(rejected.out, /run `cue mod fix` in plutus-ops .* `runbook cancel RUN_ID`/);
+  assert.equal(rejected.code, 40, rejected.output);
+  assert.match(rejected.output, /run `cue mod fix` in plutus-ops .* `runbook cancel RUN_ID`/);
 
   site.must(['cue', 'mod', 'fix'], join(site.folder, 'plutus-ops'));
-  const cancelled = site.runbook('cancel', /run=(\S+)/.exec(rejected.out)[1]);
-  assert.equal(await cancelled.ended, 0, cancelled.out);
+  const cancelled = site.runbook('cancel', /run=(\S+)/.exec(rejected.output)[1]);
+  assert.equal((await cancelled.ended).code, 0, cancelled.output);
   const deployed = await site.run('deploy_job', params, '--approve', 'approve');
-  assert.equal(deployed.exit, 0, deployed.out);
+  assert.equal(deployed.code, 0, deployed.output);
   assert.equal((await site.nomad('/v1/job/marlowe-website?namespace=staging')).Status, 'running');
 });

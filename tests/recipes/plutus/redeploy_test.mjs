@@ -5,8 +5,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { cache, here } from '../../fakes/bitte/site.mjs';
+import { here } from '../../fakes/bitte/site.mjs';
 import { Started } from '../../fakes/started.mjs';
+import { cache } from '../../support/paths.mjs';
 import { Site } from './site.mjs';
 
 test('a commit redeploys the jobs that it changes, and a person is told the rest', async (t) => {
@@ -30,7 +31,7 @@ test('a commit redeploys the jobs that it changes, and a person is told the rest
   };
 
   const first = await site.run('redeploy_changed');
-  assert.equal(first.exit, 0, first.out);
+  assert.equal(first.code, 0, first.output);
   assert.deepEqual(await versions(), { 'marlowe-playground': 0, 'marlowe-run': 0, 'marlowe-website': 0, 'web-ghc-server': 0 });
 
   const file = 'plutus-ops/revisions/staging/marloweWebsite.cue';
@@ -39,8 +40,8 @@ test('a commit redeploys the jobs that it changes, and a person is told the rest
   site.write(cluster, site.read(cluster).replace('t3a.small', 't3a.medium'));
   site.must(['git', '-C', 'plutus-ops', 'commit', '--quiet', '--all', '--message=Another website, and a larger machine']);
   const second = await site.run('redeploy_changed');
-  assert.equal(second.exit, 0, second.out);
+  assert.equal(second.code, 0, second.output);
   assert.deepEqual(await versions(), { 'marlowe-playground': 0, 'marlowe-run': 0, 'marlowe-website': 1, 'web-ghc-server': 0 });
-  assert.match(second.out, /nix run \.#clusters\.plutus-playground\.tf\.core\.plan/);
-  assert.match(second.out, /\d+ to add, \d+ to change, \d+ to destroy/);
+  assert.match(second.output, /nix run \.#clusters\.plutus-playground\.tf\.core\.plan/);
+  assert.match(second.output, /\d+ to add, \d+ to change, \d+ to destroy/);
 });

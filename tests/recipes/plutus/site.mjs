@@ -1,18 +1,18 @@
 // What the tests of recipes/plutus have around them: plutus-ops and its upstream projects on a GitHub of their own, a real
 // nomad, and the proxy by which everybody reaches the jobs. As root, in a network and with mounts of its own (README.md).
 import { strict as assert } from 'node:assert';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-import { cache, eventually } from '../../fakes/bitte/site.mjs';
 import { answerFor } from '../../fakes/https_names.mjs';
 import { Started } from '../../fakes/started.mjs';
+import { cache, runbook, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer } from '../../support/wait.mjs';
 
-const top = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 const owner = 'input-output-hk';
 
 export class Site {
@@ -23,12 +23,11 @@ export class Site {
     site.running = [];
     t.after(() => site.end());
     site.github = await Started.begin(t, 'github/github.mjs', told);
-    site.env = {
+    site.env = environment({
       ...site.github.environment,
       HOME: site.folder,
       PATH: `${cache}/bin:${process.env.PATH}`,
-      RUNBOOK_REAL_CACHE: cache,
-    };
+    });
     site.publish('plutus-ops', 'plutus.mjs', { program: join(top, 'tests/fakes/bitte/task.mjs'), ...settings });
     for (const [name, variant] of Object.entries(projects)) site.publish(name, 'upstream.mjs', { variant });
     cpSync(join(top, 'recipes/plutus'), join(site.folder, 'recipes'), { recursive: true });
@@ -36,8 +35,8 @@ export class Site {
   }
 
   async end() {
-    for (const child of this.running) child.kill('SIGTERM');
-    await Promise.all(this.running.map((child) => child.ended));
+    for (const { child } of this.running) child.kill('SIGTERM');
+    await Promise.all(this.running.map(({ ended }) => ended));
     rmSync(this.folder, { recursive: true, force: true });
   }
 
@@ -81,31 +80,26 @@ export class Site {
   }
 
   start(words, env = {}) {
-    const child = spawn(words[0], words.slice(1), { cwd: this.folder, env: { ...this.env, ...env } });
-    child.out = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (child.out += text));
-    child.ended = new Promise((resolve) => child.on('close', resolve));
-    this.running.push(child);
-    return child;
+    const started = start(words, { cwd: this.folder, env: { ...this.env, ...env } });
+    this.running.push(started);
+    return started;
   }
 
   runbook(...words) {
-    return this.start([join(top, 'build/runbook'), ...words, '--output', 'plain']);
+    return this.start([runbook, ...words, '--output', 'plain']);
   }
 
-  /// A recipe until its end: { exit, out }.
-  async run(recipe, params = {}, ...more) {
+  /// Runs a recipe to its end.
+  run(recipe, params = {}, ...more) {
     const given = Object.entries(params).flatMap(([name, value]) => ['-p', `${name}=${value}`]);
-    const run = this.runbook('run', `recipes/${recipe}.lua`, '-p', 'ops=plutus-ops', ...given, ...more);
-    return { exit: await run.ended, out: run.out };
+    return this.runbook('run', `recipes/${recipe}.lua`, '-p', 'ops=plutus-ops', ...given, ...more).ended;
   }
 
   /// Starts a server of tests/real, and returns its address.
   async serve(script, env) {
     const folder = join(this.folder, script);
     const server = this.start(['sh', join(top, 'tests/real', `${script}.sh`), folder], env);
-    await eventually(`${script} answers`, () => server.exitCode !== null || existsSync(join(folder, 'ready')));
-    assert.equal(server.exitCode, null, server.out);
+    await waitForServer(server, () => existsSync(join(folder, 'ready')), { seconds: 600 });
     return readFileSync(join(folder, 'address'), 'utf8').trim();
   }
 
@@ -128,9 +122,9 @@ export class Site {
 
     const cloud = join(this.folder, 'cloud');
     this.must(['sh', join(top, 'tests/fakes/bitte/cloud.sh'), cloud]);
-    this.start([process.execPath, join(top, 'tests/fakes/bitte/machines.mjs'), cloud, 'core-1']);
+    const machines = this.start([process.execPath, join(top, 'tests/fakes/bitte/machines.mjs'), cloud, 'core-1']);
     const ready = () => /^ready core-1 (\S+)$/m.exec(this.read('cloud/history'))?.[1];
-    const address = await eventually('core-1 is ready', ready);
+    const address = await waitForServer(machines, ready, { seconds: 600, retryOn: Error });
     this.write('known_hosts', this.must(['ssh-keyscan', address]));
     const known = `GlobalKnownHostsFile ${this.folder}/known_hosts`;
     this.write('ssh_config', `Host ${address}\n  IdentityFile ${cloud}/key\n  ${known}\n`);

@@ -5,11 +5,12 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
-import { Machine, filesWith, top } from './machine.mjs';
+import { top } from '../../support/paths.mjs';
+import { sampledTest } from '../../support/share.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { Machine, filesWith } from './machine.mjs';
 import { oneNode, threeNodes } from './scenarios.mjs';
 import { freePort, startDependencies } from '../../fakes/teranode/node.mjs';
-import { sampledTest } from '../../support/share.mjs';
 
 const flags = [
   ...['blockchain', 'asset', 'subtreevalidation', 'blockvalidation', 'blockassembly', 'propagation'],
@@ -39,7 +40,8 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
     'binary',
     `-p from=program -p nodes=3 -p apart=true -p archive=true -p queue=${settings.KAFKA_HOSTS} -p ports=${machine.ports}`,
   );
-  const [victim] = await eventually('a service', () => running(machine)['regtest1 subtreevalidation']);
+  const findVictim = () => running(machine)['regtest1 subtreevalidation'];
+  const [victim] = await waitUntil(findVictim, { process: cutOff, seconds: 600, every: 0.05, retryOn: Error });
   process.kill(victim, 'SIGKILL');
   await machine.killed(cutOff, 'regtest2.asset: stand-in: was told never to be healthy. Last log line: ');
   const before = running(machine);
@@ -105,9 +107,9 @@ sampledTest('a node under systemd is a unit, which begins again when it has ende
   const [pid] = running(machine)['regtest blockchain'];
   process.kill(pid, 'SIGKILL');
   const isNew = ([its]) => its !== pid;
-  await eventually('another one', () => isNew(running(machine)['regtest blockchain']));
+  await waitUntil(() => isNew(running(machine)['regtest blockchain']), { seconds: 600, every: 0.05, retryOn: Error });
   const isWell = async () => machine.ends(machine.recipe('status'));
-  assert.match(await eventually('its health', isWell), /regtest on regtest: RUNNING, height 1/);
+  assert.match(await waitUntil(isWell, { seconds: 600, every: 0.05, retryOn: Error }), /regtest on regtest: RUNNING, height 1/);
   await machine.ends(machine.recipe('stop'));
   assert.deepEqual(running(machine), {});
 });

@@ -4,33 +4,24 @@ import { strict as assert } from 'node:assert';
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
+import { top } from '../../support/paths.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Host, image } from './host.mjs';
-import { top } from './machine.mjs';
 import { checkLogs } from './scenarios.mjs';
 
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
-const seed = Number(process.env.RUNBOOK_SEED ?? Date.now() % 100000);
 const few = '-p services=["blockchain","blockassembly","rpc"]';
 
 /// Kills what was started, so many seconds after so many lines. Returns whether a recipe was over.
 async function kill(run, { lines, seconds = 0 }) {
-  await eventually('its words', () => run.out.split('\n').length > lines || run.child.exitCode !== null);
-  await Promise.race([run.ended, sleep(1000 * seconds)]);
+  await waitUntil(() => run.output.split('\n').length > lines || run.hasEnded, { seconds: 600 });
+  await run.endsWithin(seconds);
   run.child.kill('SIGKILL');
   await run.ended;
-  assert(!run.out.includes(' FAIL '), run.out);
-  return /end +ok/.test(run.out);
-}
-
-/// Another one for each seed, and the same for the same.
-function randomly(state) {
-  return (count) => {
-    state = (state * 48271) % 2147483647;
-    return state % count;
-  };
+  assert(!run.output.includes(' FAIL '), run.output);
+  return /end +ok/.test(run.output);
 }
 
 async function worksWithoutRunbook(host) {
@@ -53,7 +44,7 @@ async function survives(host, lines) {
   await host.compose('single-regtest', 'kill');
   const run = host.recipe('single_node', few);
   if (!(await kill(run, { lines }))) await host.does('runbook resume');
-  assert.equal((await host.ask('single-regtest', 9292, 'getmininginfo')).blocks, before + 1, run.out);
+  assert.equal((await host.ask('single-regtest', 9292, 'getmininginfo')).blocks, before + 1, run.output);
   const names = await host.does(['docker', 'ps', '--format', '{{.Label "com.docker.compose.service"}}']);
   assert.deepEqual(names.trim().split('\n').sort(), ['blockassembly', 'blockchain', 'kafka', 'postgres', 'rpc']);
 }
@@ -146,13 +137,13 @@ test('Teranode in containers', async (t) => {
       works = true;
     });
   await says('the files of one node work by plain docker compose, and data survive', worksWithoutRunbook);
-  const random = randomly(seed + 1);
+  const random = new Random(seed, 'kills');
   for (let kills = Math.ceil(12 * share); kills > 0; kills--) {
-    const lines = 1 + random(18);
+    const lines = 1 + random.below(18);
     await says(`killed after ${lines} lines it goes on (RUNBOOK_SEED=${seed})`, () => survives(host, lines));
   }
-  const any = () => ['peer', 'rpc', 'validation'][random(3)];
-  const when = (lines) => ({ lines: 1 + random(lines), seconds: random(8) });
+  const any = () => random.pick('peer', 'rpc', 'validation');
+  const when = (lines) => ({ lines: 1 + random.below(lines), seconds: random.below(8) });
   const words = ({ lines, seconds }) => `${seconds} s after ${lines} lines`;
   for (let lessons = Math.ceil(6 * share); lessons > 0; lessons--) {
     const [lost, before, after] = [any(), when(28), when(20)];

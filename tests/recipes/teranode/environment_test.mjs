@@ -5,11 +5,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { top } from '../../support/paths.mjs';
+import { killCount } from '../../support/share.mjs';
 import { Kubernetes } from './kubernetes.mjs';
-import { top } from './machine.mjs';
 
 const miners = ['miner1', 'miner2', 'miner3'];
-const kills = Number(process.env.TERANODE_KILLS ?? 12);
+const kills = killCount(12);
 
 /// What tells whether a miner was touched: its deployments and the pods that it has.
 const touched = (cluster, namespace) => [

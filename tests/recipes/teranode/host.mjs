@@ -1,14 +1,14 @@
 // A machine with its own Docker daemon and the fake images. Needs root, and what `tests/real/setup.sh compose docker` installs.
 import { strict as assert } from 'node:assert';
-import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
-import { Machine, top } from './machine.mjs';
+import { cache, top } from '../../support/paths.mjs';
+import { environment, start } from '../../support/processes.mjs';
+import { waitForServer, waitUntil } from '../../support/wait.mjs';
+import { Machine } from './machine.mjs';
 
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
 export const image = 'ghcr.io/bsv-blockchain/teranode:v0.14.4';
 
 /// A machine with a Docker daemon and a network of its own.
@@ -16,18 +16,17 @@ export class Host extends Machine {
   /// `values` are built into the fake program, as for a Machine.
   static async begin(t, ...values) {
     const folder = mkdtempSync(join(tmpdir(), 'docker-'));
-    const daemon = spawn('sh', [join(top, 'tests/real/docker_daemon.sh'), folder], { stdio: 'inherit' });
-    const ended = new Promise((resolve) => daemon.on('close', resolve));
+    const env = environment({ HOME: folder });
+    const daemon = start(['sh', join(top, 'tests/real/docker_daemon.sh'), folder], { env, stdio: 'inherit' });
     t.after(async () => {
-      daemon.kill();
-      await ended;
+      daemon.child.kill();
+      await daemon.ended;
       rmSync(folder, { recursive: true, maxRetries: 5 });
     });
-    await eventually('docker', () => daemon.exitCode !== null || existsSync(join(folder, 'ready')));
+    await waitForServer(daemon, () => existsSync(join(folder, 'ready')), { seconds: 600 });
     const host = new Host(t);
     Object.assign(host.environment, {
       PATH: `${host.environment.PATH}:${join(cache, 'bin')}`,
-      RUNBOOK_REAL_CACHE: cache,
       DOCKER_HOST: `unix://${folder}/socket`,
       DOCKER_CONFIG: join(folder, 'config'),
     });
@@ -62,7 +61,7 @@ export class Host extends Machine {
     const password = readFileSync(join(this.folder, 'teranode', place, 'rpc_password'), 'utf8');
     const body = JSON.stringify({ method, params });
     const words = ['curl', '-sS', '-u', `teranode:${password}`, '-d', body, `http://127.0.0.1:${port}`];
-    return eventually(method, async () => JSON.parse(await this.does(words)).result);
+    return waitUntil(async () => JSON.parse(await this.does(words)).result, { seconds: 600, every: 0.05, retryOn: Error });
   }
 
   /// Kills the services that have this in their names. Returns the height of the node before: 0 if there is none yet.
@@ -85,13 +84,13 @@ export class Host extends Machine {
 
   /// Once all nodes have the same newest block.
   hash() {
-    return eventually('one chain', async () => {
+    return waitUntil(async () => {
       const hashes = [];
       for (const index of [1, 2, 3]) {
         const ask = (...call) => this.ask(`three/node${index}`, 19292 + 2000 * index, ...call);
         hashes.push(await ask('getblockhash', (await ask('getmininginfo')).blocks));
       }
       return new Set(hashes).size === 1 && hashes[0];
-    });
+    }, { seconds: 600, every: 0.05, retryOn: Error });
   }
 }

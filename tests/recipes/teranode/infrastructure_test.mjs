@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { killCount } from '../../support/share.mjs';
 import { Kubernetes } from './kubernetes.mjs';
 
 const modules = `
@@ -37,7 +38,7 @@ test('what somebody approves is made once, through kills, and the kubeconfig is 
   assert.match(asked.out, /terraform_data\.node\[1\]/);
   assert.throws(() => readFileSync(join(project.folder, 'infra/made')));
 
-  const kills = Number(process.env.TERANODE_KILLS ?? 12);
+  const kills = killCount(12);
   const made = await project.run(t, 'infrastructure', [...words, '--approve', 'approve infrastructure'], kills, 6);
   assert.equal(made.code, 0, made.out);
   const created = readFileSync(join(project.folder, 'infra/made'), 'utf8').trim().split('\n').sort();

@@ -1,13 +1,13 @@
 // A project whose kubeconfig leads to a cluster with Teranode's operator (cluster.mjs).
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
-import { Machine, top } from './machine.mjs';
-
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
+import { cache, top } from '../../support/paths.mjs';
+import { start } from '../../support/processes.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { waitForServer } from '../../support/wait.mjs';
+import { Machine } from './machine.mjs';
 
 const shared = {
   ...{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', provisioner: 'example.com/nfs' },
@@ -19,7 +19,7 @@ export class Kubernetes extends Machine {
   constructor(t) {
     super(t);
     this.environment.PATH = `${this.folder}:${top}tests/fakes/teranode/bin:${cache}/bin:${process.env.PATH}`;
-    Object.assign(this.environment, { RUNBOOK_REAL_CACHE: cache, CHECKPOINT_DISABLE: '1' });
+    this.environment.CHECKPOINT_DISABLE = '1';
   }
 
   /// `namespaces` are those of the miners that are played. Ends with the test `t`.
@@ -27,10 +27,9 @@ export class Kubernetes extends Machine {
     const its = new Kubernetes(t);
     const folder = join(its.folder, 'cluster');
     const words = ['--pdeathsig', 'TERM', process.execPath, join(top, 'tests/fakes/teranode/cluster.mjs'), folder, ...namespaces];
-    const child = spawn('setpriv', words, { env: its.environment, stdio: ['ignore', 'ignore', 'ignore'] });
-    const ended = new Promise((resolve) => child.on('close', resolve));
-    t.after(() => child.kill() && ended);
-    await eventually('the cluster', () => child.exitCode !== null || existsSync(join(folder, 'ready')));
+    const server = start(['setpriv', ...words], { env: its.environment, stdio: 'ignore' });
+    t.after(() => server.child.kill() && server.ended);
+    await waitForServer(server, () => existsSync(join(folder, 'ready')), { seconds: 600 });
     its.environment.KUBECONFIG = readFileSync(join(folder, 'ready'), 'utf8').trim().replace('KUBECONFIG=', '');
     cpSync(join(top, 'tests/fakes/teranode/operator'), join(its.folder, 'operator'), { recursive: true });
     its.kubectl(['apply', '--filename=-'], JSON.stringify(shared));
@@ -56,18 +55,17 @@ export class Kubernetes extends Machine {
   /// Runs a recipe to its end: { code, out }. Up to `kills` times it is killed on the way, at instants that follow from a
   /// seed: when it has said 4 to `most` lines.
   async run(t, name, words = [], kills = 0, most = 15) {
-    const seed = Number(process.env.RUNBOOK_SEED ?? 1 + (Date.now() % 1000000));
-    for (let state = seed, killed = 0; ; killed++) {
-      state = (state * 48271) % 2147483647;
-      const lines = killed < kills ? 4 + (state % (most - 3)) : Infinity;
+    const random = new Random(seed, name);
+    for (let killed = 0; ; killed++) {
+      const lines = killed < kills ? 4 + random.below(most - 3) : Infinity;
       const its = this.start(['runbook', 'run', '--continue', '--no-input', `${top}recipes/teranode/${name}.lua`, ...words]);
       for (const stream of [its.child.stdout, its.child.stderr])
-        stream.on('data', () => its.out.split('\n').length > lines && its.child.kill('SIGKILL'));
-      const code = await its.ended;
-      if (code === null && !/ end +ok/.test(its.out)) continue;
+        stream.on('data', () => its.output.split('\n').length > lines && its.child.kill('SIGKILL'));
+      const { code } = await its.ended;
+      if (code === null && !/ end +ok/.test(its.output)) continue;
       if (kills > 0) t.diagnostic(`killed ${killed} times; RUNBOOK_SEED=${seed} repeats the instants`);
       // Killed after its end, it may not have said what came out.
-      return { code: code ?? 0, out: code === null ? this.does('runbook', ['show', '@last']) : its.out };
+      return { code: code ?? 0, out: code === null ? this.does('runbook', ['show', '@last']) : its.output };
     }
   }
 }

@@ -1,16 +1,13 @@
 // A folder in which somebody runs recipes of Teranode, with the stand-in for its program in `program`. What runs there
 // ends with the test.
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
 import { install } from '../../fakes/teranode/node.mjs';
-import { killAll } from '../../support/processes.mjs';
-
-export const top = fileURLToPath(new URL('../../..', import.meta.url));
+import { runbook, top } from '../../support/paths.mjs';
+import { environment, killAll, start } from '../../support/processes.mjs';
 
 /// The ranges that contain the ports of a node, before the offset is added.
 const PORT_RANGES = [[8000, 8099], [8833, 8892], [9091, 9115], [9292, 9292], [9904, 9908]];
@@ -36,8 +33,8 @@ export class Machine {
   constructor(t, ...values) {
     this.folder = mkdtempSync(join(tmpdir(), 'teranode-'));
     install(join(this.folder, 'program'), ...values);
-    symlinkSync(process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook'), join(this.folder, 'runbook'));
-    this.environment = { PATH: `${this.folder}:${process.env.PATH}`, HOME: this.folder };
+    symlinkSync(runbook, join(this.folder, 'runbook'));
+    this.environment = environment({ PATH: `${this.folder}:${process.env.PATH}`, HOME: this.folder });
     this.ports = unusedOffset();
     t.after(() => {
       killAll(() => this.processes());
@@ -57,13 +54,9 @@ export class Machine {
     });
   }
 
-  /// Starts a command, a line or a list of words, and returns { child, out, ended }.
+  /// Starts a command, a line or a list of words.
   start(words) {
-    const [program, ...rest] = Array.isArray(words) ? words : words.split(' ');
-    const child = spawn(program, rest, { cwd: this.folder, env: this.environment });
-    const its = { child, out: '', ended: new Promise((resolve) => child.on('close', resolve)) };
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (its.out += text));
-    return its;
+    return start(Array.isArray(words) ? words : words.split(' '), { cwd: this.folder, env: this.environment });
   }
 
   recipe(name, words = '') {
@@ -72,16 +65,17 @@ export class Machine {
 
   /// Waits for the end of what was started, and returns what it has said.
   async ends(its, exit = 0) {
-    const code = await its.ended;
-    if (code !== exit) throw new Error(`it ended with ${code}, not ${exit}: ${its.out}`);
-    return its.out;
+    const { code } = await its.ended;
+    if (code !== exit) throw new Error(`it ended with ${code}, not ${exit}: ${its.output}`);
+    return its.output;
   }
 
   /// Kills a command once it has printed a text. The recipe's own timeouts limit the wait.
   async killed(its, text) {
-    while (!its.out.includes(text) && its.child.exitCode === null && its.child.signalCode === null) await sleep(20);
-    its.child.kill('SIGKILL');
+    const killIfDue = () => its.output.includes(text) && its.child.kill('SIGKILL');
+    for (const stream of [its.child.stdout, its.child.stderr]) stream.on('data', killIfDue);
+    killIfDue();
     await its.ended;
-    if (!its.out.includes(text)) throw new Error(`it has not said "${text}": ${its.out}`);
+    if (!its.output.includes(text)) throw new Error(`it has not said "${text}": ${its.output}`);
   }
 }

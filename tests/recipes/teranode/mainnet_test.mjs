@@ -3,9 +3,11 @@ import { strict as assert } from 'node:assert';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 
+import { killCount } from '../../support/share.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Kubernetes } from './kubernetes.mjs';
 
-const kills = Number(process.env.TERANODE_KILLS ?? 12);
+const kills = killCount(12);
 
 test('a node begins with a snapshot, says how far it is, and in the end where miners find it', async (t) => {
   const cluster = await Kubernetes.begin(t, 'mainnet');
@@ -26,7 +28,12 @@ test('a node begins with a snapshot, says how far it is, and in the end where mi
   await typed(kills);
   let out = await typed();
   assert.throws(() => cluster.kubectl(['get', 'job/teranode-seed', '--namespace=mainnet']), /not found/);
-  for (; !out.includes('address: '); out = await typed()) assert.match(out, /syncing: height \d+/);
+  await waitUntil(async () => {
+    if (out.includes('address: ')) return true;
+    assert.match(out, /syncing: height \d+/);
+    out = await typed();
+    return false;
+  }, { seconds: 1800 });
   assert.match(out, /address: http:\/\/rpc\.mainnet\.svc\.cluster\.local:9292\n/);
   const [, command] = /password: (.*)/.exec(out);
   const { stdout } = spawnSync('sh', ['-c', command], { env: cluster.environment, encoding: 'utf8' });

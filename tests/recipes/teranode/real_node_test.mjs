@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
+import { top } from '../../support/paths.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { Host } from './host.mjs';
-import { Machine, top } from './machine.mjs';
+import { Machine } from './machine.mjs';
 import { CRASH, checkLogs, clean, height, oneNode, threeNodes, writeLocalSettings } from './scenarios.mjs';
 
 assert(process.env.TERANODE_ISOLATED, 'start this test with real_node.sh, because Teranode may contact public peers');
@@ -56,7 +57,8 @@ test('single_node resumes with a corrected setting, runs onboard, and is removed
   await host.runs('single_node');
   assert.equal(await height(host, node), 1);
   // Teranode's own check of Kafka can time out on a busy machine.
-  assert.match(await eventually('a healthy status', () => host.runs('status')), /RUNNING, height 1\n( +\w+ +ready\n){10}/);
+  const status = await waitUntil(() => host.runs('status'), { seconds: 600, every: 0.05, retryOn: Error });
+  assert.match(status, /RUNNING, height 1\n( +\w+ +ready\n){10}/);
   await checkLogs(host, node);
   const answers = ['--answer', 'what shall your next block say.text=Hello from my node', '--approve', 'go on with too little'];
   assert.match(await host.does(['runbook', 'run', `${top}recipes/teranode/onboard.lua`, ...answers]), /Block 3 contains "\/?Hello from my node\/?"/);

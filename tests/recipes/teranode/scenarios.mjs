@@ -3,8 +3,9 @@ import { strict as assert } from 'node:assert';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
-import { filesWith, top } from './machine.mjs';
+import { top } from '../../support/paths.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { filesWith } from './machine.mjs';
 
 /// A setting with which Teranode exits at each start.
 export const CRASH = "p2p_share_private_addresses='true'\n";
@@ -82,12 +83,12 @@ export async function threeNodes(machine) {
   for (const node of ['regtest1', 'regtest3']) await run(machine, 'stop', `-p node=${node}`);
   const [pid] = machine.processes('teranode.run -all=0');
   process.kill(Number(pid));
-  await eventually('a new process', () => machine.processes('teranode.run -all=0').some((other) => other !== pid));
-  const report = await eventually('a ready node', async () => {
+  await waitUntil(() => machine.processes('teranode.run -all=0').some((other) => other !== pid), { seconds: 600, every: 0.05 });
+  const report = await waitUntil(async () => {
     const status = machine.recipe('status', '-p node=regtest2');
     await status.ended;
-    return /RUNNING, height 2\n( +\w+ +ready\n){10}/.test(status.out) && status.out;
-  });
+    return /RUNNING, height 2\n( +\w+ +ready\n){10}/.test(status.output) && status.output;
+  }, { seconds: 600, every: 0.05 });
   assert.match(await machine.ends(machine.start('teranode/regtest2/rpc getpeerinfo')), /"peerid"/);
   assert.match(report, /regtest2 is not connected to the other nodes/);
 }
