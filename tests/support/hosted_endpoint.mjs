@@ -1,8 +1,9 @@
 // A JSON-RPC proxy that makes anvil behave like a hosted endpoint. It runs in the test's process, so start programs
 // asynchronously: spawnSync would block it.
-import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
+
+import { Random } from './random.mjs';
 
 export const KINDS = ['early_receipts', 'balancer', 'pruned'];
 
@@ -34,12 +35,6 @@ export const UNKNOWN_BLOCK = {
   besu: (_, method) => (method === 'eth_estimateGas' ? failure('Block not found') : { result: null }),
   zksync: () => failure("Block with such an ID doesn't exist yet", -32602),
 };
-
-/** Returns a function that generates numbers in [0, 1). Equal seeds give equal sequences. */
-export function seededRandom(seed) {
-  let drawn = 0;
-  return () => createHash('sha256').update(`${seed} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
-}
 
 class Node {
   constructor(url) {
@@ -167,14 +162,14 @@ export async function startHostedEndpoint(nodeUrl, options) {
   if (!(share >= 0 && share <= 1)) throw new Error(`share must be between 0 and 1, not ${share}`);
   const node = new Node(nodeUrl);
   const lag = new Lag(node, lagMs, await node.head());
-  const random = seededRandom(seed);
+  const random = new Random(seed);
   const requests = [];
   let forcedToReplica = 0;
 
   function chooseBackend() {
     if (kind === 'early_receipts') return answerEarly;
     if (kind === 'pruned') return answerPruned;
-    if (forcedToReplica === 0) return random() < share ? answerLate : answerCurrent;
+    if (forcedToReplica === 0) return random.fraction() < share ? answerLate : answerCurrent;
     forcedToReplica -= 1;
     return answerLate;
   }

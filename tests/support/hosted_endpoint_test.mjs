@@ -82,7 +82,7 @@ test('an early receipt can have a provisional block hash, and an unknown block c
 test('a block stays hidden from a slow client for several requests, and then appears', async (t) => {
   const { ask } = await afterDeployment(t, { kind: 'early_receipts', lagMs: 0.001 });
   for (let request = 0; request < 5; request += 1) assert.deepEqual(await ask(['eth_blockNumber']), ['0x0']);
-  assert.ok(await waitUntil(async () => Number(await ask(['eth_blockNumber'])) === 1));
+  await waitUntil(async () => Number(await ask(['eth_blockNumber'])) === 1);
 });
 
 test('a pruned node keeps old receipts, but only recent state', async (t) => {

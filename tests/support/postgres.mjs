@@ -32,11 +32,9 @@
 //                                   `program` is relative to the build's tests/. Rejects if a test fails
 //   server                          `directory`, `pid`, and `log`, the server's output
 // sql() and dump() always connect directly.
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 
+import { environment, start } from './processes.mjs';
 import { Project, runbook } from './project.mjs';
 import { Proxy } from './postgres_proxy.mjs';
 import { Server } from './postgres_server.mjs';
@@ -72,14 +70,16 @@ class Database {
   }
 
   async runTests(program, args, env = {}) {
+    const { CRASH_RECIPE, RUNBOOK_SEED, RUNBOOK_SHARE, TMPDIR } = process.env;
     const variables = {
+      CRASH_RECIPE, RUNBOOK_SEED, RUNBOOK_SHARE, TMPDIR,
+      HOME: this.server.directory,
       RUNBOOK_TEST_POSTGRES: this.url(),
       RUNBOOK_TEST_POSTGRES_OWNER: this.server.url('postgres', this.name),
       RUNBOOK_STATE_KEY: STATE_KEY,
     };
-    const argv = ['--pdeathsig', 'KILL', join(dirname(runbook), 'tests', program), ...args];
-    const child = spawn('setpriv', argv, { env: { ...process.env, ...variables, ...env }, stdio: ['ignore', 2, 2] });
-    const [code, signal] = await once(child, 'exit');
+    const argv = ['setpriv', '--pdeathsig', 'KILL', join(dirname(runbook), 'tests', program), ...args];
+    const { code, signal } = await start(argv, { env: environment({ ...variables, ...env }), stdio: ['ignore', 2, 2] }).ended;
     if (code !== 0) throw new Error(`${program} ended with ${signal ?? code}`);
   }
 
@@ -119,9 +119,10 @@ class Database {
   }
 }
 
-function initialize(server, database) {
-  const env = { RUNBOOK_STATE: server.url('postgres', database), RUNBOOK_PROJECT: 'test', HOME: server.directory };
-  return promisify(execFile)(runbook, ['store', 'init'], { cwd: server.directory, env });
+async function initialize(server, database) {
+  const env = environment({ RUNBOOK_STATE: server.url('postgres', database), RUNBOOK_PROJECT: 'test', HOME: server.directory });
+  const init = start([runbook, 'store', 'init'], { cwd: server.directory, env });
+  if ((await init.ended).code !== 0) throw new Error(String(init));
 }
 
 export async function startPostgres(t, { roles = ['alice', 'bob', 'carol'], init = true, ...options } = {}) {

@@ -1,30 +1,31 @@
 // The PostgreSQL and PgBouncer processes of postgres.mjs.
-import { execFile, execFileSync, spawn } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { environment, start } from './processes.mjs';
 import { cache } from './project.mjs';
-import { waitUntil } from './wait.mjs';
+import { waitForServer } from './wait.mjs';
 
 const UNPACKED = join(cache, 'debian/postgres');
 const PROGRAMS = 'usr/lib/postgresql/15/bin';
 const IS_ROOT = process.getuid() === 0;
 
-function environment(tree) {
+function environmentFor(tree) {
   const machine = process.arch === 'arm64' ? 'aarch64' : 'x86_64';
-  return { PATH: process.env.PATH, LC_ALL: 'C', LD_LIBRARY_PATH: join(tree, `usr/lib/${machine}-linux-gnu`) };
+  return environment({ LC_ALL: 'C', LD_LIBRARY_PATH: join(tree, `usr/lib/${machine}-linux-gnu`) });
 }
 
-// Calls `start(port)` until it finds a free port. The ports are below the ephemeral range, so that no client takes
+// Calls `listen(port)` until it finds a free port. The ports are below the ephemeral range, so that no client takes
 // one while its server is down.
-async function onFreePort(start) {
+async function onFreePort(listen) {
   for (let attempt = 1; ; attempt++) {
     const port = randomInt(15000, 30000);
     try {
-      await start(port);
+      await listen(port);
       return port;
     } catch (error) {
       if (attempt === 10 || !/already in use/i.test(error.message)) throw error;
@@ -70,7 +71,7 @@ export class Server {
 
   /** Runs a client program, and returns its standard output. */
   async client(program, args, input = '') {
-    const running = promisify(execFile)(join(UNPACKED, PROGRAMS, program), args, { env: environment(UNPACKED), maxBuffer: 1 << 30 });
+    const running = promisify(execFile)(join(UNPACKED, PROGRAMS, program), args, { env: environmentFor(UNPACKED), maxBuffer: 1 << 30 });
     // A client that ends without reading its input reports the cause itself.
     running.child.stdin.on('error', () => {}).end(input);
     return (await running).stdout;
@@ -82,26 +83,21 @@ export class Server {
     const tree = IS_ROOT ? join(this.directory, 'tree') : UNPACKED;
     const mount = ['unshare', '--mount', 'sh', '-ec', 'mount --bind "$0" tree; exec "$@"', UNPACKED];
     const prefix = IS_ROOT ? [...mount, 'setpriv', '--reuid', 'nobody', '--regid', 'nogroup', '--clear-groups'] : ['setpriv'];
-    const [command, ...rest] = [...prefix, '--pdeathsig', 'QUIT', join(tree, program), ...args];
-    const child = spawn(command, rest, { cwd: this.directory, env: environment(tree), stdio: ['ignore', 'pipe', 'pipe'] });
-    const started = { child, output: '', hasEnded: false };
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (text) => {
-        started.output += text;
-        this.log += text;
-      });
-    }
-    started.ended = new Promise((resolve, reject) => child.on('error', reject).on('close', resolve));
-    started.ended = started.ended.finally(() => (started.hasEnded = true));
+    const argv = [...prefix, '--pdeathsig', 'QUIT', join(tree, program), ...args];
+    const started = start(argv, { cwd: this.directory, env: environmentFor(tree) });
+    for (const stream of [started.child.stdout, started.child.stderr]) stream.on('data', (text) => (this.log += text));
     return started;
   }
 
   async #serve(program, args, readyMessage) {
     const started = this.#spawn(program, args);
-    const isReady = await waitUntil(() => started.hasEnded || started.output.includes(readyMessage));
-    if (isReady && !started.hasEnded) return started;
-    started.child.kill('SIGQUIT');
-    throw new Error(`${program} did not start:\n${started.output}`);
+    try {
+      await waitForServer(started, () => started.output.includes(readyMessage));
+    } catch (error) {
+      started.child.kill('SIGQUIT');
+      throw error;
+    }
+    return started;
   }
 
   /** Creates the cluster and starts it. */
@@ -109,7 +105,7 @@ export class Server {
     fs.mkdirSync(join(this.directory, 'tree'));
     if (IS_ROOT) execFileSync('chown', ['nobody:nogroup', this.directory]);
     const initdb = this.#spawn(`${PROGRAMS}/initdb`, ['-D', 'data', '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-sync']);
-    if ((await initdb.ended) !== 0) throw new Error(`initdb failed:\n${initdb.output}`);
+    if ((await initdb.ended).code !== 0) throw new Error(`initdb failed:\n${initdb.output}`);
     fs.writeFileSync(join(this.directory, 'data/pg_hba.conf'), `${this.#hba.join('\n')}\n`);
     this.port = await onFreePort((port) => this.start(port));
   }

@@ -24,9 +24,9 @@ export class TerminalRun {
 
   /** Waits for `text` after the previously expected text. Returns the screen between the two. */
   async expect(text) {
-    const found = await waitUntil(() => this.screen.includes(text, this.#seen));
+    const describe = () => `"${text}" did not appear:\n${this.screen.trimEnd()}`;
+    await waitUntil(() => this.screen.includes(text, this.#seen), { describe });
     const screen = this.screen;
-    assert.ok(found, `"${text}" did not appear:\n${screen.trimEnd()}`);
     const start = this.#seen;
     this.#seen = screen.indexOf(text, start) + text.length;
     return screen.slice(start, this.#seen);
