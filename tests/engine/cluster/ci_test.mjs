@@ -16,7 +16,7 @@ const CONTINUE = ['run', 'r.lua', '--continue'];
 /** Starts `run --on --continue`, executes the job that it submits, and returns the command's result. */
 async function continueOnCluster(team, project, ...flags) {
   const command = project.start(runbook, ...CONTINUE, '--on', 'prod', ...flags);
-  const [, run, number] = (await waitUntil(() => /as job runbook-(\S+)-(\d+)\./.exec(command.output))) || assert.fail(command.output);
+  const [, run, number] = await waitUntil(() => /as job runbook-(\S+)-(\d+)\./.exec(command.output), { process: command });
   await team.job(run, number)().ended;
   return command.ended;
 }

@@ -78,7 +78,7 @@ test('key rotation on a cluster', async (t) => {
     alice.env.RUNBOOK_STATE_KEY = team.secrets['state-key'] = BOTH;
     const blocker = (await expectExit(alice.runbook('run', 'r.lua', '--on', 'prod', '--detach'), 0)).stdout.trim();
     const queued = tick(team, 'sync');
-    assert.ok(await waitUntil(() => queued.output.includes('Waiting up to')), queued.output);
+    await waitUntil(() => queued.output.includes('Waiting up to'), { process: queued });
     await create();
     await expectExit(alice.runbook('store', 'rekey'), 12, /still needed by:\s+a tick of sync \(queued/);
     await expectExit(alice.runbook('cancel', blocker, '--force'), 0);

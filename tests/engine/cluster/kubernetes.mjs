@@ -4,19 +4,25 @@ import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
+import { environment } from '../../support/processes.mjs';
 import { top } from '../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { PAYER_KEY, PAYMENTS } from './payments.mjs';
 import { printedPolicy } from './policy.mjs';
+import { runIn } from './run_id.mjs';
 
 export const HOST = '10.99.0.1';
 export const IMAGE = 'localhost/runbook:1';
 export const CLUSTER = process.env.RUNBOOK_TEST_CLUSTER;
 assert.ok(CLUSTER, 'run this file with: sh tests/real/kubelet/cluster.sh node FILE');
 
+/** The options of a wait for the cluster. */
+export const CLUSTER_WAIT = { seconds: 300, every: 4 };
+
+const { KUBECONFIG, KUBECACHEDIR } = process.env;
 const SHORT_LEASE = { RUNBOOK_LEASE_DURATION: '10s', RUNBOOK_LEASE_OUTAGE: '15s', RUNBOOK_LEASE_GRACE: '2s' };
 
 const ENTRY = { kubernetes: { context: 'prod', namespace: 'ops', service_account: 'runbook' } };
@@ -30,22 +36,9 @@ export function fromManual(text) {
 
 /** Runs kubectl as the administrator, and returns its output. */
 export async function kubectl(args, input) {
-  const running = promisify(execFile)('kubectl', args, { maxBuffer: 1 << 28 });
+  const running = promisify(execFile)('kubectl', args, { env: environment({ HOME: CLUSTER, KUBECONFIG, KUBECACHEDIR }), maxBuffer: 1 << 28 });
   running.child.stdin.end(input);
   return (await running).stdout;
-}
-
-/** Repeats `check` until its assertions hold, and returns its result. */
-export async function eventually(check, seconds = 300) {
-  const deadline = Date.now() + seconds * 1000;
-  for (;;) {
-    try {
-      return await check();
-    } catch (error) {
-      if (!(error instanceof assert.AssertionError) || Date.now() > deadline) throw error;
-    }
-    await sleep(4000);
-  }
 }
 
 /** Only the role `jobs`, which a test may add, needs a password. */
@@ -74,7 +67,7 @@ export class Site {
 
   /** Returns a checkout of the project for a user who is in one Kubernetes group. */
   async checkout(t, user, group) {
-    const project = this.database.checkout(t, user, { RUNBOOK_PROJECT: this.namespace, KUBECACHEDIR: process.env.KUBECACHEDIR });
+    const project = this.database.checkout(t, user, { RUNBOOK_PROJECT: this.namespace, KUBECACHEDIR });
     const administrator = fs.readFileSync(join(CLUSTER, 'kubeconfig'), 'utf8');
     project.write('.kube/config', administrator.replace('{token:', `{as: ${user}, as-groups: [${group}], token:`));
     project.write('payments.lua', PAYMENTS);
@@ -126,48 +119,48 @@ export class Site {
   }
 
   /** Waits until `runbook status` prints a match, regardless of line breaks. */
-  statusShows(run, pattern) {
-    return eventually(async () => assert.match((await this.project.runbook('status', run)).output.replace(/\s+/g, ' '), pattern));
+  async statusShows(run, pattern) {
+    let output;
+    await waitUntil(async () => {
+      ({ output } = await this.project.runbook('status', run));
+      return pattern.test(output.replace(/\s+/g, ' '));
+    }, { ...CLUSTER_WAIT, describe: () => `${pattern} is not in:\n${output}` });
   }
 
-  reaches(run, state) {
-    return eventually(async () => {
-      const { stdout, output } = await this.project.runbook('status', run, '--output', 'json');
-      assert.equal(JSON.parse(stdout).state, state, output);
-    });
+  async reaches(run, state) {
+    let stdout;
+    await waitUntil(async () => {
+      ({ stdout } = await this.project.runbook('status', run, '--output', 'json'));
+      return JSON.parse(stdout).state === state;
+    }, { ...CLUSTER_WAIT, describe: () => `${run} is not ${state}: ${stdout}` });
   }
 
   /** Waits until exactly one pod is running and it is not `previous`, and returns it. */
   runningPod(previous) {
-    return eventually(async () => {
+    return waitUntil(async () => {
       const pods = await this.list('pods', '--field-selector=status.phase=Running');
-      assert.equal(pods.length, 1);
-      assert.notEqual(pods[0].metadata.name, previous?.metadata.name);
-      return pods[0];
-    });
+      return pods.length === 1 && pods[0].metadata.name !== previous?.metadata.name && pods[0];
+    }, { ...CLUSTER_WAIT, describe: () => this.kubectl('get', 'pods') });
   }
 
   /** Waits until all jobs have finished, and returns them. */
   finishedJobs() {
-    return eventually(async () => {
+    const hasFinished = ({ status }) => status.conditions?.some(({ type }) => ['Complete', 'Failed'].includes(type));
+    return waitUntil(async () => {
       const jobs = await this.list('jobs');
-      for (const { status } of jobs) assert.ok(status.conditions?.some(({ type }) => ['Complete', 'Failed'].includes(type)));
-      return jobs;
-    });
+      return jobs.every(hasFinished) && jobs;
+    }, { ...CLUSTER_WAIT, describe: () => this.kubectl('get', 'jobs') });
   }
 
-  hasNo(kinds) {
-    return eventually(async () => assert.equal(await this.kubectl('get', kinds, '-o', 'name'), ''));
+  async hasNo(kinds) {
+    const names = () => this.kubectl('get', kinds, '-o', 'name');
+    await waitUntil(async () => (await names()) === '', { ...CLUSTER_WAIT, describe: names });
   }
 
   evict({ metadata: { name } }) {
     const eviction = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });
     return kubectl(['create', '--raw', `/api/v1/namespaces/${this.namespace}/pods/${name}/eviction`, '-f', '-'], eviction);
   }
-}
-
-export function runIn(output) {
-  return /\b[0-9a-f]{4}-[a-z]+-[a-z]+/.exec(output)[0];
 }
 
 /** Sends SIGKILL to the 'init' process of a pod, which ends the container, or to its 'engine'. Returns false if that has ended. */

@@ -1,34 +1,34 @@
 // 100 runs of payments with random kills, and the overhead of a run, on the cluster of tests/real/kubelet.
 // RUNBOOK_SHARE is the percentage of runs to make. RUNBOOK_SEED selects the faults.
 import assert from 'node:assert/strict';
-import { createHash, randomInt } from 'node:crypto';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { runbook } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
-import { HOST, IMAGE, Site, kill, runIn, startDatabase } from './kubernetes.mjs';
+import { HOST, IMAGE, Site, kill, startDatabase } from './kubernetes.mjs';
 import { finishPayments, startChain } from './payments.mjs';
+import { runIn } from './run_id.mjs';
 
 const CONCURRENCY = 10;
 const RUNS = Math.max(CONCURRENCY, Number(process.env.RUNBOOK_SHARE ?? 100));
 const ROUNDS = RUNS > CONCURRENCY ? 5 : 1;
-const SEED = process.env.RUNBOOK_SEED ?? randomInt(1e9);
 const database = await startDatabase({ after });
-
-const choose = (limit, ...key) => createHash('sha256').update([SEED, ...key].join()).digest().readUInt32BE() % limit;
 
 /** Kills the engine or the container of a run once its follower shows a random payment. Returns what was killed. */
 async function injectFault(site, follower, number) {
-  const step = `pay ${1 + choose(3, number, 'step')}`;
-  while (!follower.hasEnded && !follower.output.includes(step)) await sleep(50);
+  const random = new Random(seed, 'fault', number);
+  const step = `pay ${1 + random.below(3)}`;
+  await waitUntil(() => follower.hasEnded || follower.output.includes(step), { seconds: 900, every: 0.05, process: follower });
   const [pod] = await site.list('pods', '-l', `runbook/run=${runIn(follower.output)}`, '--field-selector=status.phase=Running');
-  await sleep(choose(1000, number, 'delay'));
-  const target = ['engine', 'init'][choose(2, number, 'target')];
+  await sleep(random.below(1000));
+  const target = random.pick('engine', 'init');
   return pod && kill(pod, target) ? target : 'missed';
 }
 
-test(`${RUNS} runs with random kills finish, and make each payment once (seed ${SEED})`, async (t) => {
+test(`${RUNS} runs with random kills finish, and make each payment once (seed ${seed})`, async (t) => {
   const site = await Site.create(t, database);
   const chain = await startChain(t, HOST);
   await chain.hold();

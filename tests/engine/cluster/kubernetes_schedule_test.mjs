@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 
 import { STATE_KEY } from '../../support/postgres.mjs';
-import { HOST, Site, eventually, runIn, startDatabase } from './kubernetes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { CLUSTER_WAIT, HOST, Site, startDatabase } from './kubernetes.mjs';
 import { PAYER_KEY, startChain } from './payments.mjs';
+import { runIn } from './run_id.mjs';
 
 const database = await startDatabase({ after });
 const schedule = (cron) => ['--on', 'prod', '--schedule', cron, '--time-zone', 'Asia/Tokyo'];
@@ -28,7 +30,7 @@ describe('a schedule on Kubernetes', { concurrency: true }, () => {
     const [cronJob, ...others] = await site.list('cronjobs');
     assert.deepEqual([cronJob.spec.timeZone, others], ['Asia/Tokyo', []]);
 
-    await eventually(async () => assert.equal(await chain.payments(), 4));
+    await waitUntil(async () => (await chain.payments()) === 4, { ...CLUSTER_WAIT, describe: async () => `${await chain.payments()} payments` });
     const [{ metadata: { name } }] = await site.finishedJobs();
     await site.kubectl('delete', 'job', name);
     await site.kubectl('create', 'job', name, `--from=cronjob/${cronJob.metadata.name}`);

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { eventually, fromManual, kubectl, runIn } from './kubernetes.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { CLUSTER_WAIT, fromManual, kubectl } from './kubernetes.mjs';
 import { expectExit } from './manual_cluster.mjs';
+import { runIn } from './run_id.mjs';
 import { Guide } from './setup_guide.mjs';
 
 const BECOME_OPERATOR = `sed 's/{token:/{as: alice, as-groups: [operators], token:/' "$KUBECONFIG" >~/kubeconfig; KUBECONFIG=~/kubeconfig`;
@@ -48,5 +50,6 @@ test('the guide leads from an empty database to a scheduled run on Kubernetes', 
     },
   });
   await guide.user.sh('for action in pause resume remove; do runbook schedule $action nightly; done');
-  await eventually(async () => assert.doesNotMatch(await kubectl(['-n', 'ops', 'get', 'cronjobs,jobs,pods,pvc', '-o', 'name']), /doctor|cronjob/));
+  const names = () => kubectl(['-n', 'ops', 'get', 'cronjobs,jobs,pods,pvc', '-o', 'name']);
+  await waitUntil(async () => !/doctor|cronjob/.test(await names()), { ...CLUSTER_WAIT, describe: names });
 });

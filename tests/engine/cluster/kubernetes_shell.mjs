@@ -1,8 +1,6 @@
 // Opens a shell, or runs the command in the arguments, in a project that can submit runs to the test cluster.
 //   sh tests/real/kubelet/cluster.sh node tests/engine/cluster/kubernetes_shell.mjs [COMMAND…]
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-
+import { start } from '../../support/processes.mjs';
 import { runbook } from '../../support/project.mjs';
 import { HOST, Site, startDatabase } from './kubernetes.mjs';
 import { startChain } from './payments.mjs';
@@ -16,8 +14,9 @@ try {
   console.log('The namespace is ops. Try: runbook run payments.lua -p chain_url=$CHAIN_URL -p gate=true --on prod');
 
   const [command = 'bash', ...args] = process.argv.slice(2);
-  const env = { ...process.env, ...project.env, CHAIN_URL: chain.url };
-  const [code] = await once(spawn(command, args, { cwd: project.root, env, stdio: 'inherit' }), 'exit');
+  const { KUBECONFIG, RUNBOOK_TEST_CLUSTER, TERM } = process.env;
+  const env = { ...project.env, KUBECONFIG, RUNBOOK_TEST_CLUSTER, TERM, CHAIN_URL: chain.url };
+  const { code } = await start([command, ...args], { cwd: project.root, env, stdio: 'inherit' }).ended;
   process.exitCode = code ?? 1;
 } finally {
   for (const cleanup of cleanups) await cleanup();

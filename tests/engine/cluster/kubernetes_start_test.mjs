@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { after, describe, test } from 'node:test';
 
-import { HOST, Site, runIn, startDatabase } from './kubernetes.mjs';
+import { HOST, Site, startDatabase } from './kubernetes.mjs';
+import { runIn } from './run_id.mjs';
 
 const database = await startDatabase({ after });
 const podPatch = (spec) => ({ patch: { spec: { template: { spec } } } });

@@ -4,8 +4,9 @@ import { after, describe, test } from 'node:test';
 
 import { runbook } from '../../support/project.mjs';
 import { STATE_KEY } from '../../support/postgres.mjs';
-import { HOST, Site, fromManual, kill, kubectl, runIn, signalKubelet, startDatabase } from './kubernetes.mjs';
+import { HOST, Site, fromManual, kill, kubectl, signalKubelet, startDatabase } from './kubernetes.mjs';
 import { PAYER_KEY, startChain } from './payments.mjs';
+import { runIn } from './run_id.mjs';
 
 const database = await startDatabase({ after });
 const SHELL = `local process = require 'process'

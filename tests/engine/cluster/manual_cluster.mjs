@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 
+import { environment } from '../../support/processes.mjs';
 import { cache, Project, runbook, top } from '../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
 
@@ -31,7 +32,7 @@ class Team {
 
   kubectl(...args) {
     const options = ['--kubeconfig', this.cluster.kubeconfig, '--cache-dir', this.cluster.cache, '-n', this.namespace];
-    return execFileSync(KUBECTL, [...options, ...args], { encoding: 'utf8' });
+    return execFileSync(KUBECTL, [...options, ...args], { env: environment({ HOME: this.node.root }), encoding: 'utf8' });
   }
 
   /** Returns the names of the objects that exist and are not being deleted. */

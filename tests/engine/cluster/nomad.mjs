@@ -7,7 +7,6 @@ import * as fs from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { waitUntil } from '../../support/wait.mjs';
 import { STATE_KEY } from '../../support/postgres.mjs';
@@ -20,6 +19,9 @@ const TLS = { ca: fs.readFileSync(NOMAD_CACERT), cert: fs.readFileSync(NOMAD_CLI
 /** The address at which tasks reach the test's servers. */
 export const HOST = '10.99.0.1';
 
+/** The options of a wait for the cluster. */
+export const CLUSTER_WAIT = { every: 0.3 };
+
 /** Sends a request with the management token, and returns the decoded response. */
 export async function api(method, path, body) {
   const url = new URL(`/v1/${path}`, NOMAD_ADDR);
@@ -29,12 +31,6 @@ export async function api(method, path, body) {
   const content = await text(response);
   assert.ok(response.statusCode < 300, `${method} ${path}: ${content}`);
   return content === '' ? undefined : JSON.parse(content);
-}
-
-/** Returns the first truthy result of `condition`. `describe` is the failure message, or a function that returns it. */
-export async function eventually(describe, condition) {
-  const value = await waitUntil(async () => (await condition()) || sleep(300), 120);
-  return value || assert.fail(`timed out: ${typeof describe === 'function' ? describe() : describe}`);
 }
 
 export function putVariable(path, items) {
@@ -51,7 +47,7 @@ export async function allocations(name) {
 export async function waitForAllocation(name, index, status) {
   let found;
   const describe = () => `allocation ${index} of ${name} is not ${status}: ${JSON.stringify(found)}`;
-  await eventually(describe, async () => (found = await allocations(name)).at(index)?.ClientStatus === status);
+  await waitUntil(async () => (found = await allocations(name)).at(index)?.ClientStatus === status, { ...CLUSTER_WAIT, describe });
   return found.at(index);
 }
 
@@ -67,7 +63,8 @@ export function suspendClient(t, { NodeID, NodeName }) {
   process.kill(pid, 'SIGSTOP');
   t.after(async () => {
     process.kill(pid, 'SIGCONT');
-    await eventually(`${NodeName} is not ready`, async () => (await api('GET', `node/${NodeID}`)).Status === 'ready');
+    const isReady = async () => (await api('GET', `node/${NodeID}`)).Status === 'ready';
+    await waitUntil(isReady, { ...CLUSTER_WAIT, describe: () => `${NodeName} is not ready` });
   });
 }
 

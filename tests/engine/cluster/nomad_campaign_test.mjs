@@ -1,34 +1,34 @@
 // 100 runs of payments with random kills, and the overhead of a run, on Nomad.
 // RUNBOOK_SHARE is the percentage of runs to make. RUNBOOK_SEED selects the faults.
 import assert from 'node:assert/strict';
-import { createHash, randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { runbook } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
 import { allocations, api, waitForAllocation } from './nomad.mjs';
-import { DRIVERS, kill, runIn, Site } from './nomad_site.mjs';
+import { DRIVERS, kill, Site } from './nomad_site.mjs';
 import { finishPayments } from './payments.mjs';
+import { runIn } from './run_id.mjs';
 
 const CONCURRENCY = 10;
 const PAYMENTS = 4;
 const RUNS = Math.max(CONCURRENCY, Number(process.env.RUNBOOK_SHARE ?? 100));
-const SEED = process.env.RUNBOOK_SEED ?? randomInt(1e9);
-
-const choose = (limit, ...key) => createHash('sha256').update([SEED, ...key].join()).digest().readUInt32BE() % limit;
 
 /** Kills the engine or the task soon after the follower shows a random payment. Returns what was killed. */
 async function injectFault(follower, number) {
-  const step = `pay ${1 + choose(PAYMENTS - 2, number, 'step')}`;
-  while (!follower.hasEnded && !follower.output.includes(step)) await sleep(100);
-  await sleep(choose(1000, number, 'delay'));
+  const random = new Random(seed, 'fault', number);
+  const step = `pay ${1 + random.below(PAYMENTS - 2)}`;
+  await waitUntil(() => follower.hasEnded || follower.output.includes(step), { seconds: 900, every: 0.1, process: follower });
+  await sleep(random.below(1000));
   const [allocation] = await allocations(runIn(follower.output));
-  const target = ['engine', 'task'][choose(2, number, 'target')];
+  const target = random.pick('engine', 'task');
   return allocation && kill(allocation, target) ? target : 'missed';
 }
 
-test(`${RUNS} runs with random kills finish, and make each payment once (seed ${SEED})`, async (t) => {
+test(`${RUNS} runs with random kills finish, and make each payment once (seed ${seed})`, async (t) => {
   // With the default lease, a run whose whole task was killed can wait 155 seconds.
   const env = { RUNBOOK_LEASE_DURATION: '8s', RUNBOOK_LEASE_OUTAGE: '4s', RUNBOOK_LEASE_GRACE: '1s' };
   const { alice, chain } = await Site.create(t, { settings: { env } });

@@ -5,8 +5,10 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { runbook } from '../../support/project.mjs';
-import { eventually, waitForAllocation } from './nomad.mjs';
-import { runIn, Site } from './nomad_site.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { CLUSTER_WAIT, waitForAllocation } from './nomad.mjs';
+import { Site } from './nomad_site.mjs';
+import { runIn } from './run_id.mjs';
 
 const RUNS = Math.max(5, Math.round(0.4 * Number(process.env.RUNBOOK_SHARE ?? 100)));
 const steps = (count, body) => `for number = 1, ${count} do step('step ' .. number, function() ${body} end) end`;
@@ -29,7 +31,7 @@ test('connections of a job, a follower and a waiting run', async (t) => {
   await site.chain.release();
   assert.equal((await follower.ended).code, 10, follower.output);
   await waitForAllocation(runIn(follower.output), 0, 'complete');
-  await eventually('a waiting run holds a connection', async () => (await count('job')) + (await count('alice')) === 0);
+  await waitUntil(async () => (await count('job')) + (await count('alice')) === 0, CLUSTER_WAIT);
 });
 
 test('bytes of a run, of its files and of a step', async (t) => {

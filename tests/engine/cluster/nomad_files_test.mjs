@@ -5,9 +5,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { parameters, Project as Crib } from '../../recipes/crib/project.mjs';
-import { eventually, taskPatch, waitForAllocation } from './nomad.mjs';
-import { exits, kill, runIn, SECRETS, Site } from './nomad_site.mjs';
+import { CLUSTER_WAIT, taskPatch, waitForAllocation } from './nomad.mjs';
+import { exits, kill, SECRETS, Site } from './nomad_site.mjs';
+import { runIn } from './run_id.mjs';
 
 const ADDRESSES = 'artefacts/deployed_contracts.json';
 const NO_RETRY = taskPatch({}, { ReschedulePolicy: { Attempts: 0, Unlimited: false } });
@@ -29,7 +31,7 @@ test('crib/01_deploy_contracts is killed after it wrote deployed_contracts.json,
   }));
   // The file is written after the two deployments. The third transaction sets the configuration, and stays pending.
   for (const count of [1, 2, 3]) {
-    await eventually(`transaction ${count} was not sent`, async () => (await crib.transactionCount()) === count);
+    await waitUntil(async () => (await crib.transactionCount()) === count, { ...CLUSTER_WAIT, describe: () => `transaction ${count} was not sent` });
     if (count < 3) await crib.rpc('evm_mine');
   }
   assert.ok(kill(await waitForAllocation(run, 0, 'running'), 'task'));

@@ -7,7 +7,8 @@ import { join, relative } from 'node:path';
 import { describe, test } from 'node:test';
 
 import { Project, top } from '../../support/project.mjs';
-import { allocations, api, drain, eventually, OPERATOR, putVariable, taskPatch, waitForAllocation } from './nomad.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { allocations, api, drain, CLUSTER_WAIT, OPERATOR, putVariable, taskPatch, waitForAllocation } from './nomad.mjs';
 
 const RECIPE = `local fs, json, launcher = require 'fs', require 'json', require 'cluster.nomad'
 step('call', function()
@@ -47,10 +48,10 @@ class Launcher extends Project {
   /** Waits for a state and a reason. A job that has ended must not come back, so 'ended' is final. */
   async reaches(state, reason = /^/) {
     let seen;
-    await eventually(() => JSON.stringify(seen), async () => {
+    await waitUntil(async () => {
       seen = await this.call('inspect');
       return seen.error || seen.state === 'ended' || (seen.state === state && reason.test(seen.reason));
-    });
+    }, { ...CLUSTER_WAIT, describe: () => JSON.stringify(seen) });
     assert.ok(seen.state === state && reason.test(seen.reason), JSON.stringify(seen));
     return seen;
   }
@@ -176,7 +177,7 @@ test('a drained job gets SIGTERM and ends', async (t) => {
   const launcher = new Launcher(t);
   launcher.cluster.patch = script(`trap 'echo terminated >&2; exit 50' TERM; touch ${launcher.path('ready')}; sleep 600 & wait`);
   await launcher.submit();
-  await eventually('the task has not started', () => launcher.exists('ready'));
+  await waitUntil(() => launcher.exists('ready'), CLUSTER_WAIT);
   await drain(t, await waitForAllocation(launcher.id, 0, 'running'));
   assert.equal((await launcher.reaches('ended', /^node client-. was drained/)).output, 'terminated\n');
 });

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
 import { STATE_KEY } from '../../support/postgres.mjs';
-import { allocations, api, eventually, HOST, putVariable, waitForAllocation } from './nomad.mjs';
-import { DRIVERS, exits, runIn, SECRETS, Site } from './nomad_site.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { allocations, api, CLUSTER_WAIT, HOST, putVariable, waitForAllocation } from './nomad.mjs';
+import { DRIVERS, exits, SECRETS, Site } from './nomad_site.mjs';
 import { PAYER_KEY } from './payments.mjs';
+import { runIn } from './run_id.mjs';
 
 const shell = (script) => `output { text = step('shell', function() return require('process').run { 'sh', '-ec', [[${script}]] }.text end) }`;
 const UNPLACEABLE = { resources: { memory: 999999 } };
@@ -53,7 +55,7 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     await putVariable(path, { key: 'rotated' });
     const [{ ID, NodeName }] = await allocations(run);
     const rendered = `${process.env.RUNBOOK_TEST_CLUSTER}/${NodeName}/alloc/${ID}/runbook/secrets/runbook.env`;
-    await eventually('the template was not rendered again', async () => (await site.alice.sh(`cat ${rendered}`)).includes('rotated'));
+    await waitUntil(async () => (await site.alice.sh(`cat ${rendered}`)).includes('rotated'), CLUSTER_WAIT);
     await site.chain.release();
     assert.equal((await waitForAllocation(run, 0, 'complete')).TaskStates.runbook.Restarts, 0);
     await site.chain.assertPaidOnce();

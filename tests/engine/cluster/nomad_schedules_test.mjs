@@ -6,9 +6,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { STATE_KEY } from '../../support/postgres.mjs';
 import { isFormat2Release, scheduledPrograms } from '../../support/released.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { expectExit } from './manual_cluster.mjs';
-import { api, eventually, HOST, putVariable, taskPatch } from './nomad.mjs';
-import { runIn, SECRETS, Site } from './nomad_site.mjs';
+import { api, CLUSTER_WAIT, HOST, putVariable, taskPatch } from './nomad.mjs';
+import { SECRETS, Site } from './nomad_site.mjs';
+import { runIn } from './run_id.mjs';
 import { startWebhook } from './webhook.mjs';
 
 const DISTANT = '0 0 1 1 * 2099';
@@ -23,7 +25,7 @@ end)`;
 
 const json = async (project, ...args) => JSON.parse((await expectExit(project.runbook('schedule', ...args, '-o', 'json'), 0)).stdout);
 const children = async (job = 'runbook-') => (await api('GET', `jobs?prefix=${job}`)).filter(({ ParentID }) => ParentID);
-const idle = () => eventually('a job is still active', async () => (await api('GET', 'jobs')).every((job) => job.Periodic || job.Status === 'dead'));
+const idle = () => waitUntil(async () => (await api('GET', 'jobs')).every((job) => job.Periodic || job.Status === 'dead'), CLUSTER_WAIT);
 
 test('each of twenty ticks of three schedules runs once, or is listed with its reason', async (t) => {
   const settings = { secrets: { RUNBOOK_STATE_KEY: 'runbook/rotated/key' }, resources: { cpu: 100, memory: 256 } };
@@ -60,14 +62,14 @@ test('each of twenty ticks of three schedules runs once, or is listed with its r
   await sleep(4000);
   assert.equal((await children('runbook-report')).length, 1);
   await json(bob, 'resume', 'report');
-  await eventually('the schedule does not fire', async () => (await children('runbook-report')).length >= 4);
+  await waitUntil(async () => (await children('runbook-report')).length >= 4, CLUSTER_WAIT);
   await create('report');
   await idle();
 
   const before = bob.lines('done').length;
   bob.write('hold', '');
   await trigger('orders', 'users');
-  await eventually('no tick is executing', () => bob.lines('done').length > before);
+  await waitUntil(() => bob.lines('done').length > before, CLUSTER_WAIT);
   await site.database.restart('immediate');
   rmSync(bob.path('hold'));
   await idle();
@@ -115,8 +117,8 @@ test('the list and doctor explain a job with a wrong password', async (t) => {
   await site.exits(0, 'run', 'r.lua', '--on', 'prod', '--schedule', DISTANT, '--schedule-name', 'stale');
   const { triggered } = await json(site.alice, 'trigger', 'stale');
   t.after(() => api('DELETE', `job/${encodeURIComponent(triggered)}?purge=true`));
-  await eventually('the list does not show the error', async () =>
-    /no record of job.*RB5007.*password authentication failed/.test(await site.exits(0, 'schedule', 'list')));
+  await waitUntil(async () =>
+    /no record of job.*RB5007.*password authentication failed/.test(await site.exits(0, 'schedule', 'list')), CLUSTER_WAIT);
   assert.match(await site.exits(40, 'doctor', '--on', 'prod'), /the job has its current password/);
 });
 
@@ -134,7 +136,7 @@ test('a tick that overruns, or lacks the key, sends a notification', async (t) =
 
   bob.write('hold', '');
   await create('*/5 * * * * * *');
-  await eventually('no ticks are skipped', async () => bob.exists('done') && (await listed()).skipped >= 2);
+  await waitUntil(async () => bob.exists('done') && (await listed()).skipped >= 2, CLUSTER_WAIT);
   await site.exits(0, 'schedule', 'pause', 'hanging');
   assert.equal((await children('runbook-hanging')).length, 1);
   assert.match(await site.exits(0, 'runs', '--failed'), /hanging skipped: job \S+ was still running/);

@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { Guide } from './setup_guide.mjs';
 
 test('the guide leads from an empty database to a scheduled run on Nomad', { concurrency: 3 }, async (t) => {
-  const administrator = Object.fromEntries(Object.entries(process.env).filter(([name]) => name.startsWith('NOMAD_')));
+  const { NOMAD_ADDR, NOMAD_CACERT, NOMAD_CLIENT_CERT, NOMAD_CLIENT_KEY, NOMAD_TOKEN } = process.env;
+  const administrator = { NOMAD_ADDR, NOMAD_CACERT, NOMAD_CLIENT_CERT, NOMAD_CLIENT_KEY, NOMAD_TOKEN };
   const guide = await Guide.follow(t, 'Nomad', administrator);
   assert.match(await guide.user.sh('nomad acl token self'), /Type += client[^]*Policies += \[runbook-operators\]/);
 

@@ -4,8 +4,10 @@ import * as fs from 'node:fs';
 
 import { runbook } from '../../support/project.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
-import { eventually, HOST, OPERATOR, putVariable, taskPatch } from './nomad.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { CLUSTER_WAIT, HOST, OPERATOR, putVariable, taskPatch } from './nomad.mjs';
 import { PAYER_KEY, PAYMENTS, startChain } from './payments.mjs';
+import { runIn } from './run_id.mjs';
 
 export const SECRETS = { RUNBOOK_STATE_KEY: 'runbook/state_key', PAYER_KEY: 'runbook/payer/key' };
 export const DRIVERS = {
@@ -15,10 +17,6 @@ export const DRIVERS = {
 };
 
 await putVariable('runbook/payer', { key: PAYER_KEY });
-
-export function runIn(output) {
-  return /\b[0-9a-f]{4}-[a-z]+-[a-z]+\b/.exec(output)?.[0];
-}
 
 /** Runs runbook in a project, checks its exit code, and returns its output with line wrapping removed. */
 export async function exits(expected, project, ...args) {
@@ -66,18 +64,18 @@ export class Site {
   /** Waits until the output of `runbook status` matches. */
   async shows(run, pattern) {
     let output;
-    await eventually(() => `${pattern} is not in:\n${output}`, async () => {
+    await waitUntil(async () => {
       ({ output } = await this.alice.runbook('status', run));
       return pattern.test(output.replace(/\s+/g, ' '));
-    });
+    }, { ...CLUSTER_WAIT, describe: () => `${pattern} is not in:\n${output}` });
   }
 
   async reaches(run, state) {
     let stdout;
-    await eventually(() => `${run} is not ${state}: ${stdout}`, async () => {
+    await waitUntil(async () => {
       ({ stdout } = await this.alice.runbook('status', run, '--output', 'json'));
       return JSON.parse(stdout).state === state;
-    });
+    }, { ...CLUSTER_WAIT, describe: () => `${run} is not ${state}: ${stdout}` });
   }
 }
 

@@ -11,7 +11,6 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Project, top } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
@@ -50,7 +49,7 @@ class Chain {
   /** Waits until a payment has been sent, but not mined. */
   async waitForPayment(seconds = 180) {
     const isPending = async () => (await this.payments('pending')) > (await this.payments());
-    assert.ok(await waitUntil(() => sleep(100).then(isPending), seconds), 'no payment was sent');
+    await waitUntil(isPending, { seconds, every: 0.1, describe: () => 'no payment was sent' });
   }
 
   /** Mines the pending payments. A held run then advances to its next payment. */

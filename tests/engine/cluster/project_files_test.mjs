@@ -195,7 +195,7 @@ describe('project files on a cluster', () => {
       wait_until('release', { every = '50ms' }, function() return fs.exists(env 'HOME' .. '/release') end)
       effect('look', 'grep 2 count')`);
     const pod = team.job(run, 1)();
-    assert.ok(await waitUntil(async () => (await alice.runbook('status', run)).output.includes('release')));
+    await waitUntil(async () => (await alice.runbook('status', run)).output.includes('release'));
     process.kill(parseInt(fs.readFileSync(`/proc/${pod.child.pid}/task/${pod.child.pid}/children`, 'utf8')), 'SIGKILL');
     await pod.ended;
     team.node.write('release', '');

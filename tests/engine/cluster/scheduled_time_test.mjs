@@ -1,16 +1,15 @@
 // The times of schedules: the next one of a CronJob, and the one that a recipe reads. Needs no cluster.
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
 import { Project, top } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
 import { expectExit } from './manual_cluster.mjs';
 
-const SEED = process.env.RUNBOOK_SEED ?? '1';
-let draws = 0;
-const between = (low, high) => low + (createHash('sha256').update(`${SEED} ${draws++}`).digest().readUInt32BE() % (high - low + 1));
+const random = new Random(seed);
+const between = (low, high) => low + random.below(high - low + 1);
 const seconds = (text) => Date.parse(text) / 1000;
 
 /** Each case starts with the expression, the zone and the time. An unknown result is 0. */
@@ -60,7 +59,7 @@ test('the next time of a random expression is the first minute that matches', as
     const after = between(1.7e9, 2e9);
     return [fields.map(([text]) => text).join(' '), 'UTC', after, search(fields, after)];
   });
-  (await nextTimes(t, cases)).forEach((time, i) => assert.equal(time, cases[i][3], `seed ${SEED}: ${cases[i]}`));
+  (await nextTimes(t, cases)).forEach((time, i) => assert.equal(time, cases[i][3], `seed ${seed}: ${cases[i]}`));
 });
 
 test('the next time follows names, macros and clock changes, and is otherwise unknown', async (t) => {

@@ -23,10 +23,6 @@ const items = (team, ...args) => JSON.parse(team.kubectl('get', ...args, '-o', '
 const json = async (project, ...args) => JSON.parse((await expectExit(project.runbook(...args, '-o', 'json'), 0)).stdout);
 const listed = async (project, ...args) => (await json(project, 'schedule', 'list', ...args)).schedules;
 
-async function eventually(condition) {
-  return (await waitUntil(async () => (await condition()) || sleep(1000))) || assert.fail(`timed out: ${condition}`);
-}
-
 /** Executes the tick of 02:30 on a day of January 2030. */
 function tick(team, name, day) {
   const { metadata, spec } = items(team, 'cronjobs').find((job) => job.metadata.name.includes(name));
@@ -36,7 +32,7 @@ function tick(team, name, day) {
 /** Executes the pod that the controller has created for a Job. */
 async function execute(team, job) {
   const uid = team.kubectl('get', 'job', job, '-o', 'jsonpath={.metadata.uid}');
-  const { metadata, spec } = await eventually(() => items(team, 'pods', '-l', `controller-uid=${uid}`)[0]);
+  const { metadata, spec } = await waitUntil(() => items(team, 'pods', '-l', `controller-uid=${uid}`)[0], { every: 1 });
   for (const variable of spec.containers[0].env) {
     variable.value ??= metadata.labels[/'(.*)'/.exec(variable.valueFrom?.fieldRef?.fieldPath)?.[1]];
   }
@@ -46,7 +42,7 @@ async function execute(team, job) {
 /** Reports all pods as succeeded, as a kubelet would. */
 async function completeJobs(team) {
   for (const pod of team.names('pods')) team.kubectl('patch', 'pod', pod, '--subresource=status', '-p', '{"status":{"phase":"Succeeded"}}');
-  await eventually(() => items(team, 'jobs').every(({ status }) => status.completionTime));
+  await waitUntil(() => items(team, 'jobs').every(({ status }) => status.completionTime), { every: 1 });
 }
 
 test('schedules on Kubernetes', async (t) => {
@@ -90,7 +86,7 @@ test('schedules on Kubernetes', async (t) => {
     await expectExit(alice.runbook(...creation(NEVER)), 0);
     team.kubectl('patch', 'cronjob', team.names('cronjobs')[0], '-p', JSON.stringify({ spec: { schedule: '* * * * *' } }));
     await expectExit(alice.runbook('schedule', 'list'), 0, /schedule +\* \* \* \* \* \(UTC\)\nnext +\S+:00Z/);
-    const job = await eventually(() => team.names('jobs')[0]);
+    const job = await waitUntil(() => team.names('jobs')[0], { every: 1 });
     assert.equal((await listed(alice))[0].last.state, 'pending');
     await execute(team, job);
     const [{ last }] = await listed(alice);
@@ -119,10 +115,10 @@ test('schedules on Kubernetes', async (t) => {
     await expectExit(alice.runbook(...named('hasty', '--schedule-wait', '1s')), 0);
     for (const file of ['hold', 'broken-orders']) team.node.write(file, '');
     const first = tick(team, 'orders', 1);
-    await eventually(() => team.effects().length > 0);
+    await waitUntil(() => team.effects().length > 0, { every: 1 });
     const second = tick(team, 'users', 1);
     await expectExit(tick(team, 'hasty', 1), 12, /after a wait of 1/);
-    await eventually(async () => (await listed(alice, 'users'))[0].last?.state === 'queued');
+    await waitUntil(async () => (await listed(alice, 'users'))[0].last?.state === 'queued', { every: 1 });
     rmSync(team.node.path('hold'));
     await Promise.all([expectExit(first, 1), expectExit(second, 0)]);
 
@@ -184,7 +180,7 @@ test('schedules on Kubernetes', async (t) => {
     await execute(team, `runbook-${run}-2`);
     await completeJobs(team);
     await expectExit(alice.runbook('schedule', 'remove', 'gated'), 0);
-    await eventually(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0);
+    await waitUntil(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0, { every: 1 });
 
     await expectExit(bob.runbook('approve', run, 'go', '--if-head', 'x'), 2);
     assert.doesNotMatch((await expectExit(bob.runbook(...named('gated')), 0)).output, /state\.db/);
@@ -260,7 +256,7 @@ test('schedules on Kubernetes', async (t) => {
     const start = () => team.startPod(spec.jobTemplate.spec.template.spec, `${metadata.name}-${due - 2}`);
     team.node.write('hold', '');
     const first = start();
-    await eventually(async () => team.effects().length > 0 && (await listed(alice))[0].skipped > 0);
+    await waitUntil(async () => team.effects().length > 0 && (await listed(alice))[0].skipped > 0, { every: 1 });
     rmSync(team.node.path('hold'));
     await expectExit(first, 0, /warning: job .* was still running/);
     await expectExit(start(), 0);
@@ -352,7 +348,7 @@ test('schedules on Kubernetes', async (t) => {
       await expectExit(alice.runbook('schedule', 'list', 'r.lua'), 0, /command +runbook run r.lua/);
       await completeJobs(team);
       for (const name of ['r.lua', 'today']) await expectExit(alice.runbook('schedule', 'remove', name), 0);
-      await eventually(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0);
+      await waitUntil(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0, { every: 1 });
     });
   }
 

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { cache, Project, runbook, top } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
@@ -79,11 +78,9 @@ export class Guide {
   async waitForScheduledRun() {
     let last;
     await waitUntil(async () => {
-      await sleep(3000);
       [{ last }] = JSON.parse(await this.user.sh('runbook schedule list -o json')).schedules;
       return last?.state === 'ok';
-    }, 300);
-    assert.equal(last?.state, 'ok', JSON.stringify(last));
+    }, { seconds: 300, every: 3, describe: () => JSON.stringify(last) });
     assert.match(await this.user.sh(`runbook status ${last.run}`), /host\W+\w/);
   }
 
@@ -157,7 +154,7 @@ export class Guide {
       },
       'doctor can be interrupted': async (t) => {
         const doctor = this.variant(t, { resources: { cpu: 999999 } }).start(runbook, 'doctor', '--on', 'prod');
-        assert.ok(await waitUntil(() => /unschedulable|no node/.test(doctor.output)), doctor.output);
+        await waitUntil(() => /unschedulable|no node/.test(doctor.output), { process: doctor });
         doctor.child.kill('SIGINT');
         await expectExit(doctor, 1, /interrupted/);
       },

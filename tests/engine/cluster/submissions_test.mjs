@@ -18,7 +18,7 @@ describe('submissions', () => {
   async function follow(project, ...args) {
     const follower = project.start(runbook, ...args);
     project.defer(() => follower.child.kill());
-    await waitUntil(() => follower.hasEnded || /Submitted run|already executing/.test(follower.output));
+    await waitUntil(() => follower.hasEnded || /Submitted run|already executing/.test(follower.output), { process: follower });
     follower.run = /Submitted run (\S+)/.exec(follower.output)?.[1];
     return follower;
   }
@@ -83,9 +83,9 @@ describe('submissions', () => {
     async function stopDuring(name, number) {
       const { output } = await expectExit(alice.runbook('resume', run, '--detach'), 0);
       const pod = team.job(run, number)();
-      assert.ok(await waitUntil(() => team.effects().includes(name)), pod.output);
+      await waitUntil(() => team.effects().includes(name), { process: pod });
       const stop = alice.start(runbook, 'stop', run);
-      assert.ok(await waitUntil(() => /after the running steps/.test(stop.output)), stop.output);
+      await waitUntil(() => /after the running steps/.test(stop.output), { process: stop });
       return { output, pod, stop };
     }
     const first = await stopDuring('a', 2);
@@ -249,14 +249,14 @@ describe('submissions', () => {
     const follower = await follow(alice, 'resume', '--rerun', 'a');
     for (const stop of [(pod) => process.kill(engineOf(pod), 'SIGKILL'), (pod) => pod.child.kill()]) {
       const pod = team.job(run, 2)();
-      await waitUntil(() => /waiting +release/.test(pod.output));
+      await waitUntil(() => /waiting +release/.test(pod.output), { process: pod });
       stop(pod);
       await expectExit(pod, 50);
       assert.equal((await alice.status(run)).state, 'submitted');
     }
     await expectExit(alice.runbook('resume', '--rerun', 'a', '--detach'), 0);
     const pod = team.job(run, 3)();
-    await waitUntil(() => /waiting +release/.test(pod.output));
+    await waitUntil(() => /waiting +release/.test(pod.output), { process: pod });
     follower.child.kill('SIGINT');
     await expectExit(follower, 130, /continues on prod/);
     const again = await follow(alice, 'resume');
@@ -272,7 +272,7 @@ describe('submissions', () => {
     const alice = await team.checkout(`step('make', function() require('process').run { 'sh', '-c', '${script}', creates = 'made' } end)`, { env: lease });
     const run = await alice.submit();
     const pod = team.job(run, 1)();
-    await waitUntil(() => team.node.read('pid'));
+    await waitUntil(() => team.node.read('pid'), { process: pod });
     const engine = engineOf(pod);
     const children = fs.readFileSync(`/proc/${engine}/task/${engine}/children`, 'utf8').trim();
     await team.node.sh(`kill -STOP ${engine} ${children}; kill -KILL ${children} ${engine}`);
