@@ -3,12 +3,11 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
 import { runbook } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
 import { JOB, PruneProject } from './prune_project.mjs';
 
 const RUNS = Number(process.env.PRUNE_RUNS ?? 150);
 const KEEP = 5;
-let seed = Number(process.env.RUNBOOK_SEED ?? 1);
-const random = (limit) => 1 + ((seed = (seed * 48271) % 2147483647) % limit);
 
 // The first result lists the runs, and whether each has all its events; the others must never change.
 const CHECKS = [
@@ -57,11 +56,12 @@ async function pruneUntil(project, call, n) {
 test(`a prune of ${RUNS} runs is killed again and again, and the last one finishes`, async (t) => {
   const { project, assertWhole, assertPruned } = await filled(t, RUNS);
   const calls = [['pwrite64', RUNS / 5], ['unlinkat', RUNS / 2], ['fdatasync', 2 + RUNS / 250], ['ftruncate', RUNS / 4]];
+  const random = new Random(seed, 'rounds');
   const left = [];
   await project.sh('cp -a .runbook original');
   for (let round = 0; round < 12; round++) {
     const [call, limit] = calls[round % calls.length];
-    const n = random(Math.ceil(limit));
+    const n = 1 + random.below(Math.ceil(limit));
     if (await pruneUntil(project, call, n)) {
       left.push(assertWhole(`after a kill at ${call} ${n}`));
     } else {
@@ -81,7 +81,8 @@ test('a kill at any sync or truncation, or at seeded writes, is finished by the 
   await project.sh('cp -a .runbook original');
   let kills = 0;
   for (const [call, stride] of [['fdatasync', 1], ['ftruncate', 1], ['unlinkat', 4], ['pwrite64', process.env.PRUNE_RUNS ? 6 : 50]]) {
-    for (let n = random(stride); ; n += random(stride)) {
+    const random = new Random(seed, call);
+    for (let n = 1 + random.below(stride); ; n += 1 + random.below(stride)) {
       await project.sh('rm -r .runbook; cp -a original .runbook');
       if (!(await pruneUntil(project, call, n))) break;
       kills++;

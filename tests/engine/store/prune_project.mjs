@@ -1,5 +1,4 @@
 // A project for the tests of `runbook prune`, with direct access to its database.
-import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { Project } from '../../support/project.mjs';
@@ -19,12 +18,6 @@ step('work', { undo = function() end }, function()
 end)`;
 
 export class PruneProject extends Project {
-  async exits(code, ...args) {
-    const ran = await this.runbook(...args);
-    assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
-    return ran.output;
-  }
-
   /** Starts a run, and returns its ID. */
   async run(code, ...args) {
     return (await this.exits(code, 'run', ...args)).match(/run=([\w-]+)/)[1];
@@ -40,11 +33,11 @@ export class PruneProject extends Project {
   /** Returns the rows of each query. */
   query(...queries) {
     const argv = ['-c', QUERY, this.path('.runbook/state.db'), ...queries];
-    return JSON.parse(execFileSync('python3', argv, { maxBuffer: 1 << 28 }));
+    return JSON.parse(execFileSync('python3', argv, { env: this.env, maxBuffer: 1 << 28 }));
   }
 
   execute(input) {
-    execFileSync('python3', ['-c', SCRIPT, this.path('.runbook/state.db')], { input, stdio: 'pipe' });
+    execFileSync('python3', ['-c', SCRIPT, this.path('.runbook/state.db')], { env: this.env, input, stdio: 'pipe' });
   }
 
   directories() {

@@ -66,9 +66,9 @@ test('keeps unfinished runs, what unblocks their recipe, open calls and live ser
   const [cancelled, superseding] = [await project.run(10, 'wait.lua', '--fresh'), await project.run(10, 'wait.lua', '--fresh')];
   for (const run of [cancelled, superseding]) await project.exits(0, 'cancel', run);
 
-  project.write('kill.lua', "step('call', function() require('process').run { 'sh', '-c', 'touch begun; sleep 30' } end)");
+  project.write('kill.lua', "step('call', function() require('process').run { 'sh', '-c', 'touch begun; while [ -e begun ]; do sleep 0.05; done' } end)");
   const killed = project.start(runbook, 'run', 'kill.lua');
-  await waitUntil(() => project.exists('begun'));
+  await waitUntil(() => project.exists('begun'), { process: killed });
   killed.child.kill('SIGKILL');
   const open = (await killed.ended).output.match(/run=([\w-]+)/)[1];
   await project.exits(0, 'cancel', open);
@@ -115,7 +115,7 @@ test('does not compact while a run is executing; the next prune does', async (t)
   require('process').run { 'sh', '-c', 'touch begun; until [ -e go ]; do sleep 0.05; done' }
 end)`);
   const slow = project.start(runbook, 'run', 'slow.lua');
-  await waitUntil(() => project.exists('begun'));
+  await waitUntil(() => project.exists('begun'), { process: slow });
   const result = await project.prune('--keep', '1');
   project.write('go', '');
   assert.equal((await slow.ended).code, 0);
@@ -129,12 +129,20 @@ test('a run that starts during compaction waits for it, and succeeds', async (t)
   project.copyRun(first, 60);
   const size = () => fs.statSync(project.path('.runbook/state.db')).size;
   const before = size();
-  // Only the final checkpoint truncates the database. It is delayed, and holds the write lock meanwhile.
-  const delay = ['-P', project.path('.runbook/state.db'), '-e', 'trace=ftruncate', '-e', 'inject=ftruncate:delay_enter=2s:when=1'];
-  const prune = project.start('strace', ...delay, runbook, 'prune', '--keep', '1');
-  await waitUntil(() => prune.output.includes('ftruncate(') || prune.hasEnded);
-  assert.equal(size(), before);
-  await project.run(0, 'job.lua', '-p', 'tag=old');
+  // Only the final checkpoint truncates the database. strace holds it there, with the write lock, until strace is killed.
+  const hold = ['-P', project.path('.runbook/state.db'), '-e', 'trace=ftruncate', '-e', 'inject=ftruncate:delay_enter=600s:when=1'];
+  const prune = project.start('strace', '--daemonize', ...hold, runbook, 'prune', '--keep', '1');
+  await waitUntil(() => prune.output.includes('ftruncate('), { process: prune });
+  const [, tracer] = /^TracerPid:\s+([1-9]\d*)/m.exec(fs.readFileSync(`/proc/${prune.child.pid}/status`, 'utf8'));
+  const blocked = project.start('strace', '--failed-only', '-e', 'trace=fcntl', runbook, 'run', 'job.lua', '-p', 'tag=old');
+  try {
+    // Byte 120 of the WAL index is SQLite's write lock.
+    await waitUntil(() => /F_WRLCK.*l_start=120,.*EAGAIN/.test(blocked.output), { process: blocked });
+    assert.equal(size(), before);
+  } finally {
+    process.kill(Number(tracer), 'SIGKILL');
+  }
+  assert.equal((await blocked.ended).code, 0, blocked.output);
   assert.equal((await prune.ended).code, 0);
   assert.ok(size() < before && project.storeContains('CONTENT-old'));
   await project.exits(0, 'doctor');

@@ -34,11 +34,11 @@ function checkout(t, role, recipe, env = {}) {
 async function startLive(project) {
   const driver = project.start(runbook, 'run', 'r.lua', '--output', 'json');
   project.defer(() => (project.write('go', ''), driver.ended));
-  const event = await waitUntil(() => driver.hasEnded || /^.*"gate.opened".*\n/m.exec(driver.stdout)?.[0], 30);
-  assert.ok(event && !driver.hasEnded, driver.output);
+  const event = await waitUntil(() => /^.*"gate.opened".*\n/m.exec(driver.stdout)?.[0], { seconds: 30, process: driver });
+  assert.ok(!driver.hasEnded, driver.output);
   const run = await newestRun(db, project);
   const step = JSON.parse(event).step;
-  assert.ok(await waitUntil(async () => (await project.runbook('show', run, step)).output.includes('asked'), 10));
+  await waitUntil(async () => (await project.runbook('show', run, step)).output.includes('asked'), { seconds: 10 });
   return { driver, run, step };
 }
 

@@ -54,7 +54,7 @@ export class Ledger {
   /** Returns a new side effect of a random kind. */
   plan(random) {
     const number = this.effects.length + 1;
-    const effect = { name: `effect-${number}`, kind: random.pick(KINDS), address: `0x37${String(number).padStart(38, '0')}` };
+    const effect = { name: `effect-${number}`, kind: random.pick(...KINDS), address: `0x37${String(number).padStart(38, '0')}` };
     this.effects.push(effect);
     return effect;
   }

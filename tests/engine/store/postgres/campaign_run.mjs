@@ -34,7 +34,7 @@ export class CampaignRun {
     this.#campaign = campaign;
     this.#random = random;
     this.#effects = Array.from({ length: EFFECTS }, () => campaign.ledger.plan(random));
-    const parameters = { name, effects: JSON.stringify(this.#effects), jobs: random.pick([1, 1, 3]) };
+    const parameters = { name, effects: JSON.stringify(this.#effects), jobs: random.pick(1, 1, 3) };
     this.#parameters = Object.entries(parameters).flatMap(([key, value]) => ['-p', `${key}=${value}`]);
   }
 
@@ -53,7 +53,7 @@ export class CampaignRun {
       const mayLeave = () => !invocation.args.includes('--host-gone') || hasEvent(invocation, 'session.started');
       await this.#wait(() => invocation.hasEnded || (!isHealthy(invocation.host) && mayLeave()));
       if (!invocation.hasEnded) {
-        await sleep(this.#random.between(0, 1000));
+        await sleep(this.#random.below(1000));
         continue;
       }
       await this.#check(invocation);
@@ -90,23 +90,23 @@ export class CampaignRun {
   }
 
   async #wait(condition) {
-    const isMet = await waitUntil(() => this.#campaign.hasFailed || condition(), MOST_IDLE_SECONDS);
+    const describe = () => `${this.name} is stuck:\n${this.invocations.filter(({ hasEnded }) => !hasEnded).join('\n')}`;
+    await waitUntil(() => this.#campaign.hasFailed || condition(), { seconds: MOST_IDLE_SECONDS, describe });
     assert.ok(!this.#campaign.hasFailed, 'another part of the campaign has failed');
-    assert.ok(isMet, `${this.name} is stuck:\n${this.invocations.filter(({ hasEnded }) => !hasEnded).join('\n')}`);
   }
 
   async #start() {
     this.id ??= this.invocations.flatMap(({ events }) => events).find(({ run }) => run)?.run;
     const command = this.id ? ['resume', this.id] : ['run', 'campaign.lua', '--once-for', this.name, ...this.#parameters];
     const previous = this.invocations.at(-1);
-    const isHostGone = this.id && diedWithHost(previous) && !this.#canAct() && this.#random.chance(0.6);
+    const isHostGone = this.id && diedWithHost(previous) && !this.#canAct() && this.#random.fraction() < 0.6;
     if (isHostGone) this.#campaign.count('operator', '--host-gone');
     if (this.invocations.some(({ hasEnded }) => !hasEnded)) this.#campaign.count('operator', 'resume while an earlier engine is alive');
     await this.#wait(() => this.#campaign.hosts.some(isHealthy));
-    const host = this.#random.pick(this.#campaign.hosts.filter(isHealthy));
+    const host = this.#random.pick(...this.#campaign.hosts.filter(isHealthy));
     // No step reads the files of earlier steps.
     const options = ['--no-input', '--output', 'json', '--accept-files', ...(isHostGone ? ['--host-gone'] : [])];
-    const invocation = host.start([...command, ...options], { checkout: this.#random.pick([1, 2]) });
+    const invocation = host.start([...command, ...options], { checkout: this.#random.pick(1, 2) });
     this.invocations.push(invocation);
     return invocation;
   }

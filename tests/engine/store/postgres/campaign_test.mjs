@@ -1,14 +1,14 @@
 // Eight runs at a time make payments from one key and once calls, on several hosts, under random faults.
 //
 // CAMPAIGN_FAULTS: the number of faults (default: 100, scaled by RUNBOOK_SHARE). RUNBOOK_SEED: selects the side
-// effects, faults and hosts (default: random). The timing of processes is not reproducible.
+// effects, faults and hosts. The timing of processes is not reproducible.
 // CAMPAIGN_LOG: a file that gets the output of every process.
 import assert from 'node:assert/strict';
-import { createHash, randomInt } from 'node:crypto';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { Random, seed } from '../../../support/random.mjs';
 import { waitUntil } from '../../../support/wait.mjs';
 import { Ledger } from './campaign_ledger.mjs';
 import { CampaignRun, hasOpenCall, isHealthy } from './campaign_run.mjs';
@@ -17,7 +17,6 @@ import { ADDRESS, isolate, Site, startDatabase } from './hosts.mjs';
 isolate();
 
 const FAULTS = Number(process.env.CAMPAIGN_FAULTS ?? Math.max(20, Number(process.env.RUNBOOK_SHARE ?? 100)));
-const SEED = process.env.RUNBOOK_SEED ?? String(randomInt(1e9));
 const PROCESSES = 8;
 const HOSTS = 6;
 const MOST_UNHEALTHY_HOSTS = 3;
@@ -29,27 +28,6 @@ const EVENT = { sessionStarted: 2, callBegun: 12 };
 const RUN_OK = 7;
 
 const source = (name) => fs.readFileSync(new URL(name, import.meta.url), 'utf8');
-
-class Random {
-  #name;
-  #draws = 0;
-
-  constructor(name) {
-    this.#name = name;
-  }
-
-  between(low, high) {
-    return low + (high - low) * createHash('sha256').update(`${SEED} ${this.#name} ${this.#draws++}`).digest().readUInt32BE() / 2 ** 32;
-  }
-
-  chance(probability) {
-    return this.between(0, 1) < probability;
-  }
-
-  pick(items) {
-    return items[Math.floor(this.between(0, items.length))];
-  }
-}
 
 /** `inject` gets the invocation that owns a live run. It calls `hit` if the fault has happened, and repairs it. */
 const FAULT_KINDS = {
@@ -75,7 +53,7 @@ const FAULT_KINDS = {
     async inject({ victim: { host }, hit, random }) {
       host.freeze();
       hit();
-      await sleep(DEADLINE + random.between(50, 1500));
+      await sleep(DEADLINE + 50 + random.below(1450));
       await host.thaw();
     },
   },
@@ -83,16 +61,16 @@ const FAULT_KINDS = {
     weight: 14,
     disablesHost: true,
     async inject({ victim: { host }, hit, random }) {
-      host.partition(random.pick([[ADDRESS.database], [ADDRESS.database, ADDRESS.chain]]));
+      host.partition(random.pick([ADDRESS.database], [ADDRESS.database, ADDRESS.chain]));
       hit();
-      await sleep(random.between(300, DEADLINE + 1000));
+      await sleep(300 + random.below(DEADLINE + 700));
       host.heal();
     },
   },
   'commit acknowledgement lost': {
     weight: 26,
     inject({ victim: { host }, hit, random, campaign }) {
-      const write = random.chance(0.6) ? 'append' : random.pick(OTHER_WRITES);
+      const write = random.fraction() < 0.6 ? 'append' : random.pick(...OTHER_WRITES);
       // This stays armed until the host makes such a write, so it is not awaited.
       campaign.proxies.get(host).dropAcknowledgement(new RegExp(`runbook\\.${write}\\(`))
         .then(() => campaign.owners().some((owner) => owner.host === host) && hit());
@@ -174,7 +152,7 @@ class Campaign {
   async #executeRuns() {
     while (!this.#isOver) {
       const name = `run-${this.runs.length + 1}`;
-      const run = new CampaignRun(this, name, new Random(name));
+      const run = new CampaignRun(this, name, new Random(seed, name));
       this.runs.push(run);
       this.#active.add(run);
       await run.finish();
@@ -183,18 +161,19 @@ class Campaign {
   }
 
   async #injectFaults() {
-    const random = new Random('faults');
+    const random = new Random(seed, 'faults');
     const kinds = Object.entries(FAULT_KINDS).flatMap(([name, { weight }]) => Array(weight).fill(name));
     const injections = [];
     while (!this.#isOver) {
-      await sleep(random.between(0, 400));
-      assert.ok(await waitUntil(() => this.#isOver || this.owners().length > 0), 'no run is executing steps');
-      const name = random.pick(kinds);
+      await sleep(random.below(400));
+      await waitUntil(() => this.#isOver || this.owners().length > 0, { describe: () => 'no run is executing steps' });
+      const name = random.pick(...kinds);
       // Without this, most faults would hit runs that only wait for their turn to pay.
       const inCall = () => this.owners().filter(hasOpenCall);
-      const prefersCall = random.chance(0.85);
-      if (prefersCall) await waitUntil(() => inCall().length > 0, 1);
-      const victim = random.pick(prefersCall && inCall().length > 0 ? inCall() : this.owners());
+      const prefersCall = random.fraction() < 0.85;
+      const giveUpAt = performance.now() + 1000;
+      if (prefersCall) await waitUntil(() => inCall().length > 0 || performance.now() > giveUpAt);
+      const victim = random.pick(...(prefersCall && inCall().length > 0 ? inCall() : this.owners()));
       const isCrowded = this.hosts.filter((host) => !isHealthy(host)).length >= MOST_UNHEALTHY_HOSTS;
       if (this.#isOver || !victim || (FAULT_KINDS[name].disablesHost && isCrowded)) continue;
       const hit = () => {
@@ -202,7 +181,7 @@ class Campaign {
         this.#faults++;
         this.count('faults', name);
       };
-      const fault = { victim, hit, campaign: this, random: new Random(`fault ${injections.length}`) };
+      const fault = { victim, hit, campaign: this, random: new Random(seed, 'fault', injections.length) };
       injections.push(this.#watch((async () => FAULT_KINDS[name].inject(fault))()));
     }
     await Promise.all(injections);
@@ -213,7 +192,7 @@ class Campaign {
   }
 }
 
-test(`${FAULTS} faults, RUNBOOK_SEED=${SEED}`, async (t) => {
+test(`${FAULTS} faults, RUNBOOK_SEED=${seed}`, async (t) => {
   const campaign = new Campaign();
   await campaign.start(t);
   const { ledger, runs, desk } = campaign;

@@ -31,18 +31,12 @@ function team(t, ...roles) {
   });
 }
 
-async function expectExit(exit, checkout, ...command) {
-  const { code, output } = await checkout.runbook(...command);
-  assert.equal(code, exit, `${command.join(' ')}\n${output}`);
-  return output;
-}
-
 const runsOf = async (checkout) => JSON.parse((await checkout.runbook('runs', '-o', 'json')).stdout);
 const statesOf = async (checkout) => (await runsOf(checkout)).map((run) => run.state);
 
 /** Starts a run that ends with `exit`, and returns its ID. */
 async function startRun(exit, checkout, ...args) {
-  await expectExit(exit, checkout, 'run', ...args);
+  await checkout.exits(exit, 'run', ...args);
   return (await runsOf(checkout))[0].run;
 }
 
@@ -50,7 +44,7 @@ async function startRun(exit, checkout, ...args) {
 async function startSleeper(checkout, ...args) {
   const sleeper = checkout.start(runbook, 'run', 'sleeps.lua', ...args);
   checkout.defer(() => sleeper.child.kill() && sleeper.ended);
-  assert.ok(await waitUntil(() => /waiting/.test(sleeper.output), 30), sleeper.output);
+  await waitUntil(() => /waiting/.test(sleeper.output), { seconds: 30, process: sleeper });
   return [sleeper, (await runsOf(checkout))[0].run];
 }
 
@@ -58,7 +52,7 @@ async function startSleeper(checkout, ...args) {
 async function crash(observer, started) {
   started.child.kill('SIGKILL');
   await started.ended;
-  assert.ok(await waitUntil(async () => (await statesOf(observer))[0] === 'interrupted', 30));
+  await waitUntil(async () => (await statesOf(observer))[0] === 'interrupted', { seconds: 30 });
 }
 
 test('a recipe with a lock excludes only runs with the same lock', async (t) => {
@@ -67,57 +61,57 @@ test('a recipe with a lock excludes only runs with the same lock', async (t) => 
   await startRun(10, bob, 'locked.lua', '-p', 'env=test');
   await startRun(10, alice, 'locked.lua', '-p', 'env=dev');
   for (const options of [[], ['--fresh'], ['--continue']]) {
-    const output = await expectExit(12, bob, 'run', 'locked.lua', '-p', 'env=prod', ...options);
+    const output = await bob.exits(12, 'run', 'locked.lua', '-p', 'env=prod', ...options);
     assert.match(output, new RegExp(`run ${prod} \\(started by \\S+ as alice\\) holds the lock "prod"`));
   }
-  assert.doesNotMatch(await expectExit(0, bob, 'plan', 'locked.lua', '-p', 'env=other'), /would block/);
-  await expectExit(0, alice, 'run', 'locked.lua', '-p', 'env=prod', '--continue', '--approve', 'go');
+  assert.doesNotMatch(await bob.exits(0, 'plan', 'locked.lua', '-p', 'env=other'), /would block/);
+  await alice.exits(0, 'run', 'locked.lua', '-p', 'env=prod', '--continue', '--approve', 'go');
   assert.deepEqual(await statesOf(bob), ['waiting', 'waiting', 'ok']);
-  await expectExit(0, alice, 'run', 'locked.lua', '--continue', '--approve', 'go');
+  await alice.exits(0, 'run', 'locked.lua', '--continue', '--approve', 'go');
   assert.deepEqual(await statesOf(bob), ['ok', 'waiting', 'ok']);
 });
 
 test('a lock that contains a project path is the same lock in every checkout', async (t) => {
   const [alice, bob, carol] = team(t, 'alice', 'bob', 'carol');
   const run = await startRun(10, alice, 'folder.lua');
-  assert.match(await expectExit(12, bob, 'run', 'folder.lua'), /holds the lock "\.\/data"/);
-  await expectExit(12, bob, 'run', 'folder.lua', '-p', `dir=${alice.path('data')}`);
-  await expectExit(10, bob, 'run', 'folder.lua', '-p', 'dir=other');
-  await expectExit(10, carol, 'resume', run);
+  assert.match(await bob.exits(12, 'run', 'folder.lua'), /holds the lock "\.\/data"/);
+  await bob.exits(12, 'run', 'folder.lua', '-p', `dir=${alice.path('data')}`);
+  await bob.exits(10, 'run', 'folder.lua', '-p', 'dir=other');
+  await carol.exits(10, 'resume', run);
   bob.write('parent.lua', "run_recipe 'folder.lua'");
-  assert.match(await expectExit(12, bob, 'run', 'parent.lua'), /holds the lock "\.\/data"/);
-  await expectExit(0, alice, 'resume', run, '--approve', 'go');
-  await expectExit(10, bob, 'resume', 'parent');
-  await expectExit(12, alice, 'run', 'folder.lua');
+  assert.match(await bob.exits(12, 'run', 'parent.lua'), /holds the lock "\.\/data"/);
+  await alice.exits(0, 'resume', run, '--approve', 'go');
+  await bob.exits(10, 'resume', 'parent');
+  await alice.exits(12, 'run', 'folder.lua');
 });
 
 test('a lock with a project path also excludes after a store move, and after --paths old', async (t) => {
   const [alice, bob, carol] = team(t, 'alice', 'bob', 'carol');
-  await expectExit(10, alice, 'run', 'folder.lua', '--state', '.runbook');
-  await expectExit(0, alice, 'store', 'move');
-  await expectExit(12, carol, 'run', 'folder.lua');
-  await expectExit(0, alice, 'resume', '--approve', 'go');
+  await alice.exits(10, 'run', 'folder.lua', '--state', '.runbook');
+  await alice.exits(0, 'store', 'move');
+  await carol.exits(12, 'run', 'folder.lua');
+  await alice.exits(0, 'resume', '--approve', 'go');
   for (const checkout of [alice, bob]) checkout.write('parent.lua', "gate 'first' run_recipe 'folder.lua'");
-  await expectExit(10, bob, 'resume', await startRun(10, alice, 'parent.lua'), '--paths', 'old', '--approve', 'first');
-  await expectExit(12, carol, 'run', 'folder.lua');
+  await bob.exits(10, 'resume', await startRun(10, alice, 'parent.lua'), '--paths', 'old', '--approve', 'first');
+  await carol.exits(12, 'run', 'folder.lua');
 });
 
 test('a run that is chosen by default is never a colleague\'s', async (t) => {
   const [alice, bob] = team(t, 'alice', 'bob');
   const failed = await startRun(1, alice, 'fails.lua');
-  assert.match(await expectExit(2, bob, 'resume'), new RegExp(`runbook resume ${failed}  # fails.lua, started by`));
+  assert.match(await bob.exits(2, 'resume'), new RegExp(`runbook resume ${failed}  # fails.lua, started by`));
   for (const command of [['resume', '@last'], ['resume', '@failed'], ['resume', 'fails'], ['status', '@last'],
     ['cancel', '@last'], ['cancel', 'fails'], ['undo', '@failed'], ['skip', 'fails', 'try', '--reason', 'test'],
     ['rewind', 'fails', '--to', 'try']]) {
-    assert.match(await expectExit(2, bob, ...command), new RegExp(`you have no [^]*runbook status ${failed}`));
+    assert.match(await bob.exits(2, ...command), new RegExp(`you have no [^]*runbook status ${failed}`));
   }
-  assert.match(await expectExit(0, bob, 'status'), new RegExp(failed));
+  assert.match(await bob.exits(0, 'status'), new RegExp(failed));
   const hello = await startRun(0, bob, 'hello.lua');
   await startRun(10, alice, 'gate.lua');
-  assert.match(await expectExit(0, bob, 'status'), new RegExp(hello));
-  assert.match(await expectExit(0, bob, 'resume'), new RegExp(`runbook resume ${failed}[^]*Nothing left to do: run ${hello}`));
-  assert.match(await expectExit(1, bob, 'resume', failed), /Resuming run \S+ \(started by/);
-  assert.match(await expectExit(0, alice, 'status', '@failed'), new RegExp(failed));
+  assert.match(await bob.exits(0, 'status'), new RegExp(hello));
+  assert.match(await bob.exits(0, 'resume'), new RegExp(`runbook resume ${failed}[^]*Nothing left to do: run ${hello}`));
+  assert.match(await bob.exits(1, 'resume', failed), /Resuming run \S+ \(started by/);
+  assert.match(await alice.exits(0, 'status', '@failed'), new RegExp(failed));
 });
 
 test('runs shows who started each run', async (t) => {
@@ -125,25 +119,25 @@ test('runs shows who started each run', async (t) => {
   await startRun(0, alice, 'hello.lua');
   const [{ started_by: starter }] = await runsOf(bob);
   assert.match(starter, /\S+@\S+/);
-  assert.ok((await expectExit(0, bob, 'runs')).endsWith(`hello.lua  by ${starter}\n`));
+  assert.ok((await bob.exits(0, 'runs')).endsWith(`hello.lua  by ${starter}\n`));
 });
 
 test('--continue resumes the caller\'s run from another checkout, but not a colleague\'s', async (t) => {
   const [alice, again, bob] = team(t, 'alice', 'alice', 'bob');
   const run = await startRun(10, alice, 'gate.lua');
-  const output = await expectExit(12, bob, 'run', 'gate.lua', '--continue', '--approve', 'go');
+  const output = await bob.exits(12, 'run', 'gate.lua', '--continue', '--approve', 'go');
   assert.match(output, new RegExp(`${run} \\(started by [^]*--fresh`));
-  await expectExit(0, again, 'run', 'gate.lua', '--continue', '--approve', 'go');
+  await again.exits(0, 'run', 'gate.lua', '--continue', '--approve', 'go');
   await startRun(10, alice, 'folder.lua');
-  await expectExit(0, again, 'run', 'folder.lua', '--continue', '--approve', 'go');
+  await again.exits(0, 'run', 'folder.lua', '--continue', '--approve', 'go');
   assert.deepEqual(await statesOf(bob), ['ok', 'ok']);
 });
 
 test('a value of --once-for has one run, whoever asks and wherever', async (t) => {
   const [alice, bob, carol] = team(t, 'alice', 'bob', 'carol');
   const run = await startRun(10, alice, 'gate.lua', '--once-for', 'monday');
-  await expectExit(0, bob, 'run', 'gate.lua', '--once-for', 'monday', '--approve', 'go');
-  assert.match(await expectExit(0, carol, 'run', 'gate.lua', '--once-for', 'monday'), new RegExp(`Nothing to do: run ${run}`));
+  await bob.exits(0, 'run', 'gate.lua', '--once-for', 'monday', '--approve', 'go');
+  assert.match(await carol.exits(0, 'run', 'gate.lua', '--once-for', 'monday'), new RegExp(`Nothing to do: run ${run}`));
   await Promise.all([alice, bob, carol].map((one) => one.runbook('run', 'hello.lua', '--once-for', 'monday')));
   assert.deepEqual(await statesOf(bob), ['ok', 'ok']);
 });
@@ -166,15 +160,15 @@ test('a colleague neither cancels a crashed --cancel-on-failure run, nor reports
   const options = ['--cancel-on-failure', '--profile', 'prod'];
   const [sleeper, run] = await startSleeper(alice, ...options);
   await crash(bob, sleeper);
-  await expectExit(12, bob, 'run', 'sleeps.lua', ...options);
-  await expectExit(12, carol, 'run', 'sleeps.lua', '--continue', ...options);
+  await bob.exits(12, 'run', 'sleeps.lua', ...options);
+  await carol.exits(12, 'run', 'sleeps.lua', '--continue', ...options);
   assert.deepEqual(await statesOf(bob), ['interrupted']);
-  assert.match(await expectExit(124, alice, 'run', 'sleeps.lua', '--profile', 'prod', '--timeout', '300ms'), new RegExp(`Cancelling run ${run}`));
+  assert.match(await alice.exits(124, 'run', 'sleeps.lua', '--profile', 'prod', '--timeout', '300ms'), new RegExp(`Cancelling run ${run}`));
   assert.equal(alice.read('alerts').match(/"event":"crashed"/g).length, 1);
 
   const records = `SELECT count(*) FROM runbook.lease WHERE position('notified:${run}' IN name) = 1`;
   assert.equal(await db.sql(records), '1');
-  await expectExit(0, alice, 'prune', '--keep', '0', '--yes');
+  await alice.exits(0, 'prune', '--keep', '0', '--yes');
   assert.equal(await db.sql(records), '0');
 });
 
@@ -183,7 +177,7 @@ test('messages name the host of a remote process, not its pid', async (t) => {
   const [sleeper, run] = await startSleeper(alice);
   await db.sql(`UPDATE runbook.run_lease SET host = 'far-away', boot = 'other' WHERE run = '${run}'`);
   for (const [exit, ...command] of [[0, 'status', run], [12, 'run', 'sleeps.lua'], [20, 'resume', run, '--dry-run'], [20, 'undo', run]]) {
-    const output = await expectExit(exit, bob, ...command);
+    const output = await bob.exits(exit, ...command);
     assert.match(output, /a process on far-away/);
     assert.doesNotMatch(output, new RegExp(`pid ${sleeper.child.pid}`));
   }
@@ -202,7 +196,7 @@ test('--fresh replaces the caller\'s open payment, and warns about a colleague\'
   const payUntil = async (checkout, condition) => {
     const paying = checkout.start(runbook, 'run', 'pay.lua', '--fresh');
     checkout.defer(() => paying.child.kill('SIGKILL') && paying.ended);
-    assert.ok(await waitUntil(() => condition(paying.output), 30), paying.output);
+    await waitUntil(() => condition(paying.output), { seconds: 30, process: paying });
     await crash(carol, paying);
     return paying.output;
   };
@@ -223,28 +217,28 @@ test('a run without steps keeps its lock while its owner may still renew the lea
   alice.defer(() => slow.child.kill('SIGKILL') && slow.ended);
   const leases = `SELECT count(*) FROM runbook.run r JOIN runbook.run_lease l ON l.run = r.id WHERE lock = 'prod'
     AND r.name = 'slow' AND head > 0 AND expires`;
-  assert.ok(await waitUntil(async () => (await db.sql(`${leases} > now()`)) === '1', 30), slow.output);
+  await waitUntil(async () => (await db.sql(`${leases} > now()`)) === '1', { seconds: 30, process: slow });
   slow.child.kill('SIGSTOP');
-  assert.ok(await waitUntil(async () => (await db.sql(`${leases} < now()`)) === '1', 30));
-  assert.match(await expectExit(12, bob, 'run', 'locked.lua', '-p', 'env=prod'), /holds the lock "prod"/);
+  await waitUntil(async () => (await db.sql(`${leases} < now()`)) === '1', { seconds: 30 });
+  assert.match(await bob.exits(12, 'run', 'locked.lua', '-p', 'env=prod'), /holds the lock "prod"/);
   await db.sql('UPDATE runbook.run_lease SET stop_by = now()');
   await startRun(10, bob, 'locked.lua', '-p', 'env=prod');
 });
 
 test('local runs that have not been moved are not repeated, and CI needs no warning', async (t) => {
   const [alice] = team(t, 'alice');
-  await expectExit(10, alice, 'run', 'gate.lua', '--state', '.runbook');
-  await expectExit(0, alice, 'run', 'hello.lua', '--state', '.runbook', '--once-for', 'monday');
+  await alice.exits(10, 'run', 'gate.lua', '--state', '.runbook');
+  await alice.exits(0, 'run', 'hello.lua', '--state', '.runbook', '--once-for', 'monday');
   alice.env.CI = 'true';
-  assert.match(await expectExit(0, alice, 'run', 'hello.lua'), /^note: project \S+ has no runs at/);
-  assert.doesNotMatch(await expectExit(1, alice, 'run', 'fails.lua'), /warning|note: project/);
-  assert.match(await expectExit(12, alice, 'run', 'hello.lua', '--once-for', 'monday'), /has not been moved/);
-  const output = await expectExit(12, alice, 'run', 'gate.lua', '--continue');
-  assert.match(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /^warning: run \S+ of this recipe is unfinished/);
-  const conflict = await expectExit(50, alice, 'store', 'move');
+  assert.match(await alice.exits(0, 'run', 'hello.lua'), /^note: project \S+ has no runs at/);
+  assert.doesNotMatch(await alice.exits(1, 'run', 'fails.lua'), /warning|note: project/);
+  assert.match(await alice.exits(12, 'run', 'hello.lua', '--once-for', 'monday'), /has not been moved/);
+  const output = await alice.exits(12, 'run', 'gate.lua', '--continue');
+  assert.match(await alice.exits(10, 'run', 'gate.lua', '--fresh'), /^warning: run \S+ of this recipe is unfinished/);
+  const conflict = await alice.exits(50, 'store', 'move');
   await alice.sh(`${runbook} ${/cancel it: runbook (.*)$/m.exec(conflict)[1]}`);
   await alice.sh(`${runbook} ${/move the local runs: runbook (store move .*)$/m.exec(output)[1]}`);
-  assert.doesNotMatch(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /warning/);
+  assert.doesNotMatch(await alice.exits(10, 'run', 'gate.lua', '--fresh'), /warning/);
 });
 
 test('project state and locks in a local store that has not been moved stop a new run', async (t) => {
@@ -254,50 +248,50 @@ test('project state and locks in a local store that has not been moved stop a ne
   ]) {
     const [alice] = team(t, 'alice');
     alice.write('local.lua', recipe);
-    await expectExit(exit, alice, 'run', 'local.lua', '--state', '.runbook');
+    await alice.exits(exit, 'run', 'local.lua', '--state', '.runbook');
     const run = (await alice.sh('ls .runbook/runs')).trim();
-    const output = await expectExit(12, alice, 'run', 'hello.lua');
+    const output = await alice.exits(12, 'run', 'hello.lua');
     assert.match(output, reason);
-    for (const command of ['status', 'resume']) assert.match(await expectExit(2, alice, command, run), /runbook store move/);
+    for (const command of ['status', 'resume']) assert.match(await alice.exits(2, command, run), /runbook store move/);
     await alice.sh(/obsolete: (.*)/.exec(output)[1]);
-    await expectExit(0, alice, 'run', 'hello.lua');
+    await alice.exits(0, 'run', 'hello.lua');
   }
 });
 
 test('a copy of a moved store defers to the database', async (t) => {
   const [alice, copy] = team(t, 'alice', 'alice');
-  await expectExit(10, alice, 'run', 'gate.lua', '--state', '.runbook');
+  await alice.exits(10, 'run', 'gate.lua', '--state', '.runbook');
   await copy.sh(`cp -r ${alice.path('.runbook')} .`);
-  await expectExit(0, alice, 'store', 'move');
-  assert.match(await expectExit(12, copy, 'run', 'gate.lua'), /an unfinished run of this recipe exists/);
-  await expectExit(0, copy, 'run', 'gate.lua', '--continue', '--approve', 'go');
+  await alice.exits(0, 'store', 'move');
+  assert.match(await copy.exits(12, 'run', 'gate.lua'), /an unfinished run of this recipe exists/);
+  await copy.exits(0, 'run', 'gate.lua', '--continue', '--approve', 'go');
   assert.deepEqual(await statesOf(alice), ['ok']);
-  await expectExit(10, copy, 'run', 'gate.lua');
+  await copy.exits(10, 'run', 'gate.lua');
 });
 
 test('a copy of a moved store is still recognized after its old runs were pruned', async (t) => {
   const [alice, copy] = team(t, 'alice', 'alice');
-  for (const recipe of ['hello.lua', 'hello.lua']) await expectExit(0, alice, 'run', recipe, '--state', '.runbook');
-  await expectExit(10, alice, 'run', 'gate.lua', '--state', '.runbook');
+  for (const recipe of ['hello.lua', 'hello.lua']) await alice.exits(0, 'run', recipe, '--state', '.runbook');
+  await alice.exits(10, 'run', 'gate.lua', '--state', '.runbook');
   await copy.sh(`cp -r ${alice.path('.runbook')} .`);
-  await expectExit(0, alice, 'store', 'move');
-  await expectExit(0, alice, 'prune', '--keep', '1', '--yes');
+  await alice.exits(0, 'store', 'move');
+  await alice.exits(0, 'prune', '--keep', '1', '--yes');
   assert.equal((await runsOf(alice)).length, 2);
-  await expectExit(0, copy, 'run', 'gate.lua', '--continue', '--approve', 'go');
+  await copy.exits(0, 'run', 'gate.lua', '--continue', '--approve', 'go');
 });
 
 test('a copy that continued locally is not mistaken for the moved store', async (t) => {
   const [alice, copy] = team(t, 'alice', 'alice');
   const local = ['--state', '.runbook'];
   for (const checkout of [alice, copy]) checkout.write('pay.lua', "gate('go') step('pay', function() end) gate('done')");
-  await expectExit(10, alice, 'run', 'pay.lua', ...local);
-  await expectExit(0, alice, 'run', 'hello.lua', ...local);
+  await alice.exits(10, 'run', 'pay.lua', ...local);
+  await alice.exits(0, 'run', 'hello.lua', ...local);
   await copy.sh(`cp -r ${alice.path('.runbook')} .`);
-  await expectExit(0, alice, 'store', 'move');
+  await alice.exits(0, 'store', 'move');
   const { run } = (await runsOf(alice))[1];
-  await expectExit(10, copy, 'resume', run, '--approve', 'go', ...local);
-  for (let session = 0; session < 10; session++) await expectExit(10, alice, 'resume', run); // a longer journal
-  assert.match(await expectExit(12, copy, 'run', 'pay.lua', '--continue', '--approve', 'go'), /has not been moved/);
+  await copy.exits(10, 'resume', run, '--approve', 'go', ...local);
+  for (let session = 0; session < 10; session++) await alice.exits(10, 'resume', run); // a longer journal
+  assert.match(await copy.exits(12, 'run', 'pay.lua', '--continue', '--approve', 'go'), /has not been moved/);
 });
 
 test('a state key that contains the path of the checkout gets one warning', async (t) => {
@@ -306,9 +300,9 @@ test('a state key that contains the path of the checkout gets one warning', asyn
     step('save', function()
       for _, key in ipairs { 'plain', 'built:' .. p.dir, p.dir } do require('state').put(key, true) end
     end)`);
-  const output = await expectExit(0, alice, 'run', 'keys.lua');
+  const output = await alice.exits(0, 'run', 'keys.lua');
   assert.deepEqual(output.match(/the state key "[^"]*"/g), [`the state key "built:${alice.path('data')}"`]);
-  assert.doesNotMatch(await expectExit(0, alice, 'run', 'keys.lua', '--state', 'local'), /the state key/);
+  assert.doesNotMatch(await alice.exits(0, 'run', 'keys.lua', '--state', 'local'), /the state key/);
 });
 
 test("the hints for a colleague's run name that run", async (t) => {
@@ -317,25 +311,25 @@ test("the hints for a colleague's run name that run", async (t) => {
     checkout.write('hint.lua', "step('try', function() fail { 'no', hint = 'runbook resume, or runbook cancel @last' } end)");
   }
   const run = await startRun(1, alice, 'hint.lua');
-  const output = (await expectExit(1, bob, 'resume', run)).replace(/\s+/g, ' ');
+  const output = (await bob.exits(1, 'resume', run)).replace(/\s+/g, ' ');
   assert.ok(output.includes(`runbook resume ${run}, or runbook cancel ${run}`), output);
 });
 
 test('stray whitespace in the URL or in --once-for is rejected', async (t) => {
   const [alice] = team(t, 'alice');
-  assert.match(await expectExit(2, alice, 'runs', '--state', `${db.url()}\n`), /newline/);
-  assert.match(await expectExit(2, alice, 'run', 'hello.lua', '--once-for', 'monday '), /ends with a space/);
+  assert.match(await alice.exits(2, 'runs', '--state', `${db.url()}\n`), /newline/);
+  assert.match(await alice.exits(2, 'run', 'hello.lua', '--once-for', 'monday '), /ends with a space/);
 });
 
 test('a forgotten database or a mistyped project does not silently start afresh', async (t) => {
   const [alice] = team(t, 'alice');
-  await expectExit(0, alice, 'run', 'hello.lua');
+  await alice.exits(0, 'run', 'hello.lua');
   const project = alice.env.RUNBOOK_PROJECT;
   alice.env.RUNBOOK_PROJECT = project.toUpperCase();
-  assert.match(await expectExit(2, alice, 'run', 'hello.lua'), new RegExp(`differs only in case from project ${project}`));
+  assert.match(await alice.exits(2, 'run', 'hello.lua'), new RegExp(`differs only in case from project ${project}`));
   delete alice.env.RUNBOOK_STATE;
-  const output = await expectExit(50, alice, 'run', 'hello.lua');
-  await expectExit(0, alice, 'run', 'hello.lua', '--state', /RB5011.*has used a shared store[^]*--state (\S+)/.exec(output)[1]);
+  const output = await alice.exits(50, 'run', 'hello.lua');
+  await alice.exits(0, 'run', 'hello.lua', '--state', /RB5011.*has used a shared store[^]*--state (\S+)/.exec(output)[1]);
 });
 
 test('a lock that reaches the project through a symbolic link excludes a colleague', async (t) => {
@@ -344,7 +338,7 @@ test('a lock that reaches the project through a symbolic link excludes a colleag
     checkout.write('load.lua', "recipe { lock = function(p) return 'db:' .. p.file end, params = { file = param.path {} } } gate 'go'");
   }
   await links.sh(`ln -s '${bob.root}' current`);
-  await expectExit(10, alice, 'run', 'load.lua', '-p', 'file=rows.csv');
-  await expectExit(12, bob, 'run', 'load.lua', '-p', `file=${links.path('current/rows.csv')}`);
-  await expectExit(10, bob, 'run', 'load.lua', '-p', `file=${links.path('current/other.csv')}`);
+  await alice.exits(10, 'run', 'load.lua', '-p', 'file=rows.csv');
+  await bob.exits(12, 'run', 'load.lua', '-p', `file=${links.path('current/rows.csv')}`);
+  await bob.exits(10, 'run', 'load.lua', '-p', `file=${links.path('current/other.csv')}`);
 });

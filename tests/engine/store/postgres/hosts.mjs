@@ -129,14 +129,13 @@ class Invocation {
   }
 
   /** Waits for `condition`, which must become true while the engine is running. Returns its value. */
-  async reaches(condition) {
-    await waitUntil(() => condition(this) || this.hasEnded, 60);
-    return condition(this) || assert.fail(`${condition} is false in:\n${this}`);
+  reaches(condition) {
+    return waitUntil(() => condition(this), { seconds: 60, process: this.#started, describe: () => `${condition} is false on ${this.host.name}` });
   }
 
   /** Checks the exit code, and returns the output. */
   async exits(code) {
-    assert.ok(await waitUntil(() => this.hasEnded, 60), `still running: ${this}`);
+    await waitUntil(() => this.hasEnded, { seconds: 60, process: this.#started });
     const ended = await this.ended;
     assert.equal(ended.code, code, `expected exit ${code}, got ${ended.code}: ${this}`);
     return ended.output;
@@ -200,7 +199,7 @@ class Host {
     const uptime = String(this.#index * 100_000);
     this.#machine = this.#site.start('nsenter', `--net=/run/netns/${this.name}`, 'unshare', '--uts', '--mount', '--pid', '--time',
       '--boottime', uptime, '--monotonic', uptime, '--fork', '--kill-child', '--mount-proc', 'sh', '-ec', BOOT, 'sh', this.name);
-    await waitUntil(() => this.#machine.hasEnded || this.#machine.stdout);
+    await waitUntil(() => this.#machine.stdout, { process: this.#machine });
     assert.equal(this.#machine.output, 'booted\n');
     this.#init = childOf(this.#machine.child.pid);
     this.#namespace = fs.readlinkSync(`/proc/${this.#init}/ns/pid`);
@@ -214,11 +213,10 @@ class Host {
     for (const invocation of this.#invocations) invocation.isKilled = true;
     signal([this.#init], 'SIGKILL');
     // The host ends only when each nsenter has reaped its child, and one whose child was stopped stops itself.
-    const hasEnded = await waitUntil(() => {
+    await waitUntil(() => {
       signal(this.#parents(), 'SIGCONT');
       return this.#machine.hasEnded && this.#parents().length === 0;
-    });
-    assert.ok(hasEnded, `${this.name} is still running`);
+    }, { describe: () => `${this.name} is still running` });
     this.isFrozen = false;
   }
 

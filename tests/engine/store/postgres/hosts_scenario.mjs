@@ -1,7 +1,5 @@
 // The hosts, lease times and recipe fragments of hosts_test.mjs.
-import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { waitUntil } from '../../../support/wait.mjs';
 import { Site } from './hosts.mjs';
@@ -59,9 +57,8 @@ export class Scenario extends Site {
   }
 
   /** Waits for a takeover, and returns the time by which the lost session's commands must have ended. */
-  async deadline() {
+  deadline() {
     const query = `SELECT extract(epoch FROM stop_by) * 1000 FROM runbook.lost_session WHERE run = '${this.run}'`;
-    const deadline = await waitUntil(async () => Number(await sleep(200).then(() => this.database.sql(query))), 60);
-    return deadline || assert.fail('the run was not taken over');
+    return waitUntil(async () => Number(await this.database.sql(query)), { seconds: 60, every: 0.2, describe: () => 'the run was not taken over' });
   }
 }

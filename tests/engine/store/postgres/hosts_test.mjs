@@ -268,7 +268,7 @@ const TAKEOVER = {
     const before = await head();
     await site.a.thaw();
     assert.match(await owner.exits(50), /RB5009/);
-    assert.ok(await waitUntil(() => !owner.canAct(), 10));
+    await waitUntil(() => !owner.canAct(), { seconds: 10 });
     assert.deepEqual([await head(), site.ledger], [before, []]);
   },
 
@@ -330,7 +330,7 @@ const TAKEOVER = {
     owner.signal('SIGINT');
     await sleep(500);
     owner.signal('SIGINT');
-    assert.ok(await waitUntil(() => !owner.canAct(), 15), `still running: ${owner}`);
+    await waitUntil(() => !owner.canAct(), { seconds: 15, describe: () => `still running: ${owner}` });
     await owner.exits(50);
     site.a.heal();
     site.go();
@@ -349,7 +349,7 @@ const TAKEOVER = {
       assert.ok(next.output.includes(site.a.name), next.output);
       await sleep(SLACK);
       next.signal('SIGINT');
-      assert.ok(await waitUntil(() => next.hasEnded, 10), `still running: ${next}`);
+      await waitUntil(() => next.hasEnded, { seconds: 10, describe: () => `still running: ${next}` });
       await next.exits(130);
     }
     assert.deepEqual(site.ledger, []);

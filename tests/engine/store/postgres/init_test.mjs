@@ -99,7 +99,7 @@ test('several inits at once, also through PgBouncer and beside a running session
   if stop then break end
 end`);
   const busy = bob.start(runbook, 'run', 'busy.lua');
-  await waitUntil(() => bob.exists('done') || busy.hasEnded);
+  await waitUntil(() => bob.exists('done'), { process: busy });
   await inits();
   await inits();
   bob.write('stop', '');

@@ -177,11 +177,11 @@ test('the reaper masks the key in the final output of a command', async (t) => {
   project.write('copy', `last words: ${STATE_KEY}\n`);
   project.install('hold', `trap 'cat copy; exit' INT TERM; touch held; while :; do sleep 0.05; done`);
   const engine = project.start(runbook, 'run', 'r.lua');
-  assert.ok(await waitUntil(() => project.exists('held'), 30), engine.output);
+  await waitUntil(() => project.exists('held'), { seconds: 30, process: engine });
   engine.child.kill('SIGKILL');
   const run = await newestRun(db, project);
   const released = () => db.sql(`SELECT 1 FROM runbook.run_lease WHERE run = '${run}' AND owner IS NULL`);
-  assert.ok(await waitUntil(released, 30));
+  await waitUntil(released, { seconds: 30 });
   await exits(0, checkout(t, 'bob', '', NO_KEY).runbook('logs', run, 'hold'), /last words: \[secret RUNBOOK_STATE_KEY\]/);
   assertAbsent(await db.dump(), { key: STATE_KEY });
 });

@@ -81,10 +81,10 @@ test('a run names a rejected login, and continues when the password command prin
   useTokenFile(project);
   project.env.RUNBOOK_LEASE_DURATION = '5s';
   const session = project.start(runbook, 'run', 'job.lua');
-  assert.ok(await waitUntil(() => project.exists('began')), session.output);
+  await waitUntil(() => project.exists('began'), { process: session });
   await setPassword('rotated', 'second-token');
   await disconnect('rotated');
-  assert.ok(await waitUntil(() => /warning: .* rejected the login: .*password authentication failed/.test(session.output)), session.output);
+  await waitUntil(() => /warning: .* rejected the login: .*password authentication failed/.test(session.output), { process: session });
   project.write('rotated.token', 'second-token');
   project.write('go', '');
   await exits(0, session.ended);
@@ -98,7 +98,7 @@ test('an outage runs the password command again only if the password has changed
   await setPassword('patient', 'second-token');
   await db.stop();
   const session = project.start(runbook, 'run', 'job.lua', '--continue');
-  await waitUntil(() => session.output.includes('retrying'));
+  await waitUntil(() => session.output.includes('retrying'), { process: session });
   const reads = project.lines('reads');
   project.write('patient.token', 'second-token');
   await db.start();
@@ -110,11 +110,11 @@ test('after a kill, the reaper logs in and releases the lease', async (t) => {
   const project = await checkout(t, 'killed', HOLD);
   useTokenFile(project);
   const session = project.start(runbook, 'run', 'job.lua');
-  assert.ok(await waitUntil(() => project.exists('began')), session.output);
+  await waitUntil(() => project.exists('began'), { process: session });
   const leases = () => db.sql("SELECT count(*) FROM runbook.run_lease l JOIN runbook.run r ON r.id = l.run WHERE r.role = 'killed' AND owner IS NOT NULL");
   assert.equal(await leases(), '1');
   session.child.kill('SIGKILL');
-  assert.ok(await waitUntil(async () => (await leases()) === '0'));
+  await waitUntil(async () => (await leases()) === '0');
 });
 
 test('a failing password command is reported without its output', async (t) => {
@@ -166,7 +166,7 @@ test('a job connects with the CA from its definition', async (t) => {
   Object.assign(job.env, { HOME: job.root, TMPDIR: job.root, RUNBOOK_WORKSPACE: job.path('work'), RUNBOOK_JOB: 'nightly/periodic-1800000000' });
   await db.stop();
   const session = job.start(runbook, ...Config.args);
-  await waitUntil(() => session.output.includes('Connection refused'));
+  await waitUntil(() => session.output.includes('Connection refused'), { process: session });
   await db.start();
   assert.match(await exits(0, session.ended), /retrying[^]*one/);
 
@@ -183,7 +183,7 @@ test('an unattended start waits for a database that is down, but not for a rejec
   const session = project.start(runbook, 'run', 'job.lua', '--once-for', 'tonight');
   project.env.RUNBOOK_LEASE_OUTAGE = '1s';
   assert.match(await exits(50, project.runbook('run', 'job.lua', '--continue')), /RB5007.*Connection refused/);
-  await waitUntil(() => session.output.includes('Connection refused'));
+  await waitUntil(() => session.output.includes('Connection refused'), { process: session });
   await db.start();
   assert.match(await exits(0, session.ended), /retrying for up to 1m/);
 

@@ -33,7 +33,7 @@ async function waitingRun(t, name) {
 async function startHeldMove(local) {
   await db.sql('INSERT INTO public.hold DEFAULT VALUES');
   const moving = local.start(runbook, ...MOVE);
-  await waitUntil(async () => moving.hasEnded || (await db.sql(`SELECT pid ${PUBLISHING}`)));
+  await waitUntil(() => db.sql(`SELECT pid ${PUBLISHING}`), { process: moving });
   assert.ok(!moving.hasEnded, moving.output);
   return moving;
 }
@@ -100,7 +100,7 @@ test('repeated while the server is still publishing the killed attempt', async (
   const [local, shared, run] = await waitingRun(t, 'overtaken');
   await kill(await startHeldMove(local));
   const repeated = local.start(runbook, ...MOVE);
-  await waitUntil(async () => repeated.hasEnded || (await db.sql("SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'")));
+  await waitUntil(() => db.sql("SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'"), { process: repeated });
   await db.sql('DELETE FROM public.hold');
   assert.equal((await repeated.ended).code, 0, repeated.output);
   await assertMovedOnce(local, shared, run);
@@ -141,7 +141,7 @@ test('no run starts or resumes during a move', async (t) => {
   await staged;
   assert.match(await local.exits(20, 'resume', run, '--approve', 'go'), /runbook store move|pid \d+/);
   const starting = local.start(runbook, 'run', 'touch.lua');
-  await waitUntil(() => starting.hasEnded || local.directories().length > 1);
+  await waitUntil(() => local.directories().length > 1, { process: starting });
   proxied.faults.heal();
   assert.equal((await moving.ended).code, 0, moving.output);
   assert.match((await starting.ended).output, /moved to a database/);

@@ -107,7 +107,7 @@ step('pay', function() chain:transfer { to = '0x${'12'.repeat(20)}', value = 100
   await project.run(0, 'pay.lua');
   await rpc(url, 'evm_setAutomine', false);
   const paying = project.start(runbook, 'run', 'pay.lua');
-  await waitUntil(async () => paying.hasEnded || (await rpc(url, 'txpool_status')).pending === '0x1');
+  await waitUntil(async () => (await rpc(url, 'txpool_status')).pending === '0x1', { process: paying });
   paying.child.kill('SIGKILL');
   await paying.ended;
   const [intents] = project.query('SELECT intent FROM nonce UNION ALL SELECT intent FROM intent');
@@ -136,7 +136,7 @@ test('refuses while a run or its commands are executing; a service stays findabl
   project.write('slow.lua', SLOW.replace('touch begun', 'trap "" INT TERM; touch begun'));
   const slow = project.start(runbook, 'run', 'slow.lua');
   try {
-    await waitUntil(() => project.exists('begun') || slow.hasEnded);
+    await waitUntil(() => project.exists('begun'), { process: slow });
     assert.match(await move(project, 50), /RB5012.*is being executed by pid/);
     slow.child.kill('SIGKILL');
     await waitUntil(() => slow.hasEnded);
@@ -156,7 +156,7 @@ test('waits for the reaper of a run that has just ended', async (t) => {
   project.write('late.lua', `step('work', function() require('process').run { 'true' } end)
     wait_until('go', { every = '20ms', timeout = '1m' }, function() return require('fs').exists 'go' end)`);
   const engine = project.start(runbook, 'run', 'late.lua');
-  assert.ok(await waitUntil(() => /ok +work/.test(engine.output)), engine.output);
+  await waitUntil(() => /ok +work/.test(engine.output), { process: engine });
   const reaper = Number(/pid (\d+)/.exec(await project.sh('cat .runbook/runs/*/children.lock'))[1]);
   process.kill(reaper, 'SIGSTOP');
   project.write('go', '');

@@ -72,7 +72,8 @@ async function interruptPayment(project, chain) {
   const sentBefore = chain.sent.length;
   chain.drops = true;
   const engine = project.launch('run', 'r.lua');
-  assert.ok(await waitUntil(() => engine.hasEnded || chain.sent.length > sentBefore, 30) && !engine.hasEnded, engine.output);
+  await waitUntil(() => chain.sent.length > sentBefore, { seconds: 30, process: engine });
+  assert.ok(!engine.hasEnded, engine.output);
   engine.child.kill('SIGKILL');
   await engine.ended;
   chain.drops = false;

@@ -54,7 +54,7 @@ test('keeps blobs while a run is executing elsewhere; the next prune deletes the
   const [alice, bob, old] = await withJobs(t, db, 'busy', 'old', 'new');
   alice.write('slow.lua', SLOW);
   const slow = alice.start(runbook, 'run', 'slow.lua');
-  await waitUntil(() => alice.exists('begun') || slow.hasEnded);
+  await waitUntil(() => alice.exists('begun'), { process: slow });
   const result = await bob.prune('--keep', '1');
   alice.write('go', '');
   assert.equal((await slow.ended).code, 0);

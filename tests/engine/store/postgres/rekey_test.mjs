@@ -149,7 +149,7 @@ test('a pending payment keeps its key until the run ends, and is paid once', asy
   await rpc(url, 'evm_setAutomine', false);
   const payer = machine(OLD);
   const engine = payer.start(runbook, 'run', 'pays.lua');
-  assert.ok(await waitUntil(async () => Number((await rpc(url, 'txpool_status')).pending)), engine.output);
+  await waitUntil(async () => Number((await rpc(url, 'txpool_status')).pending), { process: engine });
   engine.child.kill('SIGKILL');
   await engine.ended;
   await db.sql('SELECT runbook.release_run(run, token) FROM runbook.run_lease'); // instead of waiting for the expiry
@@ -193,7 +193,7 @@ test('the encrypted input of an operator who was killed keeps its key until the 
   const run = await start(project);
   project.write('hold', '');
   const session = project.start(runbook, 'resume', run, '--approve', 'change');
-  assert.ok(await waitUntil(() => project.exists('editing')), session.output);
+  await waitUntil(() => project.exists('editing'), { process: session });
   const proxy = await db.proxy();
   const held = proxy.faults.holdBefore(/put_message\(/);
   const operator = project.start(runbook, 'approve', run, 'go', '--comment', 'late', '--state', proxy.url());
@@ -202,7 +202,7 @@ test('the encrypted input of an operator who was killed keeps its key until the 
   await project.sh('rm hold');
   await exits(10, session.ended);
   proxy.faults.heal();
-  assert.ok(await waitUntil(() => rowsOf(db, 'message')));
+  await waitUntil(() => rowsOf(db, 'message'));
   await rekey(/\(unread input\)/);
   await finish(run, machine(BOTH));
   await rekey(RETIRED);
@@ -214,7 +214,7 @@ test('an executing run is left alone, and keeps the key from being retired', asy
   const run = await start(project);
   project.write('hold', '');
   const session = project.start(runbook, 'resume', run, '--approve', 'change');
-  assert.ok(await waitUntil(() => project.exists('editing')), session.output);
+  await waitUntil(() => project.exists('editing'), { process: session });
   await rekey(/Re-encrypted 0 files/, new RegExp(`run ${run} \\(executing`));
   await project.sh('rm hold');
   await exits(10, session.ended);

@@ -140,10 +140,10 @@ test('the commits of a killed session count as seen', async (t) => {
   await alice.run(10, 'r.lua');
   const restore = await db.backUp();
   const session = alice.start(runbook, 'resume', '--approve', 'go');
-  assert.ok(await waitUntil(() => alice.exists('begun')), session.output);
+  await waitUntil(() => alice.exists('begun'), { process: session });
   session.child.kill('SIGKILL');
   await session.ended;
-  assert.ok(await waitUntil(async () => !(await db.sql('SELECT run FROM runbook.run_lease WHERE owner IS NOT NULL'))));
+  await waitUntil(async () => !(await db.sql('SELECT run FROM runbook.run_lease WHERE owner IS NOT NULL')));
   await restore();
   alice.write('go', '');
   assert.match(await alice.exits(12, 'resume', '--approve', 'go'), /RB5013/);

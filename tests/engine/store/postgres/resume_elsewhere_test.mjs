@@ -19,12 +19,6 @@ function checkouts(t, recipe) {
   });
 }
 
-async function expectExit(exit, checkout, ...command) {
-  const { code, output } = await checkout.runbook(...command);
-  assert.equal(code, exit, `${command.join(' ')}\n${output}`);
-  return output;
-}
-
 /** The service ends when its checkout is removed. */
 const withService = (restart) => `
   step('serve', function()
@@ -34,20 +28,20 @@ const withService = (restart) => `
 
 test('a service without a restart rule stops the resume, which names its directory', async (t) => {
   const [first, second] = checkouts(t, withService('never'));
-  await expectExit(10, first, 'run', 'recipe.lua');
-  assert.match(await expectExit(0, second, 'services'), /^web +unknown: started in another working directory\n$/);
-  const output = await expectExit(12, second, 'resume', '--approve', 'go');
+  await first.exits(10, 'run', 'recipe.lua');
+  assert.match(await second.exits(0, 'services'), /^web +unknown: started in another working directory\n$/);
+  const output = await second.exits(12, 'resume', '--approve', 'go');
   assert.ok(output.includes(`${first.root}), and may still be running there`), output);
-  assert.match(await expectExit(0, second, 'cancel', '@last'), /service web: may still be running in .* runbook services stop/);
+  assert.match(await second.exits(0, 'cancel', '@last'), /service web: may still be running in .* runbook services stop/);
   assert.match((await second.runbook('services', 'stop', '@last', 'web')).output, /another working directory/);
-  assert.match(await expectExit(0, first, 'services', 'stop', '@last', 'web'), /service web stopped/);
+  assert.match(await first.exits(0, 'services', 'stop', '@last', 'web'), /service web stopped/);
 });
 
 test('a service with a restart rule starts in the new checkout', async (t) => {
   const [first, second] = checkouts(t, withService('on-resume'));
-  await expectExit(10, first, 'run', 'recipe.lua');
-  await expectExit(0, second, 'resume', '--approve', 'go');
-  assert.ok(await waitUntil(() => second.exists('served'), 10));
+  await first.exits(10, 'run', 'recipe.lua');
+  await second.exits(0, 'resume', '--approve', 'go');
+  await waitUntil(() => second.exists('served'), { seconds: 10 });
 });
 
 test('an approval holds in another checkout, unless more than the location has changed', async (t) => {
@@ -56,9 +50,9 @@ test('an approval holds in another checkout, unless more than the location has c
   for (const [tag, exit] of [['v1', 0], ['v2', 10]]) {
     const [first, second] = checkouts(t, recipe('v1'));
     second.write('recipe.lua', first.read('recipe.lua').replace('v1', tag));
-    await expectExit(10, first, 'run', 'recipe.lua');
-    await expectExit(0, first, 'approve', '@last', 'go');
-    await expectExit(exit, second, 'resume', '--accept-changes');
+    await first.exits(10, 'run', 'recipe.lua');
+    await first.exits(0, 'approve', '@last', 'go');
+    await second.exits(exit, 'resume', '--accept-changes');
   }
 });
 
@@ -75,8 +69,8 @@ test('deleting .runbook during a session loses no stored file or secret', async 
       process.sh { 'test -n "$PASSWORD"', env = { PASSWORD = kept.password } }
       fs.write { path = 'copy', content = fs.read(kept.folder .. '/dump') }
     end)`);
-  await expectExit(10, first, 'run', 'recipe.lua');
-  await expectExit(0, second, 'resume', '--approve', 'go');
+  await first.exits(10, 'run', 'recipe.lua');
+  await second.exits(0, 'resume', '--approve', 'go');
   assert.equal(second.read('copy'), 'rows');
 });
 
@@ -84,13 +78,13 @@ test('a temporary directory beyond the limit stops each resume until its absence
   const [first, second] = checkouts(t, `
     step('fill', { undo = function() end }, function() process.run { 'truncate', '-s', '65M', fs.temp {} .. '/large' } end)
     gate 'go'`);
-  await expectExit(10, first, 'run', 'recipe.lua');
+  await first.exits(10, 'run', 'recipe.lua');
   for (const attempt of [1, 2]) {
-    assert.match(await expectExit(12, second, 'resume'), /RB1225.*files\/tmp-[^]*--accept-files/, `attempt ${attempt}`);
+    assert.match(await second.exits(12, 'resume'), /RB1225.*files\/tmp-[^]*--accept-files/, `attempt ${attempt}`);
   }
-  assert.match(await expectExit(12, second, 'undo', '@last', '--yes', '--except', 'fill'), /--except fill --accept-files/);
-  await expectExit(10, first, 'resume');
-  await expectExit(0, second, 'resume', '--accept-files', '--approve', 'go');
+  assert.match(await second.exits(12, 'undo', '@last', '--yes', '--except', 'fill'), /--except fill --accept-files/);
+  await first.exits(10, 'resume');
+  await second.exits(0, 'resume', '--accept-files', '--approve', 'go');
 });
 
 test('a command that has outlived engine and reaper is not repeated on the same host', async (t) => {
@@ -103,12 +97,12 @@ test('a command that has outlived engine and reaper is not repeated on the same 
   const lines = async () => (await first.sh('cat "$OUTSIDE/started" 2>/dev/null || :')).split('\n').filter(Boolean);
   first.env.RUNBOOK_LEASE_OUTAGE = '8s';
   const engine = first.start(runbook, 'run', 'recipe.lua');
-  assert.ok(await waitUntil(async () => (await lines()).length === 1, 30), engine.output);
+  await waitUntil(async () => (await lines()).length === 1, { seconds: 30, process: engine });
   const reaper = /pid (\d+)/.exec(await first.sh('head -n 1 .runbook/runs/*/children.lock'))[1];
   process.kill(Number(reaper), 'SIGKILL');
   engine.child.kill('SIGKILL');
 
-  const output = await expectExit(11, second, 'resume', '--until', 'work');
+  const output = await second.exits(11, 'resume', '--until', 'work');
   assert.match(output, /press Ctrl-C and run: runbook resume \S+ --until work --host-gone/);
   assert.match(output, /lost its lease without ending the call[^]*--host-gone/);
   assert.equal((await lines()).length, 1);

@@ -5,6 +5,8 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { environment } from '../../../support/processes.mjs';
+
 const SOURCE = `#include <stdlib.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -43,7 +45,7 @@ let library;
 export function shiftedClock() {
   if (library === undefined) {
     const directory = fs.mkdtempSync(join(tmpdir(), 'rb-clock-'));
-    execFileSync('cc', ['-shared', '-fPIC', '-o', 'library', '-x', 'c', '-'], { cwd: directory, input: SOURCE });
+    execFileSync('cc', ['-shared', '-fPIC', '-o', 'library', '-x', 'c', '-'], { cwd: directory, env: environment(), input: SOURCE });
     library = fs.readFileSync(join(directory, 'library'));
     fs.rmSync(directory, { recursive: true });
   }

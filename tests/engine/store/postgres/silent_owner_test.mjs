@@ -10,12 +10,6 @@ const db = await startPostgres({ after });
 const RUN = ['run', 'pay.lua'];
 const MONDAY = [...RUN, '--once-for', 'monday'];
 
-async function expectExit(exit, checkout, ...command) {
-  const { code, output } = await checkout.runbook(...command);
-  assert.equal(code, exit, `${command.join(' ')}\n${output}`);
-  return output;
-}
-
 /** Returns two checkouts of a recipe. Alice reaches the database through a proxy. */
 async function team(t, project, outage, recipe) {
   const proxied = await db.proxy();
@@ -41,10 +35,10 @@ async function interruptCommand(t, project, header = '') {
     step('pay', function() require('process').sh 'touch begun; while test -e busy; do sleep 0.1; done' end)`);
   alice.write('busy', '');
   const engine = alice.start(runbook, ...RUN);
-  assert.ok(await waitUntil(() => alice.exists('begun'), 30), engine.output);
+  await waitUntil(() => alice.exists('begun'), { seconds: 30, process: engine });
   faults.blackHole();
   const listed = async () => JSON.parse((await bob.runbook('runs', '-o', 'json')).stdout)[0];
-  assert.ok(await waitUntil(async () => (await listed()).state !== 'running', 30));
+  await waitUntil(async () => (await listed()).state !== 'running', { seconds: 30 });
   const finish = async () => {
     faults.heal();
     await alice.sh('rm busy');
@@ -55,16 +49,16 @@ async function interruptCommand(t, project, header = '') {
 
 test('no second run starts while the first process can still continue', async (t) => {
   const { alice, bob, engine, faults } = await interruptStart(t, 'continues', '5m');
-  assert.ok(await waitUntil(async () => !(await expectExit(20, bob, ...MONDAY, '--fresh')).includes('already running'), 30));
+  await waitUntil(async () => !(await bob.exits(20, ...MONDAY, '--fresh')).includes('already running'), { seconds: 30 });
   let output;
   for (const command of [MONDAY, [...MONDAY, '--fresh'], RUN, [...RUN, '--continue']]) {
-    output = await expectExit(20, bob, ...command);
+    output = await bob.exits(20, ...command);
     assert.match(output, /may still continue\nhint: repeat the command in \dm/);
   }
-  assert.match(await expectExit(2, bob, 'resume', /run (\S+) was/.exec(output)[1]), /has recorded nothing/);
+  assert.match(await bob.exits(2, 'resume', /run (\S+) was/.exec(output)[1]), /has recorded nothing/);
   faults.heal();
   assert.equal((await engine.ended).code, 0, engine.output);
-  assert.match(await expectExit(0, bob, ...MONDAY), /Nothing to do/);
+  assert.match(await bob.exits(0, ...MONDAY), /Nothing to do/);
   assert.deepEqual([alice.exists('paid'), bob.exists('paid')], [true, false]);
 });
 
@@ -73,7 +67,7 @@ test('after the deadline another run starts, and the first process does not cont
   engine.child.kill('SIGSTOP');
   faults.heal();
   try {
-    assert.ok(await waitUntil(async () => (await bob.runbook(...MONDAY)).code !== 20, 30));
+    await waitUntil(async () => (await bob.runbook(...MONDAY)).code !== 20, { seconds: 30 });
   } finally {
     engine.child.kill('SIGCONT');
   }
@@ -83,30 +77,30 @@ test('after the deadline another run starts, and the first process does not cont
 
 test('a superseded run still blocks new runs and the removal of state keys', async (t) => {
   const { bob, finish } = await interruptCommand(t, 'superseded');
-  await expectExit(0, bob, ...RUN, '--fresh');
-  await expectExit(12, bob, ...RUN);
-  assert.match(await expectExit(20, bob, 'state', 'remove', 'key'), /may still continue/);
+  await bob.exits(0, ...RUN, '--fresh');
+  await bob.exits(12, ...RUN);
+  assert.match(await bob.exits(20, 'state', 'remove', 'key'), /may still continue/);
   assert.equal(await finish(), 0);
-  await expectExit(0, bob, 'state', 'remove', 'key');
+  await bob.exits(0, 'state', 'remove', 'key');
 });
 
 test('cancel --force keeps the lock while a command may be running', async (t) => {
   const { bob, run, finish } = await interruptCommand(t, 'forced', "recipe { lock = 'production' }");
   const cancel = bob.start(runbook, 'cancel', run, '--force');
-  assert.ok(await waitUntil(() => cancel.output.includes(`runbook cancel ${run} --force --host-gone`), 30), cancel.output);
+  await waitUntil(() => cancel.output.includes(`runbook cancel ${run} --force --host-gone`), { seconds: 30, process: cancel });
   cancel.child.kill('SIGINT');
   await cancel.ended;
-  assert.match(await expectExit(12, bob, ...RUN), /holds the lock "production"/);
-  await expectExit(0, bob, 'cancel', run, '--force', '--host-gone');
-  await expectExit(0, bob, ...RUN);
+  assert.match(await bob.exits(12, ...RUN), /holds the lock "production"/);
+  await bob.exits(0, 'cancel', run, '--force', '--host-gone');
+  await bob.exits(0, ...RUN);
   assert.equal(await finish(), 50);
 });
 
 test('cancel --force of a damaged journal also needs --host-gone', async (t) => {
   const { bob, run, finish } = await interruptCommand(t, 'damaged');
   await db.sql(`UPDATE runbook.run SET head_hash = sha256(head_hash) WHERE id = '${run}'`);
-  assert.match(await expectExit(20, bob, 'cancel', run, '--force'), /may still continue/);
-  assert.match(await expectExit(0, bob, 'cancel', run, '--force', '--host-gone'), /damaged journal/);
+  assert.match(await bob.exits(20, 'cancel', run, '--force'), /may still continue/);
+  assert.match(await bob.exits(0, 'cancel', run, '--force', '--host-gone'), /damaged journal/);
   assert.equal(await finish(), 50);
 });
 
@@ -115,11 +109,11 @@ test('an undo waits for the lost host, and suggests a command that continues the
     step('open', { undo = function() require('fs').write('closed', '') end }, function() end)`);
   const undo = bob.start(runbook, 'undo', run, '--yes');
   const suggested = () => /runbook (undo .*--host-gone)/.exec(undo.output)?.[1];
-  assert.ok(await waitUntil(suggested, 30), undo.output);
+  await waitUntil(suggested, { seconds: 30, process: undo });
   undo.child.kill('SIGINT');
   await undo.ended;
   assert.equal(bob.exists('closed'), false);
-  await expectExit(0, bob, ...suggested().split(' '), '--yes');
+  await bob.exits(0, ...suggested().split(' '), '--yes');
   assert.equal(bob.exists('closed'), true);
   assert.equal(await finish(), 50);
 });
