@@ -109,7 +109,7 @@ describe('access', { concurrency: 2 }, () => {
     const project = new Project(t, { BROWSER: 'browser' });
     project.install('browser', '(stat -c %a "$1"; cat "$1") >"$HOME/opened"');
     const server = await serve(project, '--open');
-    assert.ok(await waitUntil(() => project.read('opened').includes(server.url)));
+    await waitUntil(() => project.read('opened').includes(server.url));
     assert.equal(project.lines('opened')[0], '600');
     project.write('opened', '');
     const demo = await project.runbook('demo', 'bitte', '--web');

@@ -129,7 +129,7 @@ end)`);
   server.process.child.kill('SIGKILL');
   await server.process.ended;
   const next = await serve(project, '--listen', new URL(server.base).port);
-  assert.ok(await waitUntil(async () => (await next.form(run, 'cancel')).fields.head !== forms[1].fields.head));
+  await waitUntil(async () => (await next.form(run, 'cancel')).fields.head !== forms[1].fields.head);
   assert.match((await next.get('page', { state: 'waiting' })).html, /all\/ask\/go: needs an approval/);
   for (const { fields } of forms) assert.equal((await next.submit(fields)).status, 200);
   await next.shows(run, /Cancelled after/);

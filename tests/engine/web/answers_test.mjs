@@ -35,7 +35,7 @@ test('any approver continues a run from the web UI, until it is resumed on the c
     await as('ada').shows(run, new RegExp(`Resume…[^]*${gate} <span class="muted">needs`));
     if (gate !== 'three') await as('bob').act(run, 'approve', index + 1);
   }
-  assert.ok(await waitUntil(async () => (await project.runbook('resume')).code === 10));
+  await waitUntil(async () => (await project.runbook('resume')).code === 10);
   await as('bob').onlyRecords(run, 'approve', 3);
 });
 

@@ -89,7 +89,7 @@ clusters:
   const server = await serve(project, '--read-only');
   const page = await open(t, server, '');
   await page.getByRole('link', { name: 'Schedules' }).click();
-  assert.ok(await waitUntil(() => held.length > 0));
+  await waitUntil(() => held.length > 0);
   assert.match((await server.get('page', { view: 'schedules' })).html, /Asking the clusters/);
   assert.match((await server.get('page')).html, /job.lua/);
   respond = (response) => response.end(JSON.stringify(Job));

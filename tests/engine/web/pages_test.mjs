@@ -3,15 +3,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
+import { Random, seed } from '../../support/random.mjs';
 import { exits, failedRollout, largeRun, TOKEN } from '../cli/report_runs.mjs';
 import { serve, servedJob, startJob, status, writeJob } from './server.mjs';
 
 const runsIn = (html) => [...html.matchAll(/id="run-(.*?)"/g)].map(([, id]) => id);
 const linkTo = (html, label) => html.match(new RegExp(`href="\\?([^"]*)">${label}`))[1].replaceAll('&amp;', '&');
-
-function seeded(seed) {
-  return (limit) => (seed = (seed * 48271) % 2147483647) % limit;
-}
 
 test('the list puts waiting and failed runs first, filters and pages', async (t) => {
   const { project, server, run: waiting } = await servedJob(t, 10, "gate 'go'");
@@ -70,12 +67,12 @@ test('the windows of a random log add up to it, forwards and backwards', async (
   const { project, server, run } = await servedJob(t, 0, "step('a', function() log 'x' end)");
   const file = project.path(`.runbook/runs/${run}/logs/0001-a.1.log`);
   const read = (offsets) => server.get('log', { run, step: 1, attempt: 1, ...offsets });
-  const random = seeded(39);
-  const content = Buffer.from(Array.from({ length: 300 }, () => `${'aé€'.repeat(random(300))}\n`).join(''));
+  const random = new Random(seed, 'log');
+  const content = Buffer.from(Array.from({ length: 300 }, () => `${'aé€'.repeat(random.below(300))}\n`).join(''));
   fs.writeFileSync(file, '');
   let seen = '';
   for (let size = 0, after = 0; size < content.length;) {
-    fs.appendFileSync(file, content.subarray(size, (size += random(20_000))));
+    fs.appendFileSync(file, content.subarray(size, (size += random.below(20_000))));
     const part = await read({ after });
     seen += part.lines;
     after = part.to;
@@ -91,11 +88,11 @@ test('the windows of a random log add up to it, forwards and backwards', async (
 
 test('random field values come back as text', async (t) => {
   const server = await serve(new Project(t));
-  const random = seeded(7);
+  const random = new Random(seed, 'fields');
   const pieces = [...'<>"\'&=+% #?{}\\/aé€😀', '{}', '%41'];
   const entities = { '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;', '&': '&amp;' };
   for (let round = 0; round < 200; round++) {
-    const q = Array.from({ length: random(12) }, () => pieces[random(pieces.length)]).join('');
+    const q = Array.from({ length: random.below(12) }, () => random.pick(...pieces)).join('');
     assert.equal((await server.get('page', { q })).html.match(/name="q" value="(.*?)"/)[1], q.replace(/[<>"'&]/g, (c) => entities[c]));
   }
 });

@@ -92,7 +92,7 @@ test('runs of a colleague', async (t) => {
     laptop.write('hold', '');
     const session = laptop.start(runbook, 'run', 'job.lua');
     laptop.defer(() => session.child.kill('SIGKILL') && session.ended);
-    await waitUntil(() => laptop.exists('began'));
+    await waitUntil(() => laptop.exists('began'), { process: session });
     session.child.kill('SIGSTOP');
     const { run } = await status(laptop);
     const server = await serve(host);
@@ -121,7 +121,7 @@ test('runs of a colleague', async (t) => {
     const [laptop, host] = checkouts('live', t);
     writeJob(laptop, `each('all', { 'a', 'b' }, { jobs = 2 }, function(item) if item == 'a' then ${gate} else sleep('long', '2m') end end)`);
     const session = laptop.start(runbook, 'run', 'job.lua');
-    await waitUntil(() => session.output.includes('approval'));
+    await waitUntil(() => session.output.includes('approval'), { process: session });
     const { run } = await status(laptop);
     const as = await serveTeam(host, '--operators', 'ada');
     const [, step] = (await as('ada').shows(run, /Approve…/)).match(/action=approve.*?step=(\d+)/);

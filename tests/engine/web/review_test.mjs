@@ -139,11 +139,11 @@ test('a loop that Stop has ended early is not shown as done, and the message nam
   const project = new Project(t);
   writeJob(project, "each('host', { 1, 2, 3 }, function() sh 'touch began; while [ -e job.lua ] && [ ! -e go ]; do sleep .05; done' end)");
   const session = project.start(runbook, 'run', 'job.lua');
-  await waitUntil(() => project.exists('began'));
+  await waitUntil(() => project.exists('began'), { process: session });
   const { run } = await status(project);
   const server = await serve(project);
   const stopping = server.act(run, 'stop');
-  assert.ok(await waitUntil(() => session.output.includes('stopping after')));
+  await waitUntil(() => session.output.includes('stopping after'), { process: session });
   project.write('go', '');
   const { body } = await stopping;
   assert.match(body, /has stopped/);

@@ -53,7 +53,7 @@ export class Client {
 
   async submit({ key = randomUUID(), ...fields }) {
     let outcome = await this.post('action', { key, ...fields });
-    while (outcome.pending) outcome = await this.get('outcome', { key });
+    if (outcome.pending) await waitUntil(async () => !(outcome = await this.get('outcome', { key })).pending);
     return outcome;
   }
 
@@ -81,7 +81,7 @@ export class Client {
   /** Waits until the run's page matches, and returns its HTML. */
   async shows(run, pattern) {
     let page;
-    assert.ok(await waitUntil(async () => pattern.test((page = await this.get('page', { run })).html)), `${pattern}\n${page.body}`);
+    await waitUntil(async () => pattern.test((page = await this.get('page', { run })).html), { describe: () => `${pattern}\n${page.body}` });
     return page.html;
   }
 }
@@ -107,9 +107,11 @@ export async function serveTeam(project, ...flags) {
   return (user, groups) => proxy.with({ 'x-forwarded-user': user, 'x-forwarded-groups': groups });
 }
 
-/** Sessions outlive the server, and must end before their directory is removed. */
+/** Sessions outlive the server, and get time to end before their directory is removed. A failure here would skip the other cleanups. */
 function waitForSessions(project) {
-  return waitUntil(async () => !(await project.runbook('status', '--output', 'json')).stdout.includes('"state":"running"'), 10);
+  const giveUpAt = performance.now() + 10_000;
+  const isRunning = async () => (await project.runbook('status', '--output', 'json')).stdout.includes('"state":"running"');
+  return waitUntil(async () => performance.now() > giveUpAt || !(await isRunning()));
 }
 
 export async function status(project) {
