@@ -15,6 +15,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
+#include "engine/base/formats/yaml_question_marks.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/text_file.h"
 #include "engine/base/url.h"
@@ -285,7 +286,7 @@ Configuration read_configuration(const std::filesystem::path& root) {
     return configuration;
   }
   const auto fields =
-      Setting(YAML::Load(text), "", "", 1)
+      Setting(load_yaml_tree(text), "", "", 1)
           .fields({"version", "profiles", "state", "project", "lease", "clusters", "web"});
   configuration.store = read_store_settings(fields);
   if (fields.contains("web")) {

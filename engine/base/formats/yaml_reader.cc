@@ -15,6 +15,7 @@
 #include <yaml-cpp/parser.h>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/yaml_question_marks.h"
 #include "engine/base/formats/yaml_quote.h"
 #include "engine/base/formats/yaml_scalar.h"
 #include "engine/base/input_size.h"
@@ -78,25 +79,6 @@ void check_bytes(std::string_view text, std::string_view what) {
       column = 0;
     }
   }
-}
-
-/// yaml-cpp ends a plain scalar at "?" inside [ ] and { }. So it reads this byte, which UTF-8 never
-/// contains, in place of each question mark inside a word.
-constexpr char kInnerQuestionMark = '\xF8';
-
-std::string with_inner_question_marks_replaced(std::string text) {
-  constexpr std::string_view kBeforeWord = " \t\r\n[]{},\"'\\";
-  for (std::size_t at = text.find('?', 1); at != std::string::npos; at = text.find('?', at + 1)) {
-    if (kBeforeWord.find(text[at - 1]) == std::string_view::npos) {
-      text[at] = kInnerQuestionMark;
-    }
-  }
-  return text;
-}
-
-std::string with_question_marks_restored(std::string text) {
-  std::ranges::replace(text, kInnerQuestionMark, '?');
-  return text;
 }
 
 /// What an alias of a node adds to the result.

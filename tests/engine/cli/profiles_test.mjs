@@ -254,3 +254,14 @@ test('a damaged file gives a numbered error (seeded)', async (t) => {
     assert.match(ran.output, /RB012[01]/, text);
   }
 });
+
+test('an unquoted question mark inside { } or [ ] is part of its value', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', `local p = recipe { params = { page = param.string {} } }
+step('read', function() require('fs').write('page', p.page) end)`);
+  project.write('runbook.yaml', 'version: 1\nprofiles:\n  prod: { params: { page: /search?page=2 } }\n');
+  await project.exits(0, ...RUN);
+  assert.equal(project.read('page'), '/search?page=2');
+  project.write('runbook.yaml', 'version: 1\nprofiles:\n  prod:\n    notify: [{ command: [a?b], on: [fail?d] }]\n');
+  assert.match(await project.exits(2, ...RUN), /runbook.yaml:4: .*on\[0\] is not valid/);
+});

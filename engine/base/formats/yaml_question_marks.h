@@ -1,0 +1,18 @@
+#pragma once
+// Works around yaml-cpp, which ends a plain scalar at "?" inside [ ] and { }.
+
+#include <string>
+
+#include <yaml-cpp/yaml.h>
+
+namespace runbook {
+
+/// Replaces each question mark inside a word with a byte that UTF-8 never contains.
+std::string with_inner_question_marks_replaced(std::string text);
+std::string with_question_marks_restored(std::string text);
+
+/// YAML::Load() with this workaround.
+/// REQUIRES: parse_yaml() has accepted the text, which limits its nesting and aliases.
+YAML::Node load_yaml_tree(std::string text);
+
+}  // namespace runbook
