@@ -95,7 +95,7 @@ foreach(suite streams elsewhere masks responses resumed_secrets replay targets)
 endforeach()
 
 foreach(suite modules/chainlink/node_behavior modules/devspace/messages modules/safe/module engine/cli/absent_secrets
-    modules/hardhat/observer support/hosted_endpoint)
+    modules/hardhat/observer support/harness support/hosted_endpoint)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
@@ -134,8 +134,7 @@ endforeach()
 runbook_extended_test("stand-ins: bitte"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
 runbook_sampled_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
-runbook_command_test("recipes: GitHub clients"
-  ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
+runbook_command_test("recipes: GitHub clients" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
 runbook_extended_test("stand-ins: hashicorp_cloud"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
 runbook_command_test("modules/minikube/failures" node ${CMAKE_CURRENT_SOURCE_DIR}/modules/minikube/failures_test.mjs)

@@ -33,7 +33,10 @@ export class Project {
     const PATH = `${this.path('bin')}:${env.PATH ?? process.env.PATH}`;
     this.env = environment({ HOME: this.root, ...env, PATH });
     t.after(async () => {
-      for (const cleanup of this.#cleanups.reverse()) await cleanup();
+      // A cleanup that fails must not leave the servers of the others running.
+      const errors = [];
+      for (const cleanup of this.#cleanups.reverse()) await Promise.resolve().then(cleanup).catch((error) => errors.push(error));
+      if (errors.length > 0) throw new AggregateError(errors, errors.join('\n'));
       fs.rmSync(this.root, { recursive: true, maxRetries: 10 });
     });
   }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { olderProgram, releasedProgram } from '../../support/released.mjs';
+import { scheduledPrograms } from '../../support/released.mjs';
 import { COMMIT, GITHUB_JOB } from '../cli/checkouts.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
@@ -47,8 +47,8 @@ test('a run whose job has not started gets only the answers of its submission', 
   }
 });
 
-for (const [name, program] of [['older', olderProgram], ['latest', releasedProgram]]) {
-  test(`the ${name} release reads and resumes a run with a CI job, answers, an expiry and another commit`, async (t) => {
+for (const [name, program] of Object.entries(scheduledPrograms)) {
+  test(`release ${name} reads and resumes a run with a CI job, answers, an expiry and another commit`, async (t) => {
     const team = cluster.team(t);
     const ci = await team.checkout("gate 'first' effect 'build' gate('go', { expires = '2s' }) effect 'deploy'", { env: GITHUB_JOB });
     await ci.sh(COMMIT);

@@ -107,11 +107,10 @@ export async function serveTeam(project, ...flags) {
   return (user, groups) => proxy.with({ 'x-forwarded-user': user, 'x-forwarded-groups': groups });
 }
 
-/** Sessions outlive the server, and get time to end before their directory is removed. A failure here would skip the other cleanups. */
+/** Sessions outlive the server, and get time to end before their directory is removed. */
 function waitForSessions(project) {
-  const giveUpAt = performance.now() + 10_000;
   const isRunning = async () => (await project.runbook('status', '--output', 'json')).stdout.includes('"state":"running"');
-  return waitUntil(async () => performance.now() > giveUpAt || !(await isRunning()));
+  return waitUntil(async () => !(await isRunning()));
 }
 
 export async function status(project) {
