@@ -5,6 +5,9 @@ on:
   push:
     branches: [main]
     tags: ['v*']
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -13,34 +16,85 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 
+# The scripts get a cleared environment, because runbook changes its output when GitHub's variables are set.
 jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 100
-    container:
-      image: golang:1-bookworm # Debian 12 with Go and Git
+    container: &test-container
+      image: golang:1.26-bookworm # Debian 12 with Go and Git
       # The tests create namespaces and mounts, and need an init process that reaps orphans.
-      options: --privileged --init
+      options: --privileged --init --shm-size=1g
       # Their Docker daemons cannot keep data on the container's overlay filesystem.
       volumes: ['temporary:/tmp']
     steps:
-      - uses: actions/checkout@v5
+      - &checkout
+        uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the upgrade tests build released commits
+          fetch-depth: 0 # the compatibility tests read released commits
           persist-credentials: false
-      - name: Trust the checkout, which belongs to the runner's user
-        run: git config --system --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v3
+      - uses: ./.github/actions/prepare
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-          generate-run-shell: false
-          post-cleanup: none
-      # The environment is cleared because runbook changes its output when GitHub's variables are set.
+          tools: ci
+      - uses: actions/cache@v4
+        with: &compiler-cache
+          path: /root/.cache/ccache
+          key: ccache-${{ github.sha }}
+          restore-keys: ccache-
       - name: Run the tests
         env:
           RUNBOOK_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: env -i --default-signal HOME=/root LANG=C.UTF-8 PATH="$PATH" RUNBOOK_BASE="$RUNBOOK_BASE" .ci/run
+
+  # Fills one cache for all shards of the campaign.
+  tools:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container: *test-container
+    steps:
+      - *checkout
+      - uses: ./.github/actions/prepare
+        with:
+          tools: all
+      - name: Install all tools
+        run: |
+          export HOME=/root
+          sh examples/setup.sh build node hardhat
+          sh tests/real/setup.sh
+
+  campaign:
+    needs: tools
+    # If a tool cannot be installed, the parts that do not need it still run.
+    if: ${{ !cancelled() && needs.tools.result != 'skipped' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container: *test-container
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8]
+    env:
+      # The runners cannot run these parts. Any other skipped part or case fails the job.
+      NEED_CGROUP_V1: >-
+        cluster_database_cost kaleido_real_nodes kubernetes_campaign kubernetes_exec kubernetes_jobs kubernetes_runs
+        kubernetes_setup nomad_campaign nomad_runs nomad_schedules nomad_setup
+      NEED_UPSTREAM_FILES: coophive_real_programs crib_real_nodes crib_upstream teranode_real_node
+    steps:
+      - *checkout
+      - uses: ./.github/actions/prepare
+        with:
+          # A shard installs only its own tools, so it must not save them as the complete set.
+          tools: ${{ needs.tools.result == 'success' && 'all' || 'incomplete' }}
+      - uses: actions/cache/restore@v4
+        with: *compiler-cache
+      # All shards of a workflow run, and their re-runs, have the same seed.
+      - name: Run a shard of the campaign
+        env:
+          SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+        run: >-
+          env -i --default-signal HOME=/root LANG=C.UTF-8 PATH="$PATH" RUNBOOK_SEED=$((GITHUB_RUN_ID % 999999998 + 2))
+          sh tests/real/run.sh --shard "$SHARD" --no-skips --except "$NEED_CGROUP_V1 $NEED_UPSTREAM_FILES"
 
   packages:
     if: github.ref_type == 'tag'

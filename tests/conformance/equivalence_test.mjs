@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { Project, cache, runbook } from '../support/project.mjs';
+import { sampled } from '../support/share.mjs';
 
 const PATH = `${join(cache, 'bin')}:${process.env.PATH}`;
 const selected = new RegExp(process.env.CONFORMANCE_CASES ?? '');
@@ -71,6 +72,6 @@ for (const [system, start] of Object.entries(SYSTEMS)) {
   if (rows.length === 0) continue;
   test(system, async (t) => {
     const connect = await start(new Project(t, { PATH }));
-    for (const [name, row] of rows) await t.test(name, (t) => compare(t, connect, row));
+    for (const [name, row] of sampled(rows)) await t.test(name, (t) => compare(t, connect, row));
   });
 }

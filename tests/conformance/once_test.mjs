@@ -64,10 +64,10 @@ for (const system of chosen.map((name) => ({ name, ...systems[name] }))) {
   test(system.name, { concurrency: system.concurrency ?? 6 }, async (t) => {
     const shared = (await system.start?.(new Project(t))) ?? {};
     const cases = Object.keys(system.rows).flatMap((primitive) => sampled(casesOf(primitive)).map((name) => [primitive, name]));
+    const selected = cases.filter((one) => only.test(one.join(': ')));
+    assert.ok(selected.length > 0 || !process.env.CONFORMANCE, `CONFORMANCE_CASES matches no case of ${system.name}`);
     await Promise.all(
-      cases
-        .filter((one) => only.test(one.join(': ')))
-        .map(([primitive, name]) => t.test(`${primitive}: ${name}`, (own) => check(own, system, shared, primitive, name))),
+      selected.map(([primitive, name]) => t.test(`${primitive}: ${name}`, (own) => check(own, system, shared, primitive, name))),
     );
   });
 }

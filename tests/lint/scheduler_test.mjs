@@ -1,4 +1,4 @@
-// tests/real/run.sh: the order of the integration parts and their results, in a repository with made-up parts and tools.
+// tests/real/run.sh: the selection of the integration parts and their results, in a repository with made-up parts and tools.
 import { strict as assert } from 'node:assert';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,10 +9,10 @@ import { Project, top } from '../support/project.mjs';
 const source = (path) => readFileSync(join(top, path), 'utf8');
 
 const CHECKOUT = 'it\'s a "copy"';
-const SCRIPTS = ['.ci/run', 'tests/support/suite.sh', ...['run', 'plan', 'part', 'change'].map((name) => `tests/real/${name}.sh`)];
-const PARTS = `[core]
-store | 100 | 100 | database |
-[rotating]
+const SCRIPTS = ['.ci/run', 'tests/support/suite.sh', ...['run', 'plan', 'part', 'change', 'attempts'].map((name) => `tests/real/${name}.sh`)];
+const PARTS = `[ci]
+store | 100 | 100 | database | engine/store
+[campaign]
 helm | 400 | 100 | cluster | modules/helm
 git | 100 | 100 | | modules/git
 ssh | 100 | 100 | | modules/ssh
@@ -25,11 +25,13 @@ async function repository(t, bodies = {}) {
   const project = new Project(t, { CHECKOUT, RUNBOOK_SEED: '7', GIT_CONFIG_NOSYSTEM: '1' });
   const files = {
     'examples/setup.sh': '',
-    'modules/ssh/a.cc': '',
+    'modules/ssh/a.cc': '#include "a.h"\n\nint a;\n',
+    'tests/lint/run.sh': '. tests/support/suite.sh; finish',
+    'tests/run.sh': '. tests/support/suite.sh; finish',
     'tests/support/build.sh': '',
     'tests/real/parts.txt': PARTS,
     'tests/real/parts.sh': ['store', 'helm', 'git', 'ssh', 'long'].map((name) => `prove_${name}() { ${bodies[name] ?? ':'}; }\n`).join(''),
-    'tests/real/setup.sh': 'if [ "$1" = --seconds ]; then echo 0; elif [ "$1" = "$MISSING" ]; then echo "no $1"; exit 1; fi',
+    'tests/real/setup.sh': 'if [ "$1" = --seconds ]; then echo 0; elif [ "$1" = "$MISSING" ]; then echo "no $1"; exit "${STATUS:-1}"; fi',
     ...Object.fromEntries(SCRIPTS.map((path) => [path, source(path)])),
   };
   for (const [path, text] of Object.entries(files)) project.write(join(CHECKOUT, path), text);
@@ -41,11 +43,11 @@ async function repository(t, bodies = {}) {
   return shell;
 }
 
-/** The plan as "REASON NAME" lines. */
-async function planOf(shell, prefix = '') {
-  const { code, stdout, output } = await shell(`${prefix} sh tests/real/run.sh --plan`);
+/** The names of the planned parts. */
+async function planOf(shell, flags = '', prefix = '') {
+  const { code, stdout, output } = await shell(`${prefix} sh tests/real/run.sh --plan ${flags}`);
   assert.equal(code, 0, output);
-  return stdout.trim().split('\n').slice(1).map((line) => line.split(/ +/, 2).join(' '));
+  return stdout.trim().split('\n').slice(0, -1).map((line) => line.split(' ')[0]);
 }
 
 function assertEnding({ code, stdout, output }, expectedCode, totals, pattern = /== report/) {
@@ -55,48 +57,89 @@ function assertEnding({ code, stdout, output }, expectedCode, totals, pattern = 
 
 const firstTimeOnly = (command) => `test -e mark || { : >mark; ${command}; }`;
 
-test('the core comes first, then the parts that the change touches, committed or not', async (t) => {
+const CAMPAIGN = ['store', 'helm', 'git', 'ssh'];
+
+test('CI runs the same parts and cases for every commit and caller', async (t) => {
+  const shell = await repository(t, { store: 'echo "cases $RUNBOOK_SEED $RUNBOOK_SHARE ${CONFORMANCE_CASES:-all}"' });
+  for (const prefix of ['', 'echo >modules/ssh/a.cc; git commit -qam ssh;', 'RUNBOOK_SEED=8 RUNBOOK_SHARE=5 CONFORMANCE_CASES=x']) {
+    assertEnding(await shell(`${prefix} bash .ci/run`), 0, '1 passed, 0 failed, 0 skipped', /^cases 1 100 all$/m);
+  }
+});
+
+test('a skipped part or case fails CI', async (t) => {
+  for (const [store, skipped] of [['return 77', 0], ['echo SKIPPED: no root', 1]]) {
+    const shell = await repository(t, { store });
+    assertEnding(await shell('bash .ci/run'), 1, `0 passed, 1 failed, ${skipped} skipped`, /^FAILED +store/m);
+  }
+});
+
+test('each campaign takes a new seed, and prints a command that repeats a failure', async (t) => {
+  const shell = await repository(t, { helm: 'echo "AssertionError $RUNBOOK_SEED $RUNBOOK_SHARE"; return 1' });
+  const failureIn = ({ stdout }) => /^AssertionError.*/m.exec(stdout)[0];
+  const failures = new Set();
+  for (let round = 0; round < 3; round++) {
+    const campaign = await shell('RUNBOOK_SEED= sh tests/real/run.sh');
+    assertEnding(campaign, 1, '3 passed, 1 failed, 0 skipped');
+    assert.equal(failureIn(await shell(/To repeat it: (.*)/.exec(campaign.stdout)[1])), failureIn(campaign));
+    failures.add(failureIn(campaign));
+  }
+  assert.ok(failures.size > 1);
+});
+
+test('the shards together contain each part once, whatever their seeds', async (t) => {
+  const shell = await repository(t);
+  for (const count of [1, 2, 3, 6]) {
+    const shards = [];
+    for (let number = 1; number <= count; number++) shards.push(await planOf(shell, `--shard ${number}/${count}`, `RUNBOOK_SEED=${number}`));
+    assert.deepEqual(shards.flat(), CAMPAIGN);
+    assert.equal(Math.max(...shards.map((shard) => shard.length)), Math.ceil(CAMPAIGN.length / count));
+  }
+});
+
+test('--changed selects the parts that the change touches, committed or not', async (t) => {
   const shell = await repository(t);
   for (const change of ['echo >modules/ssh/a.cc;', 'git commit -qam ssh;', 'git commit -qm later --allow-empty;']) {
-    const [first, second, ...rest] = await planOf(shell, change);
-    assert.deepEqual([first, second, ...rest.sort()], ['core store', 'touched ssh', 'rotating git', 'rotating helm']);
+    assert.deepEqual(await planOf(shell, '--changed', change), ['ssh']);
   }
-  assert.ok((await planOf(shell, 'RUNBOOK_BASE=HEAD')).includes('rotating ssh'));
-  assert.ok((await planOf(shell, 'RUNBOOK_BASE=0000000')).includes('touched ssh'));
+  assert.deepEqual(await planOf(shell, '--changed', 'RUNBOOK_BASE=HEAD'), []);
+  assert.deepEqual(await planOf(shell, '--changed', 'RUNBOOK_BASE=0000000'), ['ssh']);
+  assert.deepEqual(await planOf(shell, '--changed', 'echo >tests/support/project.mjs;'), CAMPAIGN);
 });
 
-test('the seed decides the order, and each rotating part gets to be first', async (t) => {
+test('in a shallow clone and a tree without Git, all parts count as changed', async (t) => {
   const shell = await repository(t);
-  assert.deepEqual(await planOf(shell), await planOf(shell));
-  const firsts = new Set();
-  for (let seed = 1; seed <= 12; seed++) firsts.add((await planOf(shell, `RUNBOOK_SEED=${seed}`))[1]);
-  assert.deepEqual([...firsts].sort(), ['rotating git', 'rotating helm', 'rotating ssh']);
+  assert.deepEqual(await planOf(shell, '--changed', 'git clone -q --depth 1 "file://$PWD" ../shallow; cd ../shallow;'), CAMPAIGN);
+  assert.deepEqual(await planOf(shell, '--changed', 'rm -rf .git;'), CAMPAIGN);
 });
 
-test('a shallow clone and a tree without Git have a full plan', async (t) => {
+test('the C++ checks skip a file that only moved or changed its includes', async (t) => {
   const shell = await repository(t);
-  const expected = await planOf(shell);
-  assert.deepEqual(await planOf(shell, 'git clone -q --depth 1 "file://$PWD" ../shallow; cd ../shallow;'), expected);
-  assert.deepEqual(await planOf(shell, 'rm -rf .git;'), expected);
+  const edited = async (change) => (await shell(`${change}; . tests/real/change.sh; edited_cpp_files`)).output;
+  assert.equal(await edited('cp modules/ssh/a.cc modules/copy.cc'), 'modules/copy.cc\n');
+  assert.equal(await edited(`rm modules/copy.cc; sed -i '1a\\\\n#include <map>' modules/ssh/a.cc`), '');
+  assert.equal(await edited('mv modules/ssh/a.cc modules/b.cc'), '');
+  assert.equal(await edited('git add -A; git commit -qm move'), '');
+  assert.equal(await edited('echo "int b;" >>modules/b.cc'), 'modules/b.cc\n');
 });
 
-test('the core runs even without time, and cannot skip itself', async (t) => {
-  const command = 'RUNBOOK_TEST_MINUTES=0 sh tests/real/run.sh';
-  assertEnding(await (await repository(t))(command), 0, '1 passed, 0 failed, 3 skipped', /^passed +store/m);
-  assertEnding(await (await repository(t, { store: 'return 77' }))(command), 1, '0 passed, 1 failed, 3 skipped');
-});
-
-test('a scheduled part is shortened, and a named part runs in full', async (t) => {
+test('the campaign shortens a part, and a named part runs in full', async (t) => {
   const shell = await repository(t, { helm: 'echo "share $RUNBOOK_SHARE"' });
   assertEnding(await shell('sh tests/real/run.sh'), 0, '4 passed, 0 failed, 0 skipped', /^share 25$/m);
-  assertEnding(await shell('sh tests/real/run.sh helm core'), 0, '2 passed, 0 failed, 0 skipped', /^share 100$/m);
+  assertEnding(await shell('sh tests/real/run.sh helm long'), 0, '2 passed, 0 failed, 0 skipped', /^share 100$/m);
 });
 
-test('a missing tool fails the core and a named part, and skips a rotating part', async (t) => {
+test('a failed installation fails its part', async (t) => {
   const shell = await repository(t);
-  assertEnding(await shell('MISSING=database sh tests/real/run.sh'), 1, '3 passed, 1 failed, 0 skipped');
-  assertEnding(await shell('MISSING=cluster sh tests/real/run.sh helm'), 1, '0 passed, 1 failed, 0 skipped');
-  assertEnding(await shell('MISSING=cluster sh tests/real/run.sh'), 0, '3 passed, 0 failed, 1 skipped', /SKIPPED: helm.*no cluster/);
+  assertEnding(await shell('MISSING=database sh tests/real/run.sh --ci'), 1, '0 passed, 1 failed, 0 skipped');
+  assertEnding(await shell('MISSING=cluster sh tests/real/run.sh'), 1, '3 passed, 1 failed, 0 skipped');
+});
+
+test('with --no-skips, a part that the machine cannot run fails unless it is left out', async (t) => {
+  const shell = await repository(t);
+  const campaign = (flags) => shell(`MISSING=cluster STATUS=77 sh tests/real/run.sh ${flags}`);
+  assertEnding(await campaign(''), 0, '3 passed, 0 failed, 1 skipped', /SKIPPED: helm.*no cluster/);
+  assertEnding(await campaign('--no-skips'), 1, '3 passed, 1 failed, 0 skipped');
+  assertEnding(await campaign('--no-skips --except helm,git'), 0, '2 passed, 0 failed, 0 skipped', /left out by --except: helm git/);
 });
 
 test('a part that hangs twice fails', async (t) => {
@@ -108,9 +151,9 @@ test('a part that hangs twice fails', async (t) => {
 const HANG = 'kill -ALRM "$PPID"; while :; do sleep 0.1; done';
 
 test('a part that hangs once is flaky, and its retry has the same seed', async (t) => {
-  const shell = await repository(t, { git: `echo $RUNBOOK_SEED $(seq 9 | shuffle) >>cases; ${firstTimeOnly(HANG)}` });
+  const shell = await repository(t, { git: `echo $RUNBOOK_SEED >>cases; ${firstTimeOnly(HANG)}` });
   assertEnding(await shell('RUNBOOK_SEED= sh tests/real/run.sh git'), 0, '1 passed, 0 failed, 0 skipped, 1 flaky', /FLAKY: git: hung/);
-  assert.match((await shell('cat cases')).stdout, /^(\d+( \d){9}\n)\1$/);
+  assert.match((await shell('cat cases')).stdout, /^(\d+\n)\1$/);
 });
 
 test('a failed check is not forgiven by a retry, even if the part then hangs', async (t) => {
@@ -129,32 +172,55 @@ test('skipped parts, and skipped or flaky cases inside a part, are counted', asy
 test('an unknown part or an invalid setting is rejected before anything runs', async (t) => {
   const shell = await repository(t);
   const typo = 'sed -i s/400/400s/ tests/real/parts.txt;';
-  for (const prefix of ['set git gti;', 'set -- --plan git;', 'RUNBOOK_SEED=x', 'RUNBOOK_TEST_MINUTES=5m', 'RUNBOOK_SHARE=0', typo]) {
+  const flags = ['git gti', '--ci git', '--except gti', '--except', '--shard', '--shard 3/2', '--shard 0/2', '--shard 1/2/3', '--fast'];
+  for (const prefix of [...flags.map((words) => `set -- ${words};`), 'RUNBOOK_SEED=x', 'RUNBOOK_SHARE=0', typo]) {
     const { code, stdout } = await shell(`${prefix} sh tests/real/run.sh "$@"`);
     assert.deepEqual({ code, stdout }, { code: 2, stdout: '' });
   }
 });
 
-test('CI adds up both runs, and fails if one fails or ends without a result', async (t) => {
+test('CI adds up its stages, and fails if one fails or ends without a result', async (t) => {
   const shell = await repository(t);
   const ci = (script) => shell(`echo '. tests/support/suite.sh; passed=2; ${script}' >tests/run.sh; bash .ci/run`);
-  assertEnding(await ci('record_flaky a; finish'), 0, '6 passed, 0 failed, 0 skipped, 1 flaky', /== default tests.*\n!! FLAKY: a/);
-  assertEnding(await ci('record_failure a; finish'), 1, '6 passed, 1 failed, 0 skipped');
-  assertEnding(await ci('exit 0'), 1, '4 passed, 1 failed, 0 skipped');
+  assertEnding(await ci('record_flaky a; finish'), 0, '3 passed, 0 failed, 0 skipped, 1 flaky', /== default tests.*\n!! FLAKY: a/);
+  assertEnding(await ci('record_failure a; finish'), 1, '3 passed, 1 failed, 0 skipped');
+  assertEnding(await ci('exit 0'), 1, '1 passed, 1 failed, 0 skipped');
   assertEnding(await shell('echo false >tests/support/build.sh').then(() => ci('finish')), 1, '2 passed, 1 failed, 0 skipped');
+});
+
+test('a finding of the static checks ends CI before the build', async (t) => {
+  const shell = await repository(t);
+  const result = await shell(`echo '. tests/support/suite.sh; step format false; finish' >tests/lint/run.sh; bash .ci/run`);
+  assertEnding(result, 1, '0 passed, 1 failed, 0 skipped', /FAILED: format[^]*The tests did not run/);
 });
 
 test('an interrupted CI run stops its part', async (t) => {
   const shell = await repository(t, { store: 'echo $$ >part; echo begun; until grep -q begun log; do sleep 0.1; done; kill -TERM "-$CI_GROUP"; sleep 6000' });
-  const { stdout } = await shell(`echo '. tests/support/suite.sh; finish' >tests/run.sh
-    setsid --wait sh -c 'CI_GROUP=$$ exec bash .ci/run' >log || echo "exit $?"
+  const { stdout } = await shell(`setsid --wait sh -c 'CI_GROUP=$$ exec bash .ci/run' >log || echo "exit $?"
     while grep -qs 'State:.[RSD]' "/proc/$(cat part)/status"; do sleep 0.1; done`);
   assert.equal(stdout, 'exit 130\n');
 });
 
+const rows = source('tests/real/parts.txt').match(/^[a-z].*/gm).map((row) => row.split(/ *\| */));
+
 test('each real part has a command and existing paths, and each command has a part', () => {
-  const rows = source('tests/real/parts.txt').match(/^[a-z].*/gm).map((row) => row.split(/ *\| */));
-  const commands = (source('tests/real/parts.sh') + source('tests/real/sanitizers.sh')).match(/(?<=^prove_)\w+/gm);
+  const commands = ['parts', 'sanitizers', 'ci_samples'].flatMap((name) => source(`tests/real/${name}.sh`).match(/(?<=^prove_)\w+/gm));
   assert.deepEqual(rows.map(([name]) => name).sort(), commands.sort());
   assert.deepEqual(rows.flatMap((row) => row[4].split(' ')).filter((path) => !existsSync(join(top, path))), []);
+});
+
+test('a change to a test file selects the part that runs it', () => {
+  for (const [command, name] of source('tests/real/parts.sh').matchAll(/^prove_(\w+)\(\) \{(?: .*|\n(?: {2}.*\n)*)/gm)) {
+    const paths = rows.find((row) => row[0] === name)[4].split(' ');
+    for (const file of command.match(/tests\/[\w/]+\.mjs/g) ?? []) {
+      assert.ok(paths.some((path) => `${file}/`.startsWith(`${path}/`)), `add ${file} to the paths of ${name} in parts.txt`);
+    }
+  }
+});
+
+test('the workflow names exactly the parts that need cgroup v1', async (t) => {
+  const checks = rows.map(([name, , , tools]) => `for set in ${tools}; do case $(members_of $set) in *cgroup_v1*) echo ${name} ;; esac; done`);
+  const needing = await new Project(t).sh([source('tests/real/tool_sets.sh'), ...checks].join('\n'));
+  const named = /NEED_CGROUP_V1: >-\n((?: +[a-z_ ]+\n)+)/.exec(source('.github/workflows/ci.yml'))[1];
+  assert.deepEqual(named.trim().split(/\s+/), needing.split('\n'));
 });

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs the linters that tests/run.sh does not: sh tests/real/linters.sh
+# Runs the linters that need a build: sh tests/real/linters.sh
 # A file is new unless lint-exempt.txt lists it. The C++ checks are slow, so they cover only the change (change.sh).
 set -eu
 
@@ -8,38 +8,8 @@ cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 cd "$top"
 . tests/real/change.sh
 
-# only_existing, only_new: filter a list of paths. grep exits with 1 if no line is left.
-only_existing() { while IFS= read -r file; do [ ! -f "$file" ] || printf '%s\n' "$file"; done; }
-only_new() { grep -vxF -f tests/real/lint-exempt.txt || [ $? = 1 ]; }
-
-# new_files PATHSPEC…
-new_files() {
-  all=$(git ls-files --cached --others --exclude-standard -- "$@") || return
-  printf '%s\n' "$all" | only_existing | only_new
-}
-
-# new_scripts EXTENSIONS INTERPRETERS: the new files whose name or first line matches these regular expressions.
-new_scripts() {
-  files=$(new_files) || return
-  # shellcheck disable=SC2016  # an awk program
-  printf '%s\n' "$files" | LC_ALL=C xargs -r -d '\n' awk -v name="[.]($1)\$" -v line="^#!.*[/ ]($2)( |\$)" \
-    'FNR == 1 && (FILENAME ~ name || $0 ~ line) { print FILENAME }'
-}
-
-check_shell() {
-  files=$(new_scripts sh 'sh|bash') || return
-  printf '%s' "$files" | xargs -r -d '\n' "$cache/bin/shellcheck" --external-sources
-}
-
-check_javascript() {
-  files=$(new_scripts 'js|cjs|mjs' node) || return
-  printf '%s' "$files" | NODE_PATH=$cache/eslint/node_modules xargs -r -d '\n' \
-    "$cache/eslint/node_modules/.bin/eslint" --config tests/real/eslint/config.cjs --max-warnings 0
-}
-
 check_cpp() {
-  files=$(changed_files '*.cc' '*.h') || return
-  files=$(printf '%s\n' "$files" | only_existing)
+  files=$(edited_cpp_files) || return
   [ -n "$files" ] || return 0
   cmake -S . -B build/separate -G Ninja -DRUNBOOK_WERROR=ON >/dev/null || return
   # shellcheck disable=SC2046,SC2086  # one word per file
@@ -81,9 +51,6 @@ fail() {
   status=1
 }
 
-check_shell || fail ShellCheck
-check_javascript || fail ESLint
-"$cache/bin/actionlint" -shellcheck "$cache/bin/shellcheck" || fail actionlint
 check_lua 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' || fail 'Lua types'
 # One workspace for each project, because their libraries share names.
 for libraries in recipes/*/lib; do check_lua "$libraries/*.lua" || fail "Lua types of $libraries"; done

@@ -1,13 +1,21 @@
 # Sourced by part.sh: the command of each part in parts.txt, as the function prove_NAME. It runs RUNBOOK_SHARE percent of
 # its cases, and takes every random choice from RUNBOOK_SEED. Exit status 77 skips the part, with its last line as the reason.
 
+. tests/real/ci_samples.sh
 . tests/real/sanitizers.sh
 
+# Prints the lines of stdin in an order that depends only on the seed.
+seeded_order() {
+  while IFS= read -r item; do
+    printf '%.16s %s\n' "$(printf '%s' "$RUNBOOK_SEED $item" | sha256sum)" "$item"
+  done | LC_ALL=C sort | cut -d ' ' -f 2-
+}
+
 # Prints RUNBOOK_SHARE percent of the lines of stdin, at least one.
-sample() { shuffle | awk -v share="$RUNBOOK_SHARE" '{ line[NR] = $0 } END { for (i = 0; i < NR * share / 100; i++) print line[i + 1] }'; }
+sample() { seeded_order | awk -v share="$RUNBOOK_SHARE" '{ line[NR] = $0 } END { for (i = 0; i < NR * share / 100; i++) print line[i + 1] }'; }
 
 # one_of WORD…
-one_of() { printf '%s\n' "$@" | shuffle | head -n 1; }
+one_of() { printf '%s\n' "$@" | seeded_order | head -n 1; }
 
 # program PATH ARGUMENT…: a test program of the normal build.
 program() {
@@ -83,6 +91,7 @@ prove_everyday_kills() {
   build/runbook test --crash --cuts all examples/2[6-9]_*_test.lua examples/30_nightly_test.lua &&
     build/runbook test --plan tests/recipes/children/*_test.lua
 }
+prove_default_tests() { sh examples/setup.sh tests hardhat && run_suite build -j6; }
 prove_extended() { sh examples/setup.sh hardhat && run_suite build -j6 -C slow -L extended; }
 prove_crash_points() { run_suite build -j4 -C slow -L slow; }
 # replay_cases COUNT: the differential test of resumed steps.
@@ -160,6 +169,8 @@ prove_ssh() {
 
 # alone COMMAND…: with processes and a network of its own, where only this machine answers and the usual ports are free.
 alone() { offline unshare --mount --pid --fork --mount-proc --kill-child "$@"; }
+# with_tools COMMAND…: alone, and the real tools come first on PATH.
+with_tools() { alone env PATH="$cache/bin:$PATH" "$@"; }
 prove_coophive_production() { alone node --test tests/recipes/coophive/production_test.mjs; }
 # apart FILE PATTERN…: tests in node, alone, and the real tools come first on PATH: all, or those that $names matches. If
 # there is no time for them, only those whose names match one of the patterns, chosen by the seed.
@@ -168,8 +179,7 @@ apart() {
   shift
   [ "$RUNBOOK_SHARE" = 100 ] && only=${names:-.} || only=$(one_of "$@")
   kills=$((12 * RUNBOOK_SHARE / 100 + 1))
-  alone env PATH="$cache/bin:$PATH" RUNBOOK_KILLS="$kills" PLUTUS_KILLS="$kills" \
-    node --test-name-pattern "$only" --test "$file"
+  with_tools env RUNBOOK_KILLS="${RUNBOOK_KILLS:-$kills}" node --test-name-pattern "$only" --test "$file"
 }
 prove_aws_stand_in() {
   apart tests/fakes/aws/aws_test.mjs 'profile|principal|caller' 'client token|have little|zones' 'ours|file|organisation|answers' &&
@@ -198,21 +208,29 @@ prove_teranode_kubernetes() { node --test tests/fakes/teranode/cluster_test.mjs 
 prove_teranode_infrastructure() { node --test tests/recipes/teranode/infrastructure_test.mjs; }
 prove_teranode_release() { apart tests/recipes/teranode/release_test.mjs .; }
 
-# Runs that the released version started, resumed by this one (tests/recipes/upgrade.mjs).
+# from_releases COMMAND…: tests in which a released version starts runs, and this one resumes them (tests/recipes/upgrade.mjs).
+from_releases() {
+  . tests/real/released.sh
+  for commit in ${RUNBOOK_RELEASED:-$recent_releases}; do
+    printf 'upgrading from RUNBOOK_RELEASED=%s\n' "$commit"
+    (export RUNBOOK_RELEASED="$commit" && "$@") || return
+  done
+}
 prove_upgrade_bitte() {
-  apart tests/recipes/bitte/upgrade_test.mjs . && node --test tests/recipes/bitte/overrides_test.mjs
+  from_releases with_tools node --test tests/recipes/bitte/upgrade_test.mjs &&
+    from_releases node --test tests/recipes/bitte/overrides_test.mjs
 }
 prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_edits() { node --test tests/engine/store/released/saved_edits_test.mjs; }
 prove_upgrade_coophive() {
-  node --test tests/recipes/coophive/upgrade_test.mjs &&
-    alone node --test tests/recipes/coophive/production_upgrade_test.mjs
+  from_releases node --test tests/recipes/coophive/upgrade_test.mjs &&
+    from_releases alone node --test tests/recipes/coophive/production_upgrade_test.mjs
 }
-prove_upgrade_crib() { node --test tests/recipes/crib/upgrade_test.mjs; }
-prove_upgrade_kaleido() { alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
-prove_upgrade_plutus() { apart tests/recipes/plutus/upgrade_test.mjs .; }
-prove_upgrade_teranode() { node --test tests/recipes/teranode/upgrade_test.mjs; }
+prove_upgrade_crib() { from_releases node --test tests/recipes/crib/upgrade_test.mjs; }
+prove_upgrade_kaleido() { from_releases alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
+prove_upgrade_plutus() { from_releases with_tools node --test tests/recipes/plutus/upgrade_test.mjs; }
+prove_upgrade_teranode() { from_releases node --test tests/recipes/teranode/upgrade_test.mjs; }
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
 prove_nomad() {

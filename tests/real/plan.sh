@@ -1,12 +1,16 @@
 # shellcheck shell=sh
-# Sourced by run.sh: the order of the parts. It depends only on parts.txt, the change and the seed.
-# A line of a plan is "REASON NAME SECONDS SHARE TOOL…". REASON is core, touched, rotating or named.
+# Sourced by run.sh: selects parts from parts.txt. A plan has one line for each part: "NAME SECONDS SHARE TOOL…".
 
 . tests/real/change.sh
 
+# A change to one of these files can affect any part.
+shared_files='CMakeLists.txt tests/real/part.sh tests/real/server.sh tests/support/paths.mjs tests/support/processes.mjs
+tests/support/program.cc tests/support/project.mjs tests/support/random.mjs tests/support/share.h tests/support/share.mjs
+tests/support/traps.mjs tests/support/wait.mjs'
+
 # Prints the malformed lines of parts.txt, which would otherwise drop parts from a plan. Fails if there are none.
 malformed_rows() {
-  grep -HnvxE '|#.*|\[(core|lint|rotating|named)\]|[a-z][a-z0-9_]*( \| [1-9][0-9]*){2} \|[a-z0-9_ ]*\|[^|]*' tests/real/parts.txt
+  grep -HnvxE '|#.*|\[(ci|campaign|named)\]|[a-z][a-z0-9_]*( \| [1-9][0-9]*){2} \|[a-z0-9_ ]*\|[^|]*' tests/real/parts.txt
 }
 
 # rows SECTION: the rows of the sections of parts.txt that match this regular expression.
@@ -14,36 +18,31 @@ rows() {
   awk -v section="^.($1).\$" '/^\[/ { inside = $0 ~ section } inside && /^[a-z]/' tests/real/parts.txt | sed 's/ *| */|/g'
 }
 
-# shortened REASON: turns rows into the lines of a plan. A rotating part becomes touched if one of its paths has changed.
-shortened() {
-  while IFS='|' read -r name full short tools paths; do
-    reason=$1
+# row_of PART: fails if there is no such part.
+row_of() { rows '.*' | awk -F '|' -v name="$1" '$1 == name { print; found = 1 } END { exit !found }'; }
+
+# Keeps the rows of the parts that the change touches.
+only_changed() {
+  while IFS= read -r row; do
     # shellcheck disable=SC2086  # one word per path
-    if [ "$1" = rotating ] && [ -n "$base" ] && [ -n "$(changed_files $paths)" ]; then reason=touched; fi
-    echo "$reason $name $short $((100 * short / full)) $tools"
+    if [ -z "$base" ] || [ -n "$(changed_files $shared_files ${row##*|})" ]; then printf '%s\n' "$row"; fi
   done
 }
 
-plan() {
-  rows core | shortened core
-  rows lint | shortened core
-  rows rotating | shuffle | shortened rotating | sort --stable --reverse -k 1,1
-}
+# as_plan SHARE: turns rows into a plan. If SHARE is empty, each part gets its scheduled share.
+as_plan() { awk -F '|' -v share="$1" '{ print $1, (share ? $2 " " share : $3 " " int(100 * $3 / $2)), $4 }'; }
 
-# named_plan PART…: fails if a part does not exist.
-named_plan() {
-  for wanted in "$@"; do
-    if [ "$wanted" = core ]; then
-      rows core | shortened core
-    elif ! rows '.*' | awk -F '|' -v name="$wanted" -v share="${RUNBOOK_SHARE:-100}" \
-      '$1 == name { print "named", name, $2, share, $4; found = 1 } END { exit !found }'; then
-      printf 'There is no part "%s". The parts are listed in tests/real/parts.txt.\n' "$wanted" >&2
-      return 1
-    fi
-  done
+# without NAMES: removes these parts from a plan.
+without() { awk -v names=" $1 " '!index(names, " " $1 " ")'; }
+
+# only_shard NUMBER COUNT: cuts a plan into pieces of similar duration. Neighbours stay together, because they share tools.
+only_shard() {
+  awk -v number="$1" -v count="$2" '
+    { line[NR] = $0; middle[NR] = total + $2 / 2; total += $2 }
+    END { for (i = 1; i <= NR; i++) if (int(middle[i] * count / total) + 1 == number) print line[i] }'
 }
 
 show_plan() {
-  printf 'RUNBOOK_SEED=%s RUNBOOK_BASE=%s\n' "$RUNBOOK_SEED" "$base"
-  plan | awk '{ printf "%-9s %-26s %3s %% %5s s\n", $1, $2, $4, $3 }'
+  awk '{ printf "%-26s %3s %% %5s s\n", $1, $3, $2; total += $2 }
+    END { printf "parts: %d, estimated minutes without installation: %d\n", NR, (total + 59) / 60 }'
 }

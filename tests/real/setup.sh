@@ -152,7 +152,10 @@ fetch_docker() {
 
 # isolated.sh needs this of the machine.
 have_cgroup_v1() { [ -d /sys/fs/cgroup/memory ]; }
-fetch_cgroup_v1() { lack 'a test cluster' 'it needs cgroup v1'; }
+fetch_cgroup_v1() {
+  say 'a test cluster needs cgroup v1'
+  exit 77 # skips the part
+}
 
 # The container runtime of kubelet/cluster.sh.
 have_containerd() { [ -f "$cache/debian/containerd/complete" ]; }
@@ -188,7 +191,7 @@ fetch_ssh() {
 
 have_ansible() { [ -x "$cache/ansible/bin/ansible-inventory" ]; }
 fetch_ansible() {
-  need python3 ansible
+  sh "$top/examples/setup.sh" python
   { python3 -m venv "$cache/ansible" && "$cache/ansible/bin/pip" install -q 'ansible-core==2.19.*'; } >&2 ||
     lack ansible 'pip install failed'
 }
@@ -196,7 +199,7 @@ fetch_ansible() {
 # The peer of the ssh benchmark.
 have_pyinfra() { [ -x "$cache/pyinfra/bin/pyinfra" ]; }
 fetch_pyinfra() {
-  need python3 pyinfra
+  sh "$top/examples/setup.sh" python
   { python3 -m venv "$cache/pyinfra" && "$cache/pyinfra/bin/pip" install -q pyinfra==3.10.0; } >&2 ||
     lack pyinfra 'pip install failed'
 }
@@ -255,7 +258,7 @@ EOF
 aws_packages='awscli==1.46.3 moto[server]==5.2.7'
 have_aws1() { [ "$(cat "$cache/python/complete" 2>/dev/null)" = "$aws_packages" ]; }
 fetch_aws1() {
-  need python3 aws1
+  sh "$top/examples/setup.sh" python
   rm -rf "$cache/python"
   # shellcheck disable=SC2086  # one word per package
   if ! { python3 -m venv "$cache/python" && "$cache/python/bin/pip" install -q $aws_packages; } >&2; then
@@ -324,7 +327,8 @@ seconds_for() {
     aws_provider | provider | terraform012_providers) echo 70 ;;
     aws1 | geth | kwok) echo 100 ;;
     consul) echo 220 ;;
-    older_release | released) echo 400 ;;
+    older_release) echo 400 ;;
+    released) echo 800 ;;
     *) conda_row "$1" >/dev/null && echo 10 ;;
   esac
 }

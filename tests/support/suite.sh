@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Sourced by tests/run.sh and tests/real/run.sh: the seed, the rule for retries, the report, and running CTest.
+# Sourced by the scripts that run tests: the seed, the rule for retries, the report, and running CTest.
 
 passed=0
 failed=0
@@ -8,26 +8,17 @@ flaky=0
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
-# All random choices of the tests follow this seed, so a retry gets the same cases. The default depends on the commit.
-if [ -z "${RUNBOOK_SEED:-}" ]; then
-  RUNBOOK_SEED=$(git rev-parse HEAD 2>/dev/null | cksum | awk '{ print 1 + $1 % 999999 }')
-fi
+# All random choices of the tests follow this seed, so a retry gets the same cases.
+RUNBOOK_SEED=${RUNBOOK_SEED:-1}
 export RUNBOOK_SEED
 
-# require_number NAME VALUE MINIMUM MAXIMUM: exits unless the value of this environment variable is such an integer.
+# require_number NAME VALUE MINIMUM MAXIMUM: exits unless the value of this setting is such an integer.
 require_number() {
   printf '%s\n' "$2" | grep -qxE '0|[1-9][0-9]{0,8}' && [ "$2" -ge "$3" ] && [ "$2" -le "$4" ] && return
   printf '%s must be an integer from %s to %s, not "%s"\n' "$1" "$3" "$4" "$2" >&2
   exit 2
 }
 require_number RUNBOOK_SEED "$RUNBOOK_SEED" 1 999999999
-
-# Prints the lines of stdin in an order that depends only on the seed.
-shuffle() {
-  while IFS= read -r item; do
-    printf '%.16s %s\n' "$(printf '%s' "$RUNBOOK_SEED $item" | sha256sum)" "$item"
-  done | LC_ALL=C sort | cut -d ' ' -f 2-
-}
 
 # record_failure TITLE, record_flaky TITLE: count a test, and add it to the report with the last 40 lines of stdin.
 record_failure() {
@@ -47,6 +38,17 @@ add_to_report() {
   # The last 40 lines. Passing cases of Node.js are left out, because they would displace an earlier failure.
   sed -E -e '/^ *# Subtest: /d' -e '/^ *ok [0-9]+ - /d' -e '/^ *(---|\.\.\.|duration_ms: .*)$/d' |
     tail -n 40 | awk '{ print "    " $0 }' >>"$scratch/report"
+}
+
+# step NAME COMMAND…: shows the output as it comes, and keeps it for the report.
+step() {
+  name=$1
+  shift
+  printf '\n== %s\n' "$name"
+  { "$@" 2>&1; printf '%s' "$?" >"$scratch/status"; } | tee "$scratch/output"
+  [ "$(cat "$scratch/status")" = 0 ] && return
+  record_failure "$name" <"$scratch/output"
+  return 1
 }
 
 # record_skipped_cases FILE: the cases that a test's output reports as skipped, except those that a filter left out.
