@@ -22,7 +22,7 @@ function(recipe_test name)
 endfunction()
 # crash_test(<name> <crash points> <file> …): a slow test. The default tests run the same cases without crashes.
 function(crash_test name cuts)
-  runbook_slow_test("${name}" runbook test --crash --cuts ${cuts} --filter "through crashes" ${ARGN})
+  runbook_slow_test("${name}" ${crash_command} --cuts ${cuts} --filter "through crashes" ${ARGN})
 endfunction()
 include(recipes/main_cases.cmake)
 foreach(file ${recipe_tests})
@@ -38,15 +38,17 @@ endforeach()
 set(example_tests ${recipe_tests})
 list(FILTER example_tests INCLUDE REGEX "^examples/")
 runbook_extended_test("the examples against their plans" runbook test --plan ${example_tests})
-recipe_test("a release through crashes" --crash --cuts 6 examples/20_release_test.lua)
+runbook_command_test("recipes: a release through crashes" ${crash_command} --cuts 6 examples/20_release_test.lua
+  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 recipe_test("mocked Kubernetes Jobs" tests/recipes/kubernetes_jobs/jobs_test.lua)
 recipe_test("called recipes" tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)
-runbook_extended_test("called recipes through crashes" runbook test --crash --cuts 1
+runbook_extended_test("called recipes through crashes" ${crash_command} --cuts 1
   tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)
-runbook_extended_test("everyday operations through crashes" runbook test --crash --cuts 2 examples/26_rotate_password_test.lua
+runbook_extended_test("everyday operations through crashes" ${crash_command} --cuts 2 examples/26_rotate_password_test.lua
   examples/27_rolling_change_test.lua examples/28_download_test.lua examples/29_parent_test.lua examples/30_nightly_test.lua)
-recipe_test("a tool of one's own through crashes" --crash --cuts 6 examples/25_own_tool_test.lua)
-runbook_extended_test("releases, infrastructure, jobs and hosts through crashes" runbook test --crash --cuts 3
+runbook_command_test("recipes: a tool of one's own through crashes" ${crash_command} --cuts 6 examples/25_own_tool_test.lua
+  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+runbook_extended_test("releases, infrastructure, jobs and hosts through crashes" ${crash_command} --cuts 3
   examples/21_helm_test.lua examples/22_terraform_test.lua examples/23_nomad_test.lua examples/24_ssh_test.lua
   examples/31_contract_release_test.lua)
 # A crash test reports conflicts without failing, but the examples must have none.

@@ -245,7 +245,7 @@ output { filled = true }
 
 TEST_CASE("killed at random instants, also while it resumes, a run pays everyone once",
           "[.random]") {
-  std::mt19937 random(20'241'120);
+  std::mt19937 random(test::seed());
   for (int round = 0; round < 2 * test::share(); ++round) {
     const Folder folder;
     const auto recipe = folder.write("pay.lua", R"(

@@ -96,7 +96,7 @@ bool has_ended(const Folder& folder) {
 TEST_CASE("killed with or without its reaper, a run has one command at work, and none twice",
           "[.random]") {
   constexpr int kKills = 3;
-  std::mt19937 random(20'261'219);
+  std::mt19937 random(test::seed());
   for (int round = 0; round < test::share(); ++round) {
     const Folder folder;
     folder.write("work.lua", kWork);

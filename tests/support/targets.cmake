@@ -51,6 +51,9 @@ set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY
 # In seconds. Only a test that hangs reaches this limit, even on a slow machine or with sanitizers.
 set(test_timeout 1200)
 
+# The command `runbook test --crash`, with RUNBOOK_SEED as the seed of its crash points.
+set(crash_command sh -c [[exec "$0" test --crash --seed "${RUNBOOK_SEED:-1}" "$@"]] $<TARGET_FILE:runbook>)
+
 # runbook_command_test(<name> <command> <argument> … [<option of add_test> …])
 function(runbook_command_test name)
   add_test(NAME "${name}" COMMAND ${ARGN})
