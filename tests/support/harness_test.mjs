@@ -41,6 +41,16 @@ test("a program does not inherit the caller's environment", async (t) => {
   assert.throws(() => start(['env'], {}), /explicit environment/);
 });
 
+test('a project stops its processes, even if a cleanup fails', async () => {
+  let endTest;
+  const project = new Project({ after: (hook) => (endTest = hook) });
+  const process = project.start('sleep', '600');
+  project.defer(() => assert.fail('the cleanup failed'));
+  await assert.rejects(endTest(), /the cleanup failed/);
+  assert.equal((await process.ended).signal, 'SIGKILL');
+  assert.ok(!project.exists('.'));
+});
+
 test('random choices depend only on the key', () => {
   const items = [...'abcdefghij'];
   const order = (...key) => new Random(...key).sample(items);

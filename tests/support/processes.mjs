@@ -35,7 +35,8 @@ class Process {
     }
     /** Resolves when the process has exited and its output is complete. */
     this.ended = new Promise((resolve, reject) => {
-      this.child.on('error', reject).on('exit', () => this.#recordExit());
+      for (const event of ['error', 'exit']) this.child.on(event, () => this.#recordExit());
+      this.child.on('error', reject);
       this.child.on('close', (code, signal) => resolve({ code, signal, stdout: this.stdout, stderr: this.stderr, output: this.output }));
     });
   }

@@ -25,6 +25,7 @@ export function declarations() {
 
 export class Project {
   #cleanups = [];
+  #children = new Set();
 
   /** Creates a directory that is removed when test `t` ends. Programs in its bin/ come first on PATH. */
   constructor(t, env = {}) {
@@ -36,8 +37,9 @@ export class Project {
       // A cleanup that fails must not leave the servers of the others running.
       const errors = [];
       for (const cleanup of this.#cleanups.reverse()) await Promise.resolve().then(cleanup).catch((error) => errors.push(error));
-      if (errors.length > 0) throw new AggregateError(errors, errors.join('\n'));
+      for (const child of this.#children) child.kill('SIGKILL');
       fs.rmSync(this.root, { recursive: true, maxRetries: 10 });
+      if (errors.length > 0) throw new AggregateError(errors, errors.join('\n'));
     });
   }
 
@@ -73,8 +75,11 @@ export class Project {
     this.write(`bin/${name}`, `#!/bin/sh\n${script}\n`, 0o755);
   }
 
+  /** Starts a program, which is killed if it outlives the test. */
   start(...argv) {
-    return start(argv, { cwd: this.root, env: this.env });
+    const started = start(argv, { cwd: this.root, env: this.env });
+    this.#children.add(started.child.on('exit', () => this.#children.delete(started.child)));
+    return started;
   }
 
   runbook(...args) {
