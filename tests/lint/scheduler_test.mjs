@@ -74,11 +74,11 @@ test('a skipped part or case fails CI', async (t) => {
 });
 
 test('each campaign takes a new seed, and prints a command that repeats a failure', async (t) => {
-  const shell = await repository(t, { helm: 'echo "AssertionError $RUNBOOK_SEED $RUNBOOK_SHARE"; return 1' });
+  const shell = await repository(t, { helm: 'echo "AssertionError $RUNBOOK_SEED $RUNBOOK_SHARE $CONFORMANCE_CASES"; return 1' });
   const failureIn = ({ stdout }) => /^AssertionError.*/m.exec(stdout)[0];
   const failures = new Set();
   for (let round = 0; round < 3; round++) {
-    const campaign = await shell('RUNBOOK_SEED= sh tests/real/run.sh');
+    const campaign = await shell(`RUNBOOK_SEED= CONFORMANCE_CASES="it's (a|b)" sh tests/real/run.sh`);
     assertEnding(campaign, 1, '3 passed, 1 failed, 0 skipped');
     assert.equal(failureIn(await shell(/To repeat it: (.*)/.exec(campaign.stdout)[1])), failureIn(campaign));
     failures.add(failureIn(campaign));
@@ -172,7 +172,7 @@ test('skipped parts, and skipped or flaky cases inside a part, are counted', asy
 test('an unknown part or an invalid setting is rejected before anything runs', async (t) => {
   const shell = await repository(t);
   const typo = 'sed -i s/400/400s/ tests/real/parts.txt;';
-  const flags = ['git gti', '--ci git', '--except gti', '--except', '--shard', '--shard 3/2', '--shard 0/2', '--shard 1/2/3', '--fast'];
+  const flags = ['git gti', '--ci git', '--except gti', '--except git ssh', '--except', '--shard', '--shard 3/2', '--shard 0/2', '--shard 1/2/3', '--fast'];
   for (const prefix of [...flags.map((words) => `set -- ${words};`), 'RUNBOOK_SEED=x', 'RUNBOOK_SHARE=0', typo]) {
     const { code, stdout } = await shell(`${prefix} sh tests/real/run.sh "$@"`);
     assert.deepEqual({ code, stdout }, { code: 2, stdout: '' });
@@ -184,6 +184,7 @@ test('CI adds up its stages, and fails if one fails or ends without a result', a
   const ci = (script) => shell(`echo '. tests/support/suite.sh; passed=2; ${script}' >tests/run.sh; bash .ci/run`);
   assertEnding(await ci('record_flaky a; finish'), 0, '3 passed, 0 failed, 0 skipped, 1 flaky', /== default tests.*\n!! FLAKY: a/);
   assertEnding(await ci('record_failure a; finish'), 1, '3 passed, 1 failed, 0 skipped');
+  assertEnding(await ci('record_skip a; finish'), 1, '3 passed, 0 failed, 1 skipped', /FAILED: CI must run all/);
   assertEnding(await ci('exit 0'), 1, '1 passed, 1 failed, 0 skipped');
   assertEnding(await shell('echo false >tests/support/build.sh').then(() => ci('finish')), 1, '2 passed, 1 failed, 0 skipped');
 });
@@ -194,11 +195,19 @@ test('a finding of the static checks ends CI before the build', async (t) => {
   assertEnding(result, 1, '0 passed, 1 failed, 0 skipped', /FAILED: format[^]*The tests did not run/);
 });
 
-test('an interrupted CI run stops its part', async (t) => {
-  const shell = await repository(t, { store: 'echo $$ >part; echo begun; until grep -q begun log; do sleep 0.1; done; kill -TERM "-$CI_GROUP"; sleep 6000' });
-  const { stdout } = await shell(`setsid --wait sh -c 'CI_GROUP=$$ exec bash .ci/run' >log || echo "exit $?"
-    while grep -qs 'State:.[RSD]' "/proc/$(cat part)/status"; do sleep 0.1; done`);
-  assert.equal(stdout, 'exit 130\n');
+for (const [receiver, target] of [['its process group', '-$CI_PID'], ['its process', '$CI_PID']]) {
+  test(`a signal to ${receiver} stops CI and its part`, async (t) => {
+    const shell = await repository(t, { store: `echo $$ >part; echo begun; until grep -q begun log; do sleep 0.1; done; kill -TERM ${target}; sleep 6000` });
+    const { stdout } = await shell(`setsid --wait sh -c 'CI_PID=$$ exec bash .ci/run' >log || echo "exit $?"
+      while grep -qs 'State:.[RSD]' "/proc/$(cat part)/status"; do sleep 0.1; done`);
+    assert.equal(stdout, 'exit 130\n');
+  });
+}
+
+test('an interrupted campaign reports its finished parts', async (t) => {
+  const shell = await repository(t, { git: 'echo begun; until grep -q begun log; do sleep 0.1; done; kill -TERM $CAMPAIGN; sleep 6000' });
+  const { stdout } = await shell(`sh -c 'CAMPAIGN=$$ exec sh tests/real/run.sh' >log || echo "exit $?" >>log; cat log`);
+  assert.match(stdout, /^passed +helm .*\nInterrupted in git\..*\nexit 130$/m);
 });
 
 const rows = source('tests/real/parts.txt').match(/^[a-z].*/gm).map((row) => row.split(/ *\| */));

@@ -3,6 +3,13 @@
 
 announce() { printf '\n== %s (%s)\n' "$1" "$(date -u +%H:%M:%S)"; }
 
+report_interruption() {
+  print_report
+  cat "$scratch/summary"
+  printf 'Interrupted in %s. Its result is unknown, and the later parts did not run.\n' "$name"
+  exit 130
+}
+
 # end_group ID: gives the processes of a stopped part 20 seconds to clean up, and kills the rest. A deadlocked one ignores TERM.
 end_group() {
   for _ in $(seq 100); do
@@ -23,12 +30,12 @@ run_limited() {
   timeout --kill-after=20 "$limit" "$@" >>"$scratch/output" 2>&1 </dev/null 3<&- &
   child=$!
   # timeout has its own process group, which a signal to ours does not reach.
-  trap 'kill "$child"; wait; end_group "$child"; exit 130' INT TERM HUP
+  trap 'kill "$child"; wait; end_group "$child"; report_interruption' INT TERM HUP
   tail -n +1 -s 0.05 -f --pid="$child" "$scratch/output" &
   wait "$child"
   status=$?
   wait
-  trap - INT TERM HUP
+  trap report_interruption INT TERM HUP
   case $status in
     0) outcome=passed ;;
     77) outcome=unavailable ;;
@@ -56,10 +63,17 @@ record_pass() {
   while IFS= read -r line; do record_flaky "$name: $line" </dev/null; done <"$scratch/cases"
 }
 
+# Prints the caller's other settings as shell assignments, each followed by a space.
+other_settings() {
+  if [ -n "${RUNBOOK_BASE:-}" ]; then printf 'RUNBOOK_BASE=%s ' "$base"; fi
+  env | grep -E '^(RUNBOOK_(KILLS|RELEASED|PART_TIMEOUT|FUZZ_|CAMPAIGN_|BINARY)|CONFORMANCE|REPLAY_|CAMPAIGN_)' | sort |
+    sed "s/'/'\\\\''/g; s/=/='/; s/\$/'/" | tr '\n' ' '
+}
+
 # fail_part CAUSE FILE
 fail_part() {
   result=FAILED
-  settings="${RUNBOOK_BASE:+RUNBOOK_BASE=$base }RUNBOOK_SEED=$RUNBOOK_SEED RUNBOOK_SHARE=$share"
+  settings="$(other_settings)RUNBOOK_SEED=$RUNBOOK_SEED RUNBOOK_SHARE=$share"
   failure="$name: $1. To repeat it: $settings sh tests/real/run.sh $name"
   # It is also printed now, because the report may be hours away.
   printf '!! FAILED: %s\n' "$failure"

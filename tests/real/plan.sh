@@ -4,9 +4,8 @@
 . tests/real/change.sh
 
 # A change to one of these files can affect any part.
-shared_files='CMakeLists.txt tests/real/part.sh tests/real/server.sh tests/support/paths.mjs tests/support/processes.mjs
-tests/support/program.cc tests/support/project.mjs tests/support/random.mjs tests/support/share.h tests/support/share.mjs
-tests/support/traps.mjs tests/support/wait.mjs'
+shared_files='CMakeLists.txt tests/support tests/real/conda-packages.txt tests/real/part.sh tests/real/parts.sh
+tests/real/released.sh tests/real/sanitizers.sh tests/real/server.sh tests/real/setup.sh tests/real/tool_sets.sh'
 
 # Prints the malformed lines of parts.txt, which would otherwise drop parts from a plan. Fails if there are none.
 malformed_rows() {
@@ -30,7 +29,7 @@ only_changed() {
 }
 
 # as_plan SHARE: turns rows into a plan. If SHARE is empty, each part gets its scheduled share.
-as_plan() { awk -F '|' -v share="$1" '{ print $1, (share ? $2 " " share : $3 " " int(100 * $3 / $2)), $4 }'; }
+as_plan() { awk -F '|' -v share="$1" '{ print $1, (share ? ($2 * share > $3 * 100 ? $2 : $3) " " share : $3 " " int(100 * $3 / $2)), $4 }'; }
 
 # without NAMES: removes these parts from a plan.
 without() { awk -v names=" $1 " '!index(names, " " $1 " ")'; }

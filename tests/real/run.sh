@@ -4,12 +4,12 @@
 #   sh tests/real/run.sh [OPTION]…             the campaign: all parts, with a sample of each long one
 #   sh tests/real/run.sh [OPTION]… --changed   the parts that the change since RUNBOOK_BASE touches
 #   sh tests/real/run.sh [OPTION]… PART…       these parts in full
-#   sh tests/real/run.sh [OPTION]… --ci        the parts of CI, with its fixed seed; implies --no-skips
+#   sh tests/real/run.sh [OPTION]… --ci        the parts of CI, with seed 1; implies --no-skips
 #
-# Except with --ci, each run takes a new seed. RUNBOOK_SEED sets it.
+# Except with --ci, each run takes a new seed. RUNBOOK_SEED overrides either.
 #
 #   --shard K/N      run only the Kth of N shards
-#   --except PARTS   leave out these parts, separated by commas or spaces
+#   --except A,B     leave out these parts
 #   --no-skips       fail if a part or one of its cases cannot run on this machine
 #   --plan           list the parts without running them
 set -u
@@ -69,6 +69,7 @@ while [ $# -gt 0 ]; do
       for name in $(printf '%s' "$2" | tr , ' '); do require_part "$name" && excluded="$excluded $name"; done
       shift
       ;;
+    --shard=* | --except=*) usage_error "Write: ${1%%=*} ${1#*=}." ;;
     -*) usage_error "There is no option $1." ;;
     *) require_part "$1" && select_by names && names="$names $1" ;;
   esac
@@ -85,6 +86,9 @@ elif [ -z "$given_seed" ]; then
   RUNBOOK_SEED=$(shuf -i 2-999999 -n 1)
 fi
 
+if [ "$selection" = names ] && [ -n "$excluded" ]; then
+  usage_error '--except cannot be combined with a list of parts. Separate its names with commas.'
+fi
 if [ "$selection" = --changed ]; then printf 'The change is compared with: %s\n' "$(describe_base)" >&2; fi
 selected_parts | without "$excluded" | only_shard "${shard%%/*}" "${shard#*/}" >"$scratch/plan"
 show_plan <"$scratch/plan"
@@ -93,6 +97,7 @@ if $only_plan || [ ! -s "$scratch/plan" ]; then exit 0; fi
 printf 'RUNBOOK_SEED=%s\n' "$RUNBOOK_SEED"
 step build build || finish
 
+: >"$scratch/summary"
 while read -r name seconds share tools <&3; do
   start=$(date +%s)
   run_part
