@@ -61,13 +61,15 @@ for (const [commit, program] of Object.entries(recentPrograms)) {
     const purpose = isBeforeV03(commit) ? [] : ['--once-for', 'january'];
     const first = await released(project, 10, 'run', 'recipe.lua', ...purpose);
     await project.expect(0, 'cancel', first);
-    assert.match(await project.run(10, '--once-for', 'january'), new RegExp(`warning: adopted the proposal of run ${first}`));
+    const again = isBeforeV03(commit) ? [] : ['--fresh'];
+    assert.match(await project.run(10, '--once-for', 'january', ...again), new RegExp(`warning: adopted the proposal of run ${first}`));
     await project.execute();
     await project.resume(0);
 
     const second = await released(project, 10, 'run', 'recipe.lua', '--once-for', 'february');
     await project.execute();
-    assert.match(await project.run(10, '--fresh', '--once-for', 'march'), new RegExp(`${second}: .* was executed on`));
+    const proposer = isBeforeV03(commit) ? second : `${second} \\(recipe.lua for february\\)`;
+    assert.match(await project.run(10, '--fresh', '--once-for', 'march'), new RegExp(`${proposer}: .* was executed on`));
     await project.resume(10, '--answer', 'change/duplicate 1.proposal=new');
     assert.equal(service.posts, 3);
 
