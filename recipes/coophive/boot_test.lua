@@ -44,6 +44,14 @@ for _, cut in ipairs {
   end)
 end
 
+test('hardhat is killed while it rewrites its list of finished scripts', function()
+  local chain = coophive.chain()
+  local run = test.run('boot.lua', coophive.boot(chain, { after = 18 }))
+  fs.write(run.folder .. '/coophive/hardhat/deployments/geth/.migrations.json', '')
+  test.equal(run:resume({ calls = coophive.boot(chain).calls }).status, 'ok')
+  test.equal(coophive.sent(chain), coophive.FIRST_BOOT)
+end)
+
 test('a URL that other recipes could not get is refused before anything is deployed', function()
   local chain = coophive.chain()
   local options = coophive.boot(chain)

@@ -174,7 +174,9 @@ end
 --- contract is missing is left to it again.
 local function complete(chain, at, known)
   local file = at.folder .. '/.migrations.json'
-  local done = fs.exists(file) and json.decode(fs.read(file)) or {}
+  -- hardhat-deploy rewrites this file in place, so a kill can leave it empty. The loop restores it from the chain.
+  local text = fs.exists(file) and fs.read(file) or ''
+  local done = text ~= '' and json.decode(text) or {}
   local addresses = addresses_of(at, known.contracts)
   for _, script in ipairs(deployment.SCRIPTS) do
     local missing, made = missing_contract(script, addresses), 0

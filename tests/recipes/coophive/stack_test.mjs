@@ -113,11 +113,12 @@ async function deploysWhatWasSkipped(machine) {
 }
 
 /// Killed among its transactions, it makes each of them once.
-async function survives(machine, count) {
+async function survives(machine, count, emptiedFile) {
   await machine.does('stop');
   const boot = machine.start(machine.recipe('boot', '-p node=anvil'));
   await waitUntil(async () => (await machine.sent()) >= count, { seconds: 600, every: 0.05, retryOn: Error });
   await machine.kill(boot);
+  if (emptiedFile) writeFileSync(join(machine.folder, 'site/coophive/hardhat/deployments/geth', emptiedFile), '');
   const said = await machine.does('boot', '-p node=anvil --continue');
   assert.match(said, /controller: 0x/);
   assert.equal(await machine.sent(), contracts + 6, boot.output + said);
@@ -142,6 +143,7 @@ test('the stack', async (t) => {
   await says('a solver that hangs without a word has a minute', givesUp);
   await says('geth of this machine, after another chain', bootsGeth);
   await says('anvil; a script that hardhat would skip is run', deploysWhatWasSkipped);
+  await says('a boot that is killed while hardhat rewrites .migrations.json', () => survives(machine, 16, '.migrations.json'));
   for (let kills = Math.ceil(12 * share); kills > 0; kills--) {
     const count = new Random(seed, kills).below(contracts + 6);
     await says(`a boot that is killed when it has sent ${count} transactions`, () => survives(machine, count));
