@@ -3,11 +3,24 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { start } from './processes.mjs';
-import { Project } from './project.mjs';
+import { Project, runbook } from './project.mjs';
 import { Random } from './random.mjs';
+import { effect } from './traps.mjs';
 import { waitUntil } from './wait.mjs';
 
 const failedCheck = (message) => ({ name: 'AssertionError', message });
+
+test('a payment that is killed at a trap is not repeated', async (t) => {
+  const project = new Project(t);
+  project.install('pay', effect(project.root));
+  project.write('r.lua', `step('pay', function() require('process').run { 'pay' } end)`);
+  const session = project.start(runbook, 'run', 'r.lua');
+  await waitUntil(() => project.exists('held'), { process: session });
+  session.child.kill('SIGKILL');
+  await session.ended;
+  await project.exits(11, 'resume');
+  assert.deepEqual(project.lines('ledger'), ['done']);
+});
 
 test('a timeout fails with the condition and the output of the processes', async (t) => {
   const project = new Project(t);
