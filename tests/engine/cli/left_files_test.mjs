@@ -57,7 +57,7 @@ describe('files', { concurrency: 2 }, () => {
     const p = await checkout(t, {
       'r.lua': `step('write', function() fs.write('work', 'a') end)
         step('extend', function() require('kubectl').run { 'cp', 'pod:work', 'work', context = 'a', namespace = 'b' } end)
-        step('crash', function() process.run { 'sh', '-c', 'test -e ../crashed || { touch ../crashed; kill -9 $PPID; }', reads = true } end)`,
+        step('crash', function() process.run { 'sh', '-c', 'test -e ../crashed || { touch ../crashed; kill -9 $PPID; }', idempotent = true } end)`,
     });
     p.install('kubectl', `case "$*" in *version*) echo '{"clientVersion": {"gitVersion": "v1.34.3"}}' ;; *cp*) echo b >>work ;; esac`);
     await p.exits(null, 'a', 'run', 'r.lua');
