@@ -4,12 +4,23 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "tests/support/program.h"
+#include "tests/support/share.h"
 
 namespace runbook::test {
 
 enum class CutAt { before, during, after };
+
+/// The moments for a default test. `during` kills after a sleep, which no seed can repeat, so it is
+/// left to the campaign, which never uses the default seed.
+inline std::vector<CutAt> kill_moments() {
+  if (seed() == 1) {
+    return {CutAt::before, CutAt::after};
+  }
+  return {CutAt::before, CutAt::during, CutAt::after};
+}
 
 class KillingTool {
  public:

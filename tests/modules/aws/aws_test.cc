@@ -56,7 +56,7 @@ TEST_CASE("A zone that is only looked for is not made", "[aws]") {
 }
 
 TEST_CASE("What was cut off is made once, whenever that was", "[aws]") {
-  const CutAt moment = GENERATE(CutAt::before, CutAt::during, CutAt::after);
+  const CutAt moment = GENERATE(from_range(kill_moments()));
   const auto [call, words, kind] =
       GENERATE(std::tuple("shop:key 'alias/shop'", " create-key ", "keys"),
                std::tuple("shop:key 'alias/shop'", " create-alias ", "keys"),

@@ -36,8 +36,7 @@ TEST_CASE("The examples of git do what they say", "[git]") {
 
 TEST_CASE("A release that is killed while git works is committed, pushed and cloned once",
           "[git]") {
-  const CutAt moment =
-      GENERATE(from_range(test::sampled({CutAt::before, CutAt::during, CutAt::after})));
+  const CutAt moment = GENERATE(from_range(kill_moments()));
   const std::string words = GENERATE(" commit ", " push ", " clone ");
   const Repositories all;
   const KillingTool tool(find_program("git", all.environment.at("PATH")).value(), moment, words,

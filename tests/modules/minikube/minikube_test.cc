@@ -69,7 +69,7 @@ TEST_CASE("A cluster is made with its size, and one that runs is left alone", "[
 }
 
 TEST_CASE("A cluster whose start was cut off is started, whenever that was", "[minikube]") {
-  const CutAt moment = GENERATE(CutAt::before, CutAt::during, CutAt::after);
+  const CutAt moment = GENERATE(from_range(kill_moments()));
   const Machine machine;
   machine.tool.write("start_takes", "0.5");
   const KillingTool tool(machine.program(), moment, " start ", machine.environment);
