@@ -22,7 +22,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/io/process/first_process.h"
 #include "engine/session/answer_obstacles.h"
-#include "engine/view/failure_card.h"
+#include "engine/view/errors/failure_card.h"
 #include "engine/web/actions/command_process.h"
 
 namespace runbook {

@@ -9,9 +9,9 @@
 #include "engine/base/identity.h"
 #include "engine/cluster/job_request.h"
 #include "engine/cluster/submit.h"
-#include "engine/journal/expired_questions.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/waits/expired_questions.h"
 #include "engine/session/admission.h"
 #include "engine/session/answer_obstacles.h"
 

@@ -23,7 +23,7 @@
 #include "engine/journal/submission.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/step/step_log.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

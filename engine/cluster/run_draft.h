@@ -7,7 +7,7 @@
 
 #include "engine/base/json.h"
 #include "engine/cluster/cluster_context.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/recipe/cluster_settings.h"
 #include "engine/session/run_options.h"
 

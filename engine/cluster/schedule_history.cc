@@ -15,9 +15,9 @@
 #include "engine/journal/submission.h"
 #include "engine/store/run_conflicts.h"
 #include "engine/store/run_cursor.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
+#include "engine/view/errors/stop_reason.h"
 #include "engine/view/schedule_table.h"
-#include "engine/view/stop_reason.h"
 
 namespace runbook {
 namespace {

@@ -16,7 +16,7 @@
 #include <thread>
 #include <vector>
 
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/store/store.h"
 
 namespace runbook {

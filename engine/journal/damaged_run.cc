@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/journal/events/valid_event.h"
 #include "engine/journal/first_event.h"
 #include "engine/journal/load.h"
 #include "engine/journal/signed_nonce.h"
-#include "engine/journal/valid_event.h"
 
 namespace runbook {
 namespace {

@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "engine/base/path.h"
+#include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/tolerated_items.h"
 
 namespace runbook {
 namespace {

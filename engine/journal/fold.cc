@@ -9,12 +9,12 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/moved_calls.h"
-#include "engine/journal/question_history.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/value_key.h"
 #include "engine/journal/submission.h"
-#include "engine/journal/working_directories.h"
+#include "engine/journal/waits/question_history.h"
 
 namespace runbook {
 namespace {

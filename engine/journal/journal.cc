@@ -16,10 +16,10 @@
 #include "engine/base/log.h"
 #include "engine/journal/batch_writer.h"
 #include "engine/journal/effects.h"
+#include "engine/journal/events/protected_event.h"
+#include "engine/journal/events/valid_event.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/load.h"
-#include "engine/journal/protected_event.h"
-#include "engine/journal/valid_event.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {

@@ -15,9 +15,9 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/effects.h"
+#include "engine/journal/events/protected_event.h"
+#include "engine/journal/events/valid_event.h"
 #include "engine/journal/fold.h"
-#include "engine/journal/protected_event.h"
-#include "engine/journal/valid_event.h"
 #include "engine/store/encrypted_event.h"
 
 namespace runbook {

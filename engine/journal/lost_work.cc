@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/submission.h"

@@ -9,7 +9,7 @@
 #include "engine/base/suggestion.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/former_steps.h"
-#include "engine/journal/tolerated_items.h"
+#include "engine/journal/loops/tolerated_items.h"
 
 namespace runbook {
 namespace {

@@ -15,7 +15,7 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/rollbacks.h"
+#include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
 
 namespace runbook {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/store/store.h"
 
 namespace runbook {

@@ -13,7 +13,7 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/journal/step_list.h"
 #include "engine/journal/submission_state.h"
 

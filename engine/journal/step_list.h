@@ -10,7 +10,7 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "engine/base/shared_text.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 
 namespace runbook {
 

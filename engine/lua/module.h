@@ -24,7 +24,7 @@
 #include "engine/lua/session_objects.h"
 #include "engine/step/effect.h"
 #include "engine/step/preview.h"
-#include "engine/step/replay/traits.h"
+#include "engine/step/replay/rules/traits.h"
 #include "engine/store/store.h"
 
 namespace runbook {

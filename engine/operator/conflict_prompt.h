@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "engine/journal/open_conflicts.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/operator/operator_dialog.h"
 
 namespace runbook {

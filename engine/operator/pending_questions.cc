@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "engine/base/identity.h"
-#include "engine/journal/earlier_decisions.h"
-#include "engine/journal/loop_progress.h"
-#include "engine/journal/self_approval.h"
+#include "engine/journal/loops/loop_progress.h"
+#include "engine/journal/waits/earlier_decisions.h"
+#include "engine/journal/waits/self_approval.h"
 #include "engine/operator/prompts.h"
 #include "engine/operator/typed_answer.h"
 

@@ -7,8 +7,8 @@
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/question_history.h"
-#include "engine/journal/self_approval.h"
+#include "engine/journal/waits/question_history.h"
+#include "engine/journal/waits/self_approval.h"
 #include "engine/session/answer_obstacles.h"
 
 namespace runbook {

@@ -8,12 +8,12 @@
 #include "engine/base/duration.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/value_outline.h"
-#include "engine/journal/earlier_decisions.h"
 #include "engine/journal/kept_options.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/waits/earlier_decisions.h"
 #include "engine/operator/typed_answer.h"
 
 namespace runbook {

@@ -8,7 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/open_conflicts.h"
+#include "engine/journal/stops/open_conflicts.h"
 
 namespace runbook {
 namespace {

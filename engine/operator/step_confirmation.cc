@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "engine/base/path.h"
+#include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/tolerated_items.h"
 #include "engine/operator/prompts.h"
 
 namespace runbook {

@@ -12,7 +12,7 @@
 #include "engine/plan/plan_rows.h"
 #include "engine/plan/risks_text.h"
 #include "engine/view/diff_colors.h"
-#include "engine/view/failure_card.h"
+#include "engine/view/errors/failure_card.h"
 #include "engine/view/markdown.h"
 
 namespace runbook {

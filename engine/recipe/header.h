@@ -10,7 +10,7 @@
 
 #include "engine/base/json.h"
 #include "engine/recipe/parameters.h"
-#include "engine/step/replay/conflict.h"
+#include "engine/step/replay/rules/conflict.h"
 
 namespace runbook {
 

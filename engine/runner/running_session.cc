@@ -26,7 +26,7 @@
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
 #include "engine/step/examination.h"
-#include "engine/step/stored_trace.h"
+#include "engine/step/replay/stored_trace.h"
 
 namespace runbook {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "engine/journal/suspended_waits.h"
-#include "engine/journal/tolerated_items.h"
+#include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/operator/prompts.h"
 #include "engine/step/recorded_ends.h"
 

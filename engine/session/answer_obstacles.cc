@@ -8,12 +8,12 @@
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/journal/failures.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/submission.h"
-#include "engine/journal/suspended_waits.h"
 #include "engine/journal/undo_order.h"
-#include "engine/journal/working_directories.h"
+#include "engine/journal/waits/suspended_waits.h"
 
 namespace runbook {
 namespace {

@@ -13,10 +13,10 @@
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/valid_text.h"
-#include "engine/journal/conflict_answers.h"
+#include "engine/journal/stops/conflict_answers.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_options.h"
-#include "engine/step/replay_conflicts.h"
+#include "engine/step/replay/replay_conflicts.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "engine/journal/open_conflicts.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/session/engine_parts.h"
 
 namespace runbook {

@@ -12,7 +12,7 @@
 #include "engine/session/opened_run.h"
 #include "engine/session/run_services.h"
 #include "engine/step/examination.h"
-#include "engine/step/rollback_watch.h"
+#include "engine/step/replay/rollback_watch.h"
 #include "engine/step/steps.h"
 
 namespace runbook {

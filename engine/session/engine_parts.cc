@@ -4,7 +4,7 @@
 
 #include "engine/base/secrets/protected_values.h"
 #include "engine/journal/submission.h"
-#include "engine/journal/suspended_waits.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/lua/source.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/conflict_report.h"

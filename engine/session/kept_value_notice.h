@@ -4,7 +4,7 @@
 #include <string>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/recipe/parameter_declaration.h"
 #include "engine/recipe/profile.h"
 

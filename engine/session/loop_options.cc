@@ -9,12 +9,12 @@
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/tolerated_items.h"
 #include "engine/lua/lexer.h"
 #include "engine/recipe/called_recipes.h"
-#include "engine/step/item_failures.h"
-#include "engine/step/item_limit.h"
+#include "engine/step/loops/item_failures.h"
+#include "engine/step/loops/item_limit.h"
 
 namespace runbook {
 namespace {

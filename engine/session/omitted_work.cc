@@ -8,7 +8,7 @@
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/failures.h"
-#include "engine/journal/tolerated_items.h"
+#include "engine/journal/loops/tolerated_items.h"
 
 namespace runbook {
 namespace {

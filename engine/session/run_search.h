@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/recipe/project.h"
 #include "engine/store/store.h"
 

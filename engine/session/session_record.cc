@@ -20,7 +20,7 @@
 #include "engine/session/given_answers.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/title_record.h"
-#include "engine/step/item_limit.h"
+#include "engine/step/loops/item_limit.h"
 
 namespace runbook {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/journal/earlier_decisions.h"
 #include "engine/journal/failures.h"
-#include "engine/journal/self_approval.h"
+#include "engine/journal/waits/earlier_decisions.h"
+#include "engine/journal/waits/self_approval.h"
 #include "engine/step/recorded_ends.h"
 
 namespace runbook {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/step/replay/traits.h"
+#include "engine/step/replay/rules/traits.h"
 #include "engine/step/session.h"
 
 namespace runbook {

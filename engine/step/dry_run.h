@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/step/object_change.h"
 #include "engine/step/preview.h"
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "engine/base/command_text.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/lost_work.h"
 #include "engine/journal/undo_order.h"
-#include "engine/journal/working_directories.h"
 
 namespace runbook {
 namespace {

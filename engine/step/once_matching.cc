@@ -7,10 +7,10 @@
 
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/step/attempt_replay.h"
-#include "engine/step/conflict_details.h"
 #include "engine/step/fingerprint.h"
-#include "engine/step/replayed_call.h"
+#include "engine/step/replay/attempt_replay.h"
+#include "engine/step/replay/conflict_details.h"
+#include "engine/step/replay/replayed_call.h"
 #include "engine/step/step_events.h"
 
 namespace runbook {

@@ -11,7 +11,7 @@
 #include "engine/io/task.h"
 #include "engine/journal/next_action.h"
 #include "engine/step/effect.h"
-#include "engine/step/replay/conflict.h"
+#include "engine/step/replay/rules/conflict.h"
 
 namespace runbook {
 

@@ -8,9 +8,9 @@
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/expired_questions.h"
-#include "engine/journal/question_history.h"
-#include "engine/journal/self_approval.h"
+#include "engine/journal/waits/expired_questions.h"
+#include "engine/journal/waits/question_history.h"
+#include "engine/journal/waits/self_approval.h"
 #include "engine/step/answer_validity.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/fingerprint.h"

@@ -8,7 +8,7 @@
 #include <unordered_set>
 
 #include "engine/base/json.h"
-#include "engine/journal/run_locations.h"
+#include "engine/journal/locations/run_locations.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {

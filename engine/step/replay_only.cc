@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "engine/journal/question_history.h"
-#include "engine/step/attempt_replay.h"
+#include "engine/journal/waits/question_history.h"
 #include "engine/step/once_matching.h"
 #include "engine/step/recorded_ends.h"
+#include "engine/step/replay/attempt_replay.h"
 #include "engine/step/unwind.h"
 
 namespace runbook {

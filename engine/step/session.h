@@ -20,15 +20,15 @@
 #include "engine/io/loop.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/journal.h"
+#include "engine/journal/locations/run_locations.h"
 #include "engine/journal/moved_calls.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/progress.h"
-#include "engine/journal/run_locations.h"
 #include "engine/step/first_action.h"
-#include "engine/step/item_names.h"
+#include "engine/step/loops/item_names.h"
 #include "engine/step/options.h"
 #include "engine/step/relocated_calls.h"
-#include "engine/step/replay/conflict.h"
+#include "engine/step/replay/rules/conflict.h"
 #include "engine/step/scope.h"
 #include "engine/step/step_log.h"
 #include "engine/step/unwind.h"
@@ -156,7 +156,7 @@ struct Session {
   std::unordered_set<std::string> answered_steps;  ///< that have taken --reuse or --repeat
   std::deque<bool> used_fields;  ///< the flags of WatchedField, which Lua may set at any time
   std::unordered_set<std::string> matched_globs;  ///< of --limit, in the loops so far
-  std::set<std::string> held_failures;            ///< see journal/suspended_waits.h
+  std::set<std::string> held_failures;            ///< see journal/waits/suspended_waits.h
   std::shared_ptr<RollbackWatch> rollback_watch;  ///< null until it is needed
   MovedCalls moved_calls;
   RelocatedCalls relocated_calls;

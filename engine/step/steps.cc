@@ -13,8 +13,8 @@
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"
+#include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay_only.h"
-#include "engine/step/replayed_call.h"
 #include "engine/step/step_events.h"
 
 namespace runbook {

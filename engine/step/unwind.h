@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 
 namespace runbook {
 

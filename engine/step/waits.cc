@@ -11,7 +11,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/value_outline.h"
-#include "engine/journal/suspended_waits.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/retry_rules.h"

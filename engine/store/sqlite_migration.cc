@@ -12,7 +12,7 @@
 namespace runbook {
 namespace {
 
-// Frozen numbers of events and of phases (journal/event.h), and of SignedNonce::State.
+// Frozen numbers of events and of phases (journal/events/event.h), and of SignedNonce::State.
 constexpr int kCallBegun = 12;
 constexpr int kCallAmended = 13;
 constexpr int kRunShift = 40;

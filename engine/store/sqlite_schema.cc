@@ -7,7 +7,8 @@
 //            once_for. origin: then the part of run.created that says whose value it is.
 //            stage: 0 rows deleted, 1 unused blobs deleted, 2 file compacted
 //   event    id = run.number * 2^40 + sequence, so that an append goes to the end of one B-tree
-//            without an index of its own; type, state, kind: frozen numbers of journal/event.h
+//            without an index of its own; type, state, kind: frozen numbers of
+//            journal/events/event.h
 //   intent   calls without a recorded end whose intent names a resource
 //   nonce    what calls signed with the nonces of an account, after their end too; state: frozen
 //            numbers of SignedNonce::State

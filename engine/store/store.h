@@ -25,7 +25,7 @@ namespace runbook {
 using Sequence = std::uint64_t;  ///< 1, 2, 3 … within a run; 0 = before the first
 
 /// An event as stored: the envelope is columns, only the payload is JSON, parsed when somebody
-/// reads it. `type`, `state` and `kind` are frozen numbers of engine/journal/event.h.
+/// reads it. `type`, `state` and `kind` are frozen numbers of engine/journal/events/event.h.
 struct StoredEvent {
   Sequence sequence = 0;
   Timestamp time = 0;

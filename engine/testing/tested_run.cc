@@ -20,7 +20,7 @@
 #include "engine/plan/plan_json.h"
 #include "engine/plan/planner.h"
 #include "engine/runner/runner.h"
-#include "engine/step/item_limit.h"
+#include "engine/step/loops/item_limit.h"
 #include "engine/testing/call_message.h"
 #include "engine/testing/link.h"
 #include "engine/view/run_json.h"

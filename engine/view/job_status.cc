@@ -8,7 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/submission.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

@@ -9,7 +9,7 @@
 #include <variant>
 
 #include "engine/base/path.h"
-#include "engine/journal/loop_records.h"
+#include "engine/journal/loops/loop_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/view/text_width.h"
 

@@ -2,17 +2,17 @@
 
 #include "engine/base/ci_job.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/open_conflicts.h"
-#include "engine/journal/open_requests.h"
-#include "engine/journal/other_commit.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/records/session_context.h"
+#include "engine/journal/stops/open_conflicts.h"
+#include "engine/journal/stops/other_commit.h"
 #include "engine/journal/submission.h"
-#include "engine/journal/suspended_waits.h"
-#include "engine/journal/tolerated_items.h"
-#include "engine/view/next_commands.h"
+#include "engine/journal/waits/open_requests.h"
+#include "engine/journal/waits/suspended_waits.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

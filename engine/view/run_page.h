@@ -7,8 +7,8 @@
 
 #include "engine/journal/run_state.h"
 #include "engine/store/store.h"
+#include "engine/view/errors/next_commands.h"
 #include "engine/view/job_status.h"
-#include "engine/view/next_commands.h"
 #include "engine/view/state_option.h"
 
 namespace runbook {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 
 namespace runbook {
 

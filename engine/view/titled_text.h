@@ -8,7 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/json.h"
 #include "engine/journal/step_titles.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

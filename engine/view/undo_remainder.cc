@@ -8,7 +8,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

@@ -15,7 +15,7 @@
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
 #include "engine/lua/planned_objects.h"
-#include "engine/step/replay/conflict.h"
+#include "engine/step/replay/rules/conflict.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/job_manifest.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/step/replay/conflict.h"
+#include "engine/step/replay/rules/conflict.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/deployment_ids.h"

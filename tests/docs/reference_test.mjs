@@ -53,7 +53,7 @@ test('the commands and options that the manual names exist', () => {
 
 test('engine/STORAGE.md lists every event with the members of its payload', () => {
   const columns = { 'step.started': ['kind', 'body'], 'step.finished': ['value'] };
-  const declared = [...read('engine/journal/event.h').matchAll(/^RB_EVENT\(\w+, "(.+?)",([^)]+)\)/gm)].map(([, name, members]) =>
+  const declared = [...read('engine/journal/events/event.h').matchAll(/^RB_EVENT\(\w+, "(.+?)",([^)]+)\)/gm)].map(([, name, members]) =>
     [name, members.match(/\w+/g).filter((member) => member !== 'state' && !columns[name]?.includes(member)).join(' ')]);
   const documented = [...read('engine/STORAGE.md').matchAll(/^\| \d+ \| `(\w+\.\w+)` \|[^|]*\| (?:`(.+)`)?/gm)];
   assert.ok(declared.length > 20);

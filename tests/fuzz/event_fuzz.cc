@@ -9,8 +9,8 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/effects.h"
-#include "engine/journal/event.h"
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event.h"
+#include "engine/journal/events/event_line.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/rewind.h"

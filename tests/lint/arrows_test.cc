@@ -41,15 +41,29 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/base/formats", {"engine/base"}},
     {"engine/base/secrets", {"engine/base/formats"}},
     {"engine/store/postgres", {"engine/store"}},
-    // One layer: records are read from the run's state, and the fold uses their kinds.
-    {"engine/journal", {"engine/journal/records"}},
+    {"engine/journal/events", {}},
+    // One layer: the other subfolders read the run's state, and the fold uses their records.
+    {"engine/journal",
+     {"engine/journal/events", "engine/journal/locations", "engine/journal/loops",
+      "engine/journal/records", "engine/journal/stops", "engine/journal/waits"}},
+    {"engine/journal/locations", {"engine/journal"}},
+    {"engine/journal/loops", {"engine/journal"}},
     {"engine/journal/records", {"engine/journal"}},
+    {"engine/journal/stops", {"engine/journal"}},
+    {"engine/journal/waits", {"engine/journal"}},
+    // One layer: error reports use the shared wording, and a run's page includes their advice.
+    {"engine/view", {"engine/view/errors"}},
+    {"engine/view/errors", {"engine/view"}},
+    {"engine/view/formats", {"engine/view"}},
     {"engine/io/terminal", {"engine/io"}},
     {"engine/io/process", {"engine/io/terminal"}},
     {"engine/io/http", {"engine/io"}},
     {"engine/io/rpc", {"engine/io/http", "engine/io/process"}},
-    {"engine/step/replay", {}},
-    {"engine/step", {"engine/step/replay"}},
+    {"engine/step/replay/rules", {}},
+    // One layer: steps and calls use the subfolders, which use the session.
+    {"engine/step", {"engine/step/loops", "engine/step/replay"}},
+    {"engine/step/loops", {"engine/step"}},
+    {"engine/step/replay", {"engine/step", "engine/step/replay/rules"}},
     {"engine/lua/edits", {"engine/lua"}},
     {"engine/lua/calls", {"engine/lua/edits"}},
     {"engine/lua/globals", {"engine/lua/calls"}},
@@ -168,7 +182,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/diff_option.h",
                                      "engine/lua/planned_objects.h",
                                      "engine/lua/planned_wait.h",
-                                     "engine/step/replay/conflict.h"};
+                                     "engine/step/replay/rules/conflict.h"};
   return kDeclaring.contains(included) || included.starts_with("engine/base/") ||
          included.starts_with("engine/io/") ||
          (included.starts_with("modules/") &&

@@ -9,8 +9,8 @@
 #include "engine/cli/shared/steering_command.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/suspended_waits.h"
-#include "engine/view/next_commands.h"
+#include "engine/journal/waits/suspended_waits.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

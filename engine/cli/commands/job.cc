@@ -31,8 +31,8 @@
 #include "engine/cluster/session_messages.h"
 #include "engine/cluster/volumes.h"
 #include "engine/recipe/project_store.h"
-#include "engine/view/failure_card.h"
-#include "engine/view/plain.h"
+#include "engine/view/errors/failure_card.h"
+#include "engine/view/formats/plain.h"
 
 namespace runbook {
 namespace {

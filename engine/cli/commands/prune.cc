@@ -22,7 +22,7 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/volumes.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

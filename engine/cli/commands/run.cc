@@ -28,7 +28,7 @@
 #include "engine/journal/open_call.h"
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

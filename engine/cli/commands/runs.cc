@@ -17,14 +17,14 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/schedule_history.h"
 #include "engine/journal/damaged_run.h"
-#include "engine/journal/suspended_waits.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/session/run_search.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/answered_question.h"
+#include "engine/view/errors/stop_reason.h"
 #include "engine/view/run_json.h"
 #include "engine/view/schedule_table.h"
-#include "engine/view/stop_reason.h"
 
 namespace runbook {
 

@@ -24,7 +24,7 @@
 #include "engine/cluster/schedule_list.h"
 #include "engine/cluster/volumes.h"
 #include "engine/session/run_search.h"
-#include "engine/view/failure_card.h"
+#include "engine/view/errors/failure_card.h"
 #include "engine/view/schedule_table.h"
 #include "engine/view/wording.h"
 

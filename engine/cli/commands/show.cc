@@ -14,7 +14,7 @@
 #include "engine/cli/shared/named_step.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
 #include "engine/lua/module.h"

@@ -12,7 +12,7 @@
 #include "engine/cluster/schedule_list.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
-#include "engine/step/item_limit.h"
+#include "engine/step/loops/item_limit.h"
 #include "engine/view/run_json.h"
 #include "engine/view/wording.h"
 

@@ -32,7 +32,7 @@
 #include "engine/store/driver_text.h"
 #include "engine/store/run_owner.h"
 #include "engine/store/shared_store.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

@@ -22,7 +22,7 @@
 #include "engine/testing/answered_primitives.h"
 #include "engine/testing/left_services.h"
 #include "engine/testing/test_module.h"
-#include "engine/view/failure_card.h"
+#include "engine/view/errors/failure_card.h"
 
 namespace runbook {
 

@@ -22,7 +22,7 @@
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/session/run_search.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

@@ -17,7 +17,7 @@
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/project.h"
-#include "engine/view/failure_card.h"
+#include "engine/view/errors/failure_card.h"
 
 namespace runbook {
 

@@ -12,7 +12,7 @@
 #include "engine/journal/load.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/store/lost_events.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

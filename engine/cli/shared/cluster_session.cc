@@ -15,13 +15,13 @@
 #include "engine/cluster/follower.h"
 #include "engine/cluster/submit.h"
 #include "engine/cluster/volumes.h"
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/opened_run.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/journal/other_commit.h"
 #include "engine/journal/run_state.h"
+#include "engine/journal/stops/other_commit.h"
 #include "engine/session/run_options.h"
 #include "engine/store/store.h"
 

@@ -19,7 +19,7 @@
 #include "engine/session/opened_run.h"
 #include "engine/store/memory_store.h"
 #include "engine/testing/served_mocks.h"
-#include "engine/view/failure_card.h"
+#include "engine/view/errors/failure_card.h"
 #include "engine/view/titled_text.h"
 
 namespace runbook {

@@ -23,16 +23,16 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
-#include "engine/journal/open_conflicts.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
-#include "engine/journal/suspended_waits.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/notify/delivery.h"
-#include "engine/step/item_limit.h"
+#include "engine/step/loops/item_limit.h"
 #include "engine/store/memory_store.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
+#include "engine/view/errors/stop_reason.h"
 #include "engine/view/run_page.h"
-#include "engine/view/stop_reason.h"
 
 namespace runbook {
 namespace {

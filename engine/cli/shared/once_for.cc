@@ -20,9 +20,9 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/session/admission.h"
 #include "engine/session/opened_run.h"
-#include "engine/step/item_limit.h"
+#include "engine/step/loops/item_limit.h"
 #include "engine/store/lost_events.h"
-#include "engine/view/github_summary.h"
+#include "engine/view/formats/github_summary.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

@@ -11,7 +11,7 @@
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/typed_secrets.h"

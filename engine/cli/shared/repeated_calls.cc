@@ -6,9 +6,9 @@
 
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/journal/open_requests.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/waits/open_requests.h"
 #include "engine/session/omitted_work.h"
 #include "engine/view/titled_text.h"
 #include "engine/view/wording.h"

@@ -12,15 +12,15 @@
 #include "engine/io/loop.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/lost_work.h"
-#include "engine/journal/open_conflicts.h"
 #include "engine/journal/pseudo_run.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/service/service.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/shared_store.h"
+#include "engine/view/errors/stop_reason.h"
 #include "engine/view/schedule_table.h"
-#include "engine/view/stop_reason.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

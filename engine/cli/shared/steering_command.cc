@@ -12,13 +12,13 @@
 #include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
-#include "engine/journal/open_requests.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/waits/open_requests.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/shared_store.h"
-#include "engine/view/loop_commands.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/loop_commands.h"
+#include "engine/view/errors/next_commands.h"
 #include "engine/view/titled_text.h"
 
 namespace runbook {

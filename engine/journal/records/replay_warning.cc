@@ -6,7 +6,7 @@
 #include "engine/base/valid_text.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/rollbacks.h"
+#include "engine/journal/stops/rollbacks.h"
 
 namespace runbook {
 

@@ -25,8 +25,8 @@
 #include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/calls/unusable.h"
 #include "engine/lua/values.h"
-#include "engine/step/deployments.h"
 #include "engine/step/once_matching.h"
+#include "engine/step/replay/deployments.h"
 
 namespace runbook::lua {
 namespace {

@@ -17,7 +17,7 @@
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
-#include "engine/journal/left_files.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/edits/edit_recorder.h"
 

@@ -1,6 +1,7 @@
 #pragma once
-// Keeps the records of engine/journal/left_files.h up to date during a session. A call never waits
-// for a commit. In a cluster job it also saves the files. Get it with Host::of_session().
+// Keeps the records of engine/journal/locations/left_files.h up to date during a session. A call
+// never waits for a commit. In a cluster job it also saves the files. Get it with
+// Host::of_session().
 
 #include <chrono>
 #include <filesystem>

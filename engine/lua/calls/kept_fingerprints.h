@@ -6,7 +6,7 @@
 #include <string>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook::lua {

@@ -4,14 +4,14 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
-#include "engine/journal/path_prefixes.h"
+#include "engine/journal/locations/path_prefixes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/values.h"
-#include "engine/step/attempt_replay.h"
 #include "engine/step/fingerprint.h"
+#include "engine/step/replay/attempt_replay.h"
 
 namespace runbook::lua {
 namespace {

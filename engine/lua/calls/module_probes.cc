@@ -7,7 +7,7 @@
 #include <lua.hpp>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/working_directories.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/lua/calls/outcome.h"
 #include "engine/lua/calls/passing.h"
 #include "engine/lua/loader.h"

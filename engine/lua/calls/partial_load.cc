@@ -3,7 +3,7 @@
 #include <string>
 
 #include "engine/journal/next_session.h"
-#include "engine/step/attempt_replay.h"
+#include "engine/step/replay/attempt_replay.h"
 
 namespace runbook::lua {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Lets a probe look in this session's project for a call that began at another location.
 
-#include "engine/journal/run_locations.h"
+#include "engine/journal/locations/run_locations.h"
 #include "engine/lua/calls/primitive.h"
 
 namespace runbook::lua {

@@ -14,7 +14,7 @@
 #include "engine/lua/lazy.h"
 #include "engine/lua/planned_objects.h"
 #include "engine/lua/values.h"
-#include "engine/step/replayed_call.h"
+#include "engine/step/replay/replayed_call.h"
 
 namespace runbook::lua {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-// Connects calls from Lua to the replay rules (engine/step/replayed_call.h). A primitive written in
-// Lua counts as one call: core/declared.lua reports the start and the end of its body.
+// Connects calls from Lua to the replay rules (engine/step/replay/replayed_call.h). A primitive
+// written in Lua counts as one call: core/declared.lua reports the start and the end of its body.
 
 #include <string>
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/left_files.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/lua/edits/edit_scanner.h"
 #include "engine/lua/edits/saved_edits.h"
 #include "engine/lua/module.h"

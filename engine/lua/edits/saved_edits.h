@@ -1,7 +1,7 @@
 #pragma once
 // The edits of project files that a run keeps in its directory. The edits that were found after one
 // call form a numbered set, which is stored as files/edits-NUMBER in CBOR. The journal has only the
-// numbers (engine/journal/left_files.h).
+// numbers (engine/journal/locations/left_files.h).
 
 #include <cstddef>
 #include <cstdint>

@@ -1,5 +1,5 @@
 #pragma once
-// The options `opens` and `closes` of note(); see engine/journal/open_requests.h.
+// The options `opens` and `closes` of note(); see engine/journal/waits/open_requests.h.
 
 #include <string>
 

@@ -10,7 +10,7 @@
 #include "engine/lua/error_value.h"
 #include "engine/lua/globals/step_arguments.h"
 #include "engine/lua/values.h"
-#include "engine/step/item_limit.h"
+#include "engine/step/loops/item_limit.h"
 
 namespace runbook::lua {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/lua/globals/globals.h"
-#include "engine/step/fan_out.h"
+#include "engine/step/loops/fan_out.h"
 
 namespace runbook::lua {
 

@@ -14,7 +14,7 @@
 #include "engine/lua/lazy.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
-#include "engine/step/fan_out.h"
+#include "engine/step/loops/fan_out.h"
 #include "engine/step/steps.h"
 #include "engine/step/waits.h"
 

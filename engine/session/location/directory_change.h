@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/left_files.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/session/location/edit_restoration.h"
 #include "engine/session/prepared_run.h"
 

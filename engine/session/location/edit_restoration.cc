@@ -10,7 +10,7 @@
 #include "engine/base/error.h"
 #include "engine/base/library_error.h"
 #include "engine/base/path.h"
-#include "engine/journal/left_files.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"
 #include "engine/store/saved_files.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/run_locations.h"
+#include "engine/journal/locations/run_locations.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {

@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "engine/base/path.h"
-#include "engine/journal/path_prefixes.h"
+#include "engine/journal/locations/path_prefixes.h"
 
 namespace runbook {
 namespace {

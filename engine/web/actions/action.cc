@@ -8,9 +8,9 @@
 
 #include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/conflict_answers.h"
-#include "engine/journal/open_conflicts.h"
 #include "engine/journal/records/session_context.h"
+#include "engine/journal/stops/conflict_answers.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/permitted_actors.h"

@@ -7,7 +7,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/first_event.h"
-#include "engine/journal/loop_progress.h"
+#include "engine/journal/loops/loop_progress.h"
 #include "engine/session/run_search.h"
 
 namespace runbook::web {

@@ -16,7 +16,7 @@
 #include "engine/journal/submission.h"
 #include "engine/report/build_report.h"
 #include "engine/store/encrypted_event.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 #include "engine/web/http/message.h"
 #include "engine/web/model/log_window.h"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/journal/loop_progress.h"
+#include "engine/journal/loops/loop_progress.h"
 #include "engine/journal/step_titles.h"
 #include "engine/report/report_steps.h"
 #include "engine/web/model/expected_steps.h"

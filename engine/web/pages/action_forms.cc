@@ -4,12 +4,12 @@
 #include <string>
 
 #include "engine/base/error.h"
+#include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/open_requests.h"
 #include "engine/journal/submission.h"
-#include "engine/journal/suspended_waits.h"
-#include "engine/journal/tolerated_items.h"
+#include "engine/journal/waits/open_requests.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/view/titled_text.h"
 #include "engine/web/actions/action.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/conflict_answers.h"
+#include "engine/journal/stops/conflict_answers.h"
 
 namespace runbook::web {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 // The controls that answer replay conflicts. The answers are fields of the resume form.
 
-#include "engine/journal/open_conflicts.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/web/model/live_run.h"
 #include "engine/web/pages/html.h"
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "engine/journal/earlier_decisions.h"
+#include "engine/journal/waits/earlier_decisions.h"
 #include "engine/view/wording.h"
 
 namespace runbook::web {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/base/shown_text.h"
-#include "engine/journal/loop_records.h"
+#include "engine/journal/loops/loop_records.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/parameter_value.h"

@@ -9,13 +9,13 @@
 #include <vector>
 
 #include "engine/base/path.h"
+#include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/open_conflicts.h"
-#include "engine/journal/suspended_waits.h"
-#include "engine/journal/tolerated_items.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/undo_order.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/resume_table.h"
 
 namespace runbook::web {

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "engine/journal/open_call.h"
-#include "engine/journal/self_approval.h"
-#include "engine/journal/suspended_waits.h"
 #include "engine/journal/undo_order.h"
+#include "engine/journal/waits/self_approval.h"
+#include "engine/journal/waits/suspended_waits.h"
 #include "engine/report/html_report.h"
 #include "engine/report/html_text.h"
 #include "engine/view/wording.h"

@@ -10,7 +10,7 @@
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
-#include "engine/view/next_commands.h"
+#include "engine/view/errors/next_commands.h"
 #include "engine/web/actions/action.h"
 #include "engine/web/pages/form_fields.h"
 #include "engine/web/pages/run_context.h"

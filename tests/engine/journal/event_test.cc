@@ -1,11 +1,11 @@
 // Events as rows and back: what is on disk stays readable, and what is not ours is refused.
 // Long: one case an event.
 
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 
 #include <random>
 
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event_line.h"
 #include "tests/support/expect_error.h"
 
 namespace runbook {

@@ -1,7 +1,7 @@
 // That a step can be undone is recorded with it; journals from before that say no.
 
-#include "engine/journal/event.h"
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event.h"
+#include "engine/journal/events/event_line.h"
 #include "engine/journal/undo_order.h"
 #include "tests/engine/journal/history.h"
 #include "tests/support/catch.h"

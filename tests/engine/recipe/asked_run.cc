@@ -6,7 +6,7 @@
 
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/store/memory_store.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/event_line.h"
+#include "engine/journal/events/event_line.h"
 #include "engine/operator/steering.h"
 #include "tests/engine/journal/history.h"
 #include "tests/support/expect_error.h"

@@ -12,7 +12,7 @@
 #include "engine/io/simulated_clock.h"
 #include "engine/step/calls.h"
 #include "engine/step/examination.h"
-#include "engine/step/fan_out.h"
+#include "engine/step/loops/fan_out.h"
 #include "engine/step/questions.h"
 #include "engine/step/recorded_values.h"
 #include "engine/step/session.h"

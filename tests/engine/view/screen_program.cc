@@ -13,7 +13,7 @@
 #include <string>
 
 #include "engine/journal/fold.h"
-#include "engine/view/tree.h"
+#include "engine/view/formats/tree.h"
 #include "engine/view/view.h"
 #include "tests/engine/view/script.h"
 

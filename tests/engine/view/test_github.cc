@@ -2,9 +2,9 @@
 
 #include "engine/base/file.h"
 #include "engine/journal/fold.h"
-#include "engine/view/github.h"
+#include "engine/view/formats/github.h"
+#include "engine/view/formats/github_summary.h"
 #include "engine/view/github_command.h"
-#include "engine/view/github_summary.h"
 #include "tests/engine/view/told.h"
 #include "tests/support/catch.h"
 #include "tests/support/temporary_folder.h"

@@ -1,5 +1,5 @@
-#include "engine/view/next_commands.h"
-#include "engine/view/stop_reason.h"
+#include "engine/view/errors/next_commands.h"
+#include "engine/view/errors/stop_reason.h"
 #include "tests/engine/view/script.h"
 #include "tests/support/catch.h"
 

@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/view/github.h"
-#include "engine/view/jsonl.h"
-#include "engine/view/plain.h"
+#include "engine/view/formats/github.h"
+#include "engine/view/formats/jsonl.h"
+#include "engine/view/formats/plain.h"
+#include "engine/view/formats/quiet.h"
 #include "engine/view/progress_meter.h"
-#include "engine/view/quiet.h"
 #include "tests/engine/view/told.h"
 #include "tests/support/catch.h"
 

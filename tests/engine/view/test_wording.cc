@@ -6,7 +6,7 @@
 #include <string>
 #include <thread>
 
-#include "engine/view/excerpt.h"
+#include "engine/view/errors/excerpt.h"
 #include "engine/view/text_stream.h"
 #include "engine/view/wording.h"
 #include "tests/support/catch.h"

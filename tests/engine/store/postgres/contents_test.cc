@@ -10,7 +10,7 @@
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
 #include "engine/base/json.h"
-#include "engine/journal/event.h"
+#include "engine/journal/events/event.h"
 #include "engine/store/store.h"
 #include "tests/engine/store/postgres/team.h"
 #include "tests/engine/store/rows.h"

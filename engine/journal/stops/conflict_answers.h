@@ -1,0 +1,31 @@
+#pragma once
+// The answers to a replay conflict, for the error report, the prompt and the web UI.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/journal/stops/open_conflicts.h"
+
+namespace runbook {
+
+struct ConflictAnswer {
+  /// "--reuse", "--repeat", "--new" or "--rerun", or the command "cancel" or "rewind".
+  std::string name;
+  std::string meaning;
+  bool repeats_calls = false;  ///< it repeats finished once calls, which `meaning` names
+
+  bool is_flag() const { return name.starts_with("--"); }
+};
+
+/// Returns the answers in the order in which they are suggested. Starting over is always last.
+std::vector<ConflictAnswer> conflict_answers(const RunState& state, const OpenConflict& conflict);
+/// Returns the command line of an answer. A flag is appended to `resume`.
+std::string conflict_command(const OpenConflict& conflict, const ConflictAnswer& answer,
+                             const std::string& run, const std::string& resume = {});
+/// Returns sentences that say which answer is right in which situation.
+std::string conflict_advice(const OpenConflict& conflict);
+/// Returns how to change the recipe so that a conflict of this kind does not occur again.
+std::string conflict_prevention(std::string_view kind);
+
+}  // namespace runbook

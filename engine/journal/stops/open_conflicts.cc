@@ -1,0 +1,90 @@
+#include "engine/journal/stops/open_conflicts.h"
+
+#include <optional>
+
+#include "engine/base/file.h"
+#include "engine/base/path.h"
+#include "engine/store/shared_store.h"
+
+namespace runbook {
+
+std::vector<OpenConflict> conflicts_in_error(const Error& error) {
+  std::vector<OpenConflict> conflicts;
+  const bool is_question =
+      error.code == Code::replay_conflict || error.code == Code::outcome_unknown;
+  if (!is_question || !error.detail.contains("conflict")) {
+    return conflicts;
+  }
+  const auto add = [&conflicts](const std::string& step, const std::string& text,
+                                const Json& detail) {
+    conflicts.push_back(
+        {.step = step,
+         .kind = string_field(detail, "conflict"),
+         .text = text,
+         .can_reuse = !detail.contains("can_reuse") || detail.at("can_reuse") == true,
+         .prefers_repeat = detail.contains("prefers_repeat"),
+         .rewind_to = string_field(detail, "rewind_to")});
+  };
+  add(error.path, error.message, error.detail);
+  for (const Json& other : error.detail.value("other_conflicts", Json::array())) {
+    add(string_field(other, "step"), string_field(other, "text"), other);
+  }
+  return conflicts;
+}
+
+std::vector<OpenConflict> unanswered_conflicts(const RunState& state) {
+  if (state.phase != RunPhase::unknown || state.session_open) {
+    return {};
+  }
+  std::vector<OpenConflict> conflicts = conflicts_in_error(Error::from_json(state.error));
+  std::erase_if(conflicts, [&state](const OpenConflict& conflict) {
+    const StepState* step = state.find_step(conflict.step);
+    return step == nullptr ||
+           (step->state != State::interrupted && step->state != State::unknown) ||
+           (state.cancel && !is_under(conflict.step, "finally"));
+  });
+  return conflicts;
+}
+
+void load_conflict_details(std::vector<OpenConflict>& conflicts,
+                           const std::filesystem::path& run_directory, SharedStore* source) {
+  if (conflicts.empty()) {
+    return;
+  }
+  try {
+    const std::optional<std::string> text =
+        source == nullptr
+            ? read_file(run_directory / kConflictDetailsFile)
+            : source->read_stored_file(run_directory.filename(), kConflictDetailsFile);
+    if (!text) {
+      throw Error(Code::file_not_found, kConflictDetailsFile);
+    }
+    const Json details = parse_json(*text, kConflictDetailsFile);
+    for (OpenConflict& conflict : conflicts) {
+      conflict.details = string_field(details, conflict.step.c_str());
+      if (details.contains("") && details.at("").contains(conflict.step)) {
+        const Json& fields = details.at("").at(conflict.step);
+        conflict.headline = string_field(fields, "headline");
+        conflict.earlier = string_field(fields, "earlier");
+        conflict.present = string_field(fields, "present");
+      }
+    }
+  } catch (const Error& error) {
+    conflicts.front().details = error.code == Code::file_not_found
+                                    ? "The values were not stored; see the output of the session."
+                                    : "The values cannot be shown: " + error.message;
+  }
+}
+
+Json conflict_details_json(const std::vector<OpenConflict>& conflicts) {
+  Json details = Json::object();
+  for (const OpenConflict& conflict : conflicts) {
+    details[conflict.step] = conflict.details;
+    details[""][conflict.step] = {{"headline", conflict.headline},
+                                  {"earlier", conflict.earlier},
+                                  {"present", conflict.present}};
+  }
+  return details;
+}
+
+}  // namespace runbook

@@ -1,0 +1,74 @@
+#include "engine/step/replay/call_tracing.h"
+
+#include <cstdint>
+#include <utility>
+
+namespace runbook {
+
+/// The journal is enough for a successful once call that has no earlier call to be compared with.
+/// This is the most common call, so it should cost nothing more.
+bool CallTracing::is_traced_only_on_failure() const {
+  for (const Attempt* attempt = scope_.attempt; attempt != nullptr; attempt = attempt->parent) {
+    if (attempt->replay || attempt->number > 1) {
+      return false;
+    }
+  }
+  const ReplayTraits& traits = *spec_.traced.traits;
+  if (traits.deploys != nullptr || traits.rolls_back != nullptr || is_ending(scope_.path)) {
+    return false;  // see rollback_watch.h
+  }
+  return spec_.effect == Effect::once && !session_.settings.resumed && !spec_.confirm;
+}
+
+std::optional<Json> CallTracing::start() {
+  if (spec_.traced.traits == nullptr || !ReplayedCall::is_traced(session_, scope_)) {
+    return std::nullopt;
+  }
+  Attempt& attempt = *scope_.attempt;
+  if (attempt.replay && attempt.replay->running_body) {
+    enclosing_ = attempt.replay->running_body.get();
+    enclosing_->add_inner_call(spec_);
+    return std::nullopt;
+  }
+  is_deferred_ = is_traced_only_on_failure();
+  if (is_deferred_) {
+    return std::nullopt;
+  }
+  own_ = std::make_unique<ReplayedCall>(session_, attempt, spec_);
+  std::optional<Json> earlier = own_->replay();
+  if (!earlier && !own_->earlier_directory().empty()) {
+    spec_.traced.use_directory(own_->earlier_directory());
+  }
+  return earlier;
+}
+
+void CallTracing::finish(Json& result) {
+  if (own_) {
+    own_->finish(result);
+  }
+}
+
+Json CallTracing::fail(const Error& error) {
+  if (is_deferred_) {
+    // The call's key has the number of equal calls before it.
+    std::uint32_t& count = scope_.attempt->occurrences.at({spec_.primitive, spec_.fingerprint()});
+    --count;
+    own_ = std::make_unique<ReplayedCall>(session_, *scope_.attempt, spec_);
+    ++count;
+    own_->begin_effect();
+  }
+  if (own_) {
+    if (std::optional<Json> earlier = own_->fail(error)) {
+      return std::move(*earlier);
+    }
+  }
+  throw Error(error);
+}
+
+void CallTracing::interrupt() {
+  if (own_) {
+    own_->interrupt();
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,165 @@
+#include "engine/step/replay/changed_field.h"
+
+#include <fmt/core.h>
+
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "engine/base/hash.h"
+#include "engine/journal/records/change_records.h"
+#include "engine/step/replay/conflict_details.h"
+#include "engine/step/replay/rules/values.h"
+
+namespace runbook {
+namespace {
+
+const char* changed_field_of(const Json& result) {
+  for (const char* name : {"changed", "removed"}) {
+    if (result.contains(name) && result.at(name).is_boolean()) {
+      return name;
+    }
+  }
+  return nullptr;
+}
+
+/// Returns whether the call had nothing to do at first, and the step changed its target afterwards.
+bool was_unneeded(const replay::EarlierCall* earlier) {
+  if (earlier == nullptr || earlier->finished == nullptr || !earlier->target_was_changed) {
+    return false;
+  }
+  const Json& result = earlier->finished->end.value;
+  const char* field = changed_field_of(result);
+  return field != nullptr && result.at(field) == false;
+}
+
+/// Makes the use of the field a conflict. Returns whether the earlier value is to be used.
+bool doubt_field(AttemptReplay& replay, const replay::TracedCall& call,
+                 const replay::TracedCall& earlier, const char* field, const Json& before,
+                 const Json& present) {
+  bool& is_used = replay.session.used_fields.emplace_back(false);
+  replay.attempt.watched_field = {.name = field, .is_used = &is_used};
+  const auto sentence = [&](const std::string& name) {
+    return fmt::format("the field \"{}\" of {} was {} in the earlier attempt, and is {} now", field,
+                       name, before.dump(), present.dump());
+  };
+  const ReplayConflict conflict{.kind = "changed_read",
+                                .call = call.name(),
+                                .text = sentence(call.name()),
+                                .headline = sentence(command_and_site(replay.session, call)),
+                                .earlier = before.dump(),
+                                .present = present.dump()};
+  replay.doubtful_fields.emplace_back(&is_used, [&replay, conflict, key = call.key, &earlier] {
+    replay.conflicts.resolve(conflict, key, [&] {
+      return later_effects_details(replay.session, replay.attempt.path, replay.trace, earlier);
+    });
+  });
+  return replay.conflicts.policy_for(call.key, true) == OnReplay::reuse;
+}
+
+/// Returns the result, or its elements, if they have an `outcome` that tells whether they changed.
+std::vector<Json*> objects_with_outcome(Json& result) {
+  static const std::set<std::string> outcomes{"created", "configured", "unchanged",
+                                              "labeled", "unlabeled",  "not labeled"};
+  std::vector<Json*> objects{&result};
+  if (result.is_array()) {
+    for (Json& element : result) {
+      objects.push_back(&element);
+    }
+  }
+  std::erase_if(objects, [](const Json* object) {
+    return !object->contains("kind") || !outcomes.contains(string_field(*object, "outcome"));
+  });
+  return objects;
+}
+
+}  // namespace
+
+std::string next_change_key(AttemptReplay& replay, MadeCall& call) {
+  replay.tracer.locate(call);
+  const SessionSettings& settings = replay.session.settings;
+  const std::string subject =
+      replay::canonical_bytes(call.target.empty() ? call.arguments : Json(call.target),
+                              {settings.trace_folder.string(), settings.root.string()});
+  // A hash of arguments is too short to confirm a guess. The count separates calls that collide.
+  const std::size_t digits = call.target.empty() ? 3 : 16;
+  const std::string name = call.primitive + " " + to_hex(sha256(subject)).substr(0, digits);
+  return fmt::format("{} {}", name, replay.change_counts[name]++);
+}
+
+void record_change(AttemptReplay& replay, const std::string& key,
+                   const replay::EarlierCall* earlier) {
+  const Attempt& attempt = replay.attempt;
+  if (!was_unneeded(earlier) &&
+      !records::kChanged.exists(replay.session.state(), attempt.path, key)) {
+    replay.session.journal.append(records::kChanged.event(true, key), attempt.path, attempt.number);
+  }
+}
+
+bool restore_outcomes(AttemptReplay& replay, MadeCall& call, const replay::EarlierCall* earlier,
+                      Json& result) {
+  Json restored = result;
+  const std::vector<Json*> objects = objects_with_outcome(restored);
+  if (objects.empty()) {
+    return false;
+  }
+  const Attempt& attempt = replay.attempt;
+  const std::string key = next_change_key(replay, call);
+  records::StringMap changes = records::kOutcomes.find(replay.session.state(), attempt.path, key)
+                                   .value_or(records::StringMap());
+  const std::size_t known_changes = changes.size();
+  std::map<std::string, int> counts;  // objects in several namespaces may have the same name
+  std::string before;
+  std::string present;
+  for (Json* object : objects) {
+    const std::string name = string_field(*object, "kind") + "/" + string_field(*object, "name");
+    const std::string id = fmt::format("{} {}", name, counts[name]++);
+    const std::string outcome = string_field(*object, "outcome");
+    if (outcome != "unchanged" && outcome != "not labeled") {
+      changes.emplace(id, outcome);
+    } else if (changes.contains(id)) {
+      before = changes.at(id);
+      present = outcome;
+      object->at("outcome") = before;
+    }
+  }
+  if (changes.size() > known_changes) {
+    replay.session.journal.append(records::kOutcomes.event(changes, key), attempt.path,
+                                  attempt.number);
+  }
+  const bool is_doubtful = earlier != nullptr && earlier->relies_on_false;
+  if (before.empty() ||
+      (is_doubtful && !doubt_field(replay, call, *earlier->finished, "outcome", before, present))) {
+    return false;
+  }
+  result = std::move(restored);
+  return true;
+}
+
+bool restore_changed_field(AttemptReplay& replay, MadeCall& call, std::string key,
+                           const replay::EarlierCall* earlier, Json& result) {
+  const char* field = changed_field_of(result);
+  if (field == nullptr) {
+    return call.primitive.starts_with("kubectl.") &&
+           restore_outcomes(replay, call, earlier, result);
+  }
+  if (key.empty()) {
+    key = next_change_key(replay, call);
+  }
+  const bool present = result.at(field) == true;
+  if (present) {
+    record_change(replay, key, earlier);
+  }
+  if (present == records::kChanged.exists(replay.session.state(), replay.attempt.path, key)) {
+    return false;
+  }
+  const bool is_doubtful = earlier != nullptr && (present || earlier->relies_on_false);
+  if (is_doubtful && !doubt_field(replay, call, *earlier->finished, field, !present, present)) {
+    return false;
+  }
+  result[field] = !present;
+  return true;
+}
+
+}  // namespace runbook

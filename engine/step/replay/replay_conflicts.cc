@@ -1,0 +1,202 @@
+#include "engine/step/replay/replay_conflicts.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/path.h"
+#include "engine/journal/records/replay_warning.h"
+#include "engine/journal/stops/rollbacks.h"
+#include "engine/journal/waits/suspended_waits.h"
+
+namespace runbook {
+namespace {
+
+std::string subject_of_call(const CallState& call) {
+  return fmt::format("call {}", call.begun);
+}
+
+bool has_waited_since(const RunState& state, const std::string& step, Sequence sequence) {
+  return std::ranges::any_of(state.steps, [&](const StepState& inner) {
+    return inner.state == State::waiting && inner.started > sequence &&
+           is_under(inner.path, step) &&
+           (state.questions.contains(inner.path) || suspension_of(state, inner));
+  });
+}
+
+/// Returns the length of the longest of the names that is the step or contains it; 0 if none is.
+std::size_t longest_name(const std::vector<std::string>& names, const std::string& step) {
+  std::size_t longest = 0;
+  for (const std::string& name : names) {
+    if (is_under(step, name)) {
+      longest = std::max(longest, name.size());
+    }
+  }
+  return longest;
+}
+
+}  // namespace
+
+Json conflict_fields_json(const ReplayConflict& conflict) {
+  Json fields{
+      {"conflict", conflict.kind}, {"call", conflict.call}, {"can_reuse", conflict.can_reuse}};
+  if (conflict.prefers_repeat) {
+    fields["prefers_repeat"] = true;
+  }
+  if (!conflict.rewind_to.empty()) {
+    fields["rewind_to"] = conflict.rewind_to;
+  }
+  return fields;
+}
+
+OnReplay ReplayConflicts::take_flag() {
+  SessionSettings& settings = session_.settings;
+  const std::size_t reuse = longest_name(settings.reuse, attempt_.path);
+  const std::size_t repeat = longest_name(settings.repeat, attempt_.path);
+  if (reuse + repeat == 0 || !session_.answered_steps.insert(attempt_.path).second) {
+    return OnReplay::unset;
+  }
+  if (!answers_.question.empty()) {  // it answers that question, and none of a nested step
+    std::erase(settings.reuse, attempt_.path);
+    std::erase(settings.repeat, attempt_.path);
+  }
+  return reuse > repeat ? OnReplay::reuse : OnReplay::repeat;
+}
+
+void ReplayConflicts::load_answers(const replay::Trace& trace) {
+  const RunState& state = session_.state();
+  answers_ = trace.answers;
+  const bool has_ended =
+      !trace.attempts.empty() && trace.attempts.back().has_ended && !attempt_.is_retry;
+  if (!answers_.by_subject.empty() &&
+      (has_ended || has_waited_since(state, attempt_.path, answers_.sequence))) {
+    answers_.by_subject.clear();
+  }
+  if (const OnReplay answer = take_flag(); answer != OnReplay::unset) {
+    if (answers_.question.empty()) {
+      answers_.by_subject = {{kAllConflicts, answer}};
+    } else {
+      answers_.by_subject[answers_.question] = answer;
+    }
+    answers_.sequence = state.last;
+  }
+  answers_.question.clear();
+  for (const CallState* call : state.calls_of(*state.find_step(attempt_.path))) {
+    if (keeps_call(*call)) {
+      kept_call_ = call->begun;
+    }
+  }
+  tracer_.flush();
+  tracer_.stored.add(replay::answers_record(answers_));
+}
+
+OnReplay ReplayConflicts::answer_for(const std::string& subject) const {
+  for (const std::string& answered : {subject, std::string(kAllConflicts)}) {
+    if (answers_.by_subject.contains(answered)) {
+      return answers_.by_subject.at(answered);
+    }
+  }
+  return OnReplay::unset;
+}
+
+void ReplayConflicts::reuse_by_default(const std::string& subject) {
+  if (answer_for(subject) == OnReplay::unset) {
+    answers_.by_subject[subject] = OnReplay::reuse;
+  }
+}
+
+OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse) const {
+  OnReplay policy = answer_for(subject);
+  if (policy == OnReplay::unset) {
+    policy = awaits_kept_call() ? OnReplay::reuse : attempt_.on_replay;
+  }
+  // An inserted call has never been made, so only an answer to its own question skips it.
+  can_reuse =
+      can_reuse && (!subject.starts_with(kEditedCall) || answers_.by_subject.contains(subject));
+  const bool is_asked =
+      (session_.settings.is_attended && !attempt_.is_retry) || subject == kOverwrittenExport;
+  if ((policy == OnReplay::unset && is_asked) || (policy == OnReplay::reuse && !can_reuse)) {
+    return OnReplay::ask;
+  }
+  return policy;
+}
+
+bool ReplayConflicts::is_waived(const std::string& subject) const {
+  const OnReplay policy = policy_for(subject, true);
+  return answer_for(subject) == OnReplay::unset &&
+         (policy == OnReplay::reuse || policy == OnReplay::repeat);
+}
+
+bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subject,
+                              const std::function<std::string()>& details) {
+  conflict.step = attempt_.path;
+  const OnReplay policy = policy_for(subject, conflict.can_reuse);
+  if (policy == OnReplay::ask) {
+    conflict.details = details();
+    throw SessionStop(RunPhase::unknown, ask(std::move(conflict), subject, Code::replay_conflict));
+  }
+  const bool is_new = reported_.insert(conflict.kind + conflict.call).second;
+  if (is_new && policy == OnReplay::reuse) {
+    session_.notice(
+        fmt::format("{}: reusing the earlier result of {}", attempt_.path, conflict.call));
+  } else if (is_new && policy == OnReplay::unset) {
+    record_replay_warning(session_.journal,
+                          {conflict.step, conflict.kind, conflict.call, conflict.text},
+                          attempt_.number);
+    if (session_.warn_of_conflict) {
+      conflict.details = details();
+      session_.warn_of_conflict(conflict);
+    }
+  }
+  has_reused_ |= policy == OnReplay::reuse;
+  has_repeated_ |= policy != OnReplay::reuse;
+  return policy == OnReplay::reuse;
+}
+
+bool ReplayConflicts::keeps_call(const CallState& recorded) const {
+  const auto answer = answers_.by_subject.find(subject_of_call(recorded));
+  return answer != answers_.by_subject.end() && answer->second == OnReplay::reuse;
+}
+
+bool ReplayConflicts::awaits_kept_call() const {
+  return kept_call_ != 0 && !attempt_.claimed.contains(kept_call_);
+}
+
+Error ReplayConflicts::ask_about_call(ReplayConflict conflict, const CallState& recorded) {
+  conflict.step = attempt_.path;
+  Error error = ask(std::move(conflict), subject_of_call(recorded), Code::outcome_unknown);
+  error.hint =
+      "to continue with the recorded call: runbook resume RUN --reuse STEP; to make the new call "
+      "as well: runbook resume RUN --new STEP";
+  return error;
+}
+
+bool ReplayConflicts::denies_rollback() const {
+  const auto answer = answers_.by_subject.find(kRollbackKind);
+  return answer != answers_.by_subject.end() && answer->second == OnReplay::reuse;
+}
+
+void ReplayConflicts::ask_about_rollback(ReplayConflict conflict) {
+  conflict.step = attempt_.path;
+  answers_.by_subject.erase(kRollbackKind);  // it was about another one
+  throw SessionStop(RunPhase::unknown,
+                    ask(std::move(conflict), kRollbackKind, Code::replay_conflict));
+}
+
+bool ReplayConflicts::is_decided_by_recipe() const {
+  return attempt_.on_replay == OnReplay::reuse || attempt_.on_replay == OnReplay::repeat;
+}
+
+Error ReplayConflicts::ask(ReplayConflict conflict, const std::string& subject, Code code) {
+  has_asked_ = true;
+  answers_.question = subject;
+  tracer_.flush();
+  tracer_.stored.add(replay::answers_record(answers_));
+  Error error(code, conflict.text, {}, conflict_fields_json(conflict));
+  error.path = attempt_.path;
+  session_.open_conflicts.push_back(std::move(conflict));
+  return error;
+}
+
+}  // namespace runbook

@@ -1,0 +1,251 @@
+#include "engine/step/replay/rollback_watch.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "engine/base/path.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/records/replay_warning.h"
+#include "engine/step/replay/attempt_replay.h"
+#include "engine/step/replay/deployments.h"
+#include "engine/step/replay/trace_history.h"
+
+namespace runbook {
+namespace {
+
+/// The calls that followed a call in its attempt.
+struct Reaction {
+  std::vector<std::string> effects;  ///< those that finished, or were interrupted
+  bool ends_with_effect = false;     ///< so no later read can have caused a `fail`
+};
+
+Reaction reaction_to(const RunState& state, const StepChanges& changes, const std::string& step,
+                     const replay::Trace& trace, const replay::TracedCall& cause) {
+  const bool skips_change = changes.has_skipped(step);
+  Reaction reaction;
+  replay::Targets rewritten;  // a new attempt writes these again, so restoring them does no harm
+  for (const replay::TracedCall& call : trace.calls) {
+    if (call.attempt != cause.attempt || call.reverts_nothing) {
+      continue;
+    }
+    if (&call <= &cause) {
+      if (call.is_own() && call.is_effect() && !call.target.empty() && !skips_change) {
+        rewritten.insert(call.target);
+      }
+      continue;
+    }
+    reaction.ends_with_effect = call.type != replay::CallClass::read;
+    if (call.is_effect() && !rewritten.contains(call.target) &&
+        status_of(state, step, call) != replay::CallStatus::failed) {
+      const CallState* once = once_call_of(state, step, call);
+      reaction.effects.push_back(once == nullptr ? call.name() : call_command(*once));
+    }
+  }
+  return reaction;
+}
+
+/// Returns whether the latest attempt has met this failure. That of a nested step, or one that was
+/// reused, is only replayed, so an earlier attempt may have reacted to it. So may an interrupted
+/// attempt in which the same call failed, and whose reaction has not been examined yet.
+bool is_current_failure(const replay::Trace& trace, const replay::TracedCall& failed) {
+  const std::size_t latest = trace.attempts.size() - 1;
+  if (failed.attempt == latest || failed.type == replay::CallClass::failed_step) {
+    return true;
+  }
+  const bool was_interrupted = !trace.attempts[failed.attempt].has_ended;
+  return std::ranges::any_of(trace.calls, [&](const replay::TracedCall& call) {
+    const bool fails_again = was_interrupted && call.end.status == replay::CallStatus::failed;
+    return call.attempt == latest && call.key == failed.key && (call.is_skipped || fails_again);
+  });
+}
+
+bool has_rollback_since(const RunState& state, const std::string& failed, Sequence failure) {
+  return std::ranges::any_of(recorded_rollbacks(state), [&](const Rollback& rollback) {
+    return rollback.failed == failed && rollback.failure >= failure;
+  });
+}
+
+}  // namespace
+
+RollbackWatch::RollbackWatch(Session& session) : session_(session), changes_(session.state()) {
+  if (session.settings.resumed) {
+    undecided_ = open_rollbacks(session.state());
+  }
+}
+
+RollbackWatch& RollbackWatch::of(Session& session) {
+  if (!session.rollback_watch) {
+    session.rollback_watch = std::make_shared<RollbackWatch>(session);
+  }
+  return *session.rollback_watch;
+}
+
+void RollbackWatch::note_effect(const Attempt& attempt, std::string name) {
+  changes_.add(attempt.path, std::move(name));
+  update_failed_run();  // now, because no later session continues an interrupted on_fail
+}
+
+void RollbackWatch::resolve_skipped_change(Attempt& attempt, const replay::TracedCall& change) {
+  changes_.add_skipped(attempt.path, change.name(), change.sequence);
+  const RunState& state = session_.state();
+  const replay::Trace& trace = attempt.replay->trace;
+  const replay::TracedCall* failed = ending_failure_after(trace, change);
+  if (failed == nullptr || is_ending(attempt.path) ||
+      has_rollback_since(state, attempt.path, failed->end.sequence)) {
+    return;
+  }
+  const Sequence failure = failed->end.sequence;
+  const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, *failed);
+  add_inside_step(possible_rollback(attempt.path, failure, reaction.effects), attempt.path,
+                  failure);
+  resolve(attempt);
+}
+
+std::vector<Rollback> RollbackWatch::possible_rollback(
+    const std::string& failed, Sequence failure, const std::vector<std::string>& effects) const {
+  if (effects.empty()) {
+    return {};
+  }
+  std::optional<Rollback> rollback = changes_.latest_before(failure, failed);
+  if (!rollback) {
+    return {};
+  }
+  rollback->effects = listed_calls(effects);
+  return {*rollback};
+}
+
+void RollbackWatch::add_inside_step(std::vector<Rollback> found, const std::string& failed,
+                                    Sequence failure) {
+  for (Rollback& rollback : found) {
+    rollback.failed = failed;
+    rollback.failure = failure;
+    rollback.needs_rewind = !is_under(rollback.step, failed);
+    if (!rollback.needs_rewind) {
+      rollback.restart = failed;
+    }
+    record_rollback(session_.journal, rollback);
+    undecided_.push_back(std::move(rollback));
+  }
+}
+
+void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Trace& trace) {
+  const RunState& state = session_.state();
+  const replay::AttemptOutcome& outcome = trace.attempts.back();
+  std::vector<const replay::TracedCall*> causes;  // of the attempt's error
+  for (const replay::TracedCall& call : trace.calls) {
+    if (call.is_own() && &call != &trace.calls.back() &&
+        call.end.status == replay::CallStatus::failed && is_current_failure(trace, call) &&
+        (outcome.called_fail || std::ranges::count(outcome.rethrown, call.key) > 0)) {
+      causes.push_back(&call);
+    }
+  }
+  if (causes.empty() || is_ending(attempt.path)) {
+    return;
+  }
+  std::vector<Rollback> found = module_rollbacks(state, attempt.path, causes.front()->end.sequence);
+  for (auto cause = causes.rbegin(); cause != causes.rend() && found.empty(); ++cause) {
+    const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, **cause);
+    if (reaction.ends_with_effect || !outcome.rethrown.empty()) {
+      found = possible_rollback(attempt.path, (*cause)->end.sequence, reaction.effects);
+    }
+  }
+  add_inside_step(std::move(found), attempt.path, causes.back()->end.sequence);
+}
+
+void RollbackWatch::note_failed_run(const Error& error) {
+  const RunState& state = session_.state();
+  const std::string work = outermost_work(state, error.path, "");
+  Sequence finished = 0;
+  for (const StepState& step : state.steps) {
+    if (!work.empty() && is_under(step.path, work)) {
+      finished = std::max(finished, step.finished);
+      was_rethrown_ |= step.handled;
+    }
+  }
+  run_failure_ = was_rethrown_ ? finished : state.last;
+  update_failed_run();
+}
+
+void RollbackWatch::update_failed_run() {
+  if (!run_failure_) {
+    return;
+  }
+  std::vector<Rollback> found = module_rollbacks(session_.state(), "", *run_failure_);
+  if (found.empty()) {
+    found = possible_rollback("", *run_failure_, changes_.since(*run_failure_));
+  }
+  for (Rollback& rollback : found) {
+    rollback.failure = *run_failure_;
+    rollback.needs_rewind = was_rethrown_;
+    record_rollback(session_.journal, rollback);
+  }
+}
+
+void RollbackWatch::resolve(Attempt& attempt) {
+  if (undecided_.empty() || is_ending(attempt.path)) {
+    return;
+  }
+  for (auto rollback = undecided_.begin(); rollback != undecided_.end();) {
+    if (rollback->failed.empty() || rollback->failed == attempt.path) {
+      decide(attempt, *rollback);
+      rollback = undecided_.erase(rollback);
+    } else {
+      ++rollback;
+    }
+  }
+}
+
+void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCall& earlier) {
+  const RunState& state = session_.state();
+  const replay::Trace& trace = attempt.replay->trace;
+  const Sequence failure = earlier.end.sequence;
+  const bool has_failed = earlier.end.status == replay::CallStatus::failed;
+  if ((!has_failed && !trace.attempts[earlier.attempt].called_fail) || is_ending(attempt.path) ||
+      has_rollback_since(state, attempt.path, failure)) {
+    return;
+  }
+  std::vector<Rollback> found = module_rollbacks(state, attempt.path, failure);
+  const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, earlier);
+  if (found.empty() && !attempt.replay->conflicts.is_decided_by_recipe() &&
+      (has_failed || reaction.ends_with_effect)) {
+    found = possible_rollback(attempt.path, failure, reaction.effects);
+  }
+  add_inside_step(std::move(found), attempt.path, failure);
+  resolve(attempt);
+}
+
+void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
+  using Status = Rollback::Status;
+  ReplayConflicts& conflicts = AttemptReplay::of(session_, attempt).conflicts;
+  const auto record = [&](Status status) {
+    rollback.status = status;
+    record_rollback(session_.journal, rollback);
+  };
+  const bool is_open = rollback.status == Status::asked;
+  if (is_open && !rollback.is_certain && conflicts.denies_rollback()) {
+    record(Status::dismissed);
+    return;
+  }
+  const bool can_ask = is_open || session_.settings.has_operator;
+  const bool is_by_module =
+      rollback.is_certain ||
+      !module_rollbacks(session_.state(), rollback.failed, rollback.failure).empty();
+  if (is_by_module || (can_ask && !conflicts.is_decided_by_recipe())) {
+    record(Status::asked);
+    const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
+    conflicts.ask_about_rollback({.kind = kRollbackKind,
+                                  .call = rollback.effects,
+                                  .text = rollback.summary(),
+                                  .can_reuse = !rollback.is_certain,
+                                  .rewind_to = rewinds ? rollback.restart : "",
+                                  .headline = rollback.text()});
+  }
+  rollback.continued_at = attempt.path;
+  record(Status::continued);
+  record_replay_warning(session_.journal,
+                        {rollback.step, kRollbackKind, rollback.effects, rollback.summary()}, 0);
+  session_.warn("warning: " + rollback.text());
+}
+
+}  // namespace runbook

@@ -1,0 +1,52 @@
+#pragma once
+// Records possible rollbacks (engine/journal/stops/rollbacks.h), and asks or warns before the run
+// continues past one.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/step/replay/rules/trace.h"
+#include "engine/step/replay/step_changes.h"
+#include "engine/step/session.h"
+
+namespace runbook {
+
+class RollbackWatch {
+ public:
+  explicit RollbackWatch(Session& session);
+  /// Returns the session's object, which is created at the first use.
+  static RollbackWatch& of(Session& session);
+
+  /// Notes that a side effect is about to begin. `name` has no arguments.
+  void note_effect(const Attempt& attempt, std::string name);
+  /// Records a rollback inside an attempt that has failed. `trace` includes that attempt.
+  void note_failed_attempt(const Attempt& attempt, const replay::Trace& trace);
+  /// Notes the error that has escaped the recipe, before `on_fail` runs.
+  void note_failed_run(const Error& error);
+  /// Records a rollback by the steps since that error, if there was one.
+  void update_failed_run();
+
+  /// Resolves the rollbacks that an attempt would pass, before its body runs. Throws SessionStop.
+  void resolve(Attempt& attempt);
+  /// Does the same when a read has a new result or a caught failure is retried, so that the attempt
+  /// may leave the branch that followed `earlier`, which is in the attempt's trace.
+  void resolve_new_branch(Attempt& attempt, const replay::TracedCall& earlier);
+  /// Does the same when the attempt skips an idempotent change from its trace. From then on, the
+  /// change counts as one that can be rolled back.
+  void resolve_skipped_change(Attempt& attempt, const replay::TracedCall& change);
+
+ private:
+  std::vector<Rollback> possible_rollback(const std::string& failed, Sequence failure,
+                                          const std::vector<std::string>& effects) const;
+  void add_inside_step(std::vector<Rollback> found, const std::string& failed, Sequence failure);
+  void decide(Attempt& attempt, Rollback& rollback);
+
+  Session& session_;
+  StepChanges changes_;
+  std::vector<Rollback> undecided_;
+  std::optional<Sequence> run_failure_;
+  bool was_rethrown_ = false;  ///< the recipe caught the run's error before it escaped
+};
+
+}  // namespace runbook

@@ -1,0 +1,58 @@
+#pragma once
+// A card: what a session says when it stops and somebody has to act. A head, named blocks, and
+// below them what to type.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/view/errors/next_commands.h"
+#include "engine/view/state_option.h"
+#include "engine/view/style.h"
+
+namespace runbook {
+
+class Card {
+ public:
+  /// Refers to both, which must outlive it. head() comes first; say() and next() end the blocks.
+  Card(const Style& style, const StateOption& state_option)
+      : style_(style), state_option_(state_option) {}
+
+  /// Begins the card: "RB0612  a command ended with an error". `sentence` replaces that of the
+  /// code.
+  void head(Code code, Color color, std::string_view sentence = {});
+  /// Adds a name, and beside it prose, which is wrapped.
+  void block(std::string_view name, std::string_view text, Color color = Color::none);
+  /// Adds the same for what has to be copied or recognised: on one line, of 2000 bytes at most.
+  void exact(std::string_view name, std::string_view text);
+  /// Adds what a program has printed, as it is. REQUIRES: lines without control characters.
+  void quote(const std::vector<std::string>& lines);
+  /// Adds the hint of an error, and where to read more.
+  void advice(const Error& error);
+  /// Adds a sentence below all that.
+  void say(std::string_view sentence);
+  /// Adds what to type next.
+  void next(std::vector<NextStep> steps);
+
+  /// Returns the card, behind an empty line, once.
+  std::string take() {
+    close();
+    return std::move(text_);
+  }
+
+ private:
+  std::size_t room_beside(std::size_t indentation) const;
+  void framed(std::string_view line);
+  void close();
+
+  const Style& style_;
+  const StateOption& state_option_;
+  std::string text_;
+  bool open_ = false;  ///< blocks may follow
+};
+
+/// Returns "3 steps are done and kept. State saved.", or that none is done yet.
+std::string kept_sentence(const RunState& state);
+
+}  // namespace runbook

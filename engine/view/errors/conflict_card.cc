@@ -1,0 +1,89 @@
+#include "engine/view/errors/conflict_card.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <span>
+
+#include "engine/base/shown_text.h"
+#include "engine/journal/stops/conflict_answers.h"
+#include "engine/view/errors/after_failure.h"
+#include "engine/view/titled_text.h"
+
+namespace runbook {
+namespace {
+
+std::span<const OpenConflict> shown_conflicts(const std::vector<OpenConflict>& conflicts) {
+  return std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts));
+}
+
+/// Returns one command for each kind of answer, with its flag for every step that accepts it.
+std::vector<NextStep> answer_commands(const RunState& state, const std::string& run,
+                                      const std::vector<OpenConflict>& conflicts) {
+  const std::string resume =
+      continue_command(state, run, string_field(state.error.at("detail"), "flags"));
+  std::vector<NextStep> steps;
+  std::map<std::string, std::size_t> positions;
+  for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
+    for (const ConflictAnswer& answer : conflict_answers(state, conflict)) {
+      const auto [position, is_first] = positions.try_emplace(answer.name, steps.size());
+      if (is_first) {
+        steps.push_back({resume, answer.meaning});
+      } else if (!answer.is_flag()) {
+        continue;
+      }
+      NextStep& step = steps[position->second];
+      step.command = conflict_command(conflict, answer, run, step.command);
+      step.repeats_calls = step.repeats_calls || answer.repeats_calls;
+      if (step.meaning.find(answer.meaning) == std::string::npos) {
+        step.meaning += "; " + answer.meaning;
+      }
+    }
+  }
+  if (state.cancel) {
+    steps.push_back(forced_end(run));
+  }
+  return steps;
+}
+
+}  // namespace
+
+std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
+                          const Style& style) {
+  Card card(style, facts.state_option);
+  card.head(facts.error.code, Color::wait,
+            facts.error.code == Code::outcome_unknown
+                ? "a call differs from the one that the step has already made"
+                : "");
+  for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
+    card.exact("step", facts.titles.shown(conflict.step));
+    card.block("why", titled_message(facts.titles, conflict.shown_text()));
+    if (!conflict.details.empty()) {
+      card.block("details", conflict.details);
+    }
+  }
+  if (conflicts.size() > kShownConflicts) {
+    card.block("also", fmt::format("{} more, which the next session shows",
+                                   conflicts.size() - kShownConflicts));
+  }
+  add_open_calls(card, facts, {});
+  card.block("hint", "to fix the recipe, " + conflict_prevention(conflicts.front().kind));
+  card.exact("more", "runbook explain " + code_text(facts.error.code));
+  card.say(kept_sentence(facts.state) +
+           (conflicts.size() == 1 ? " " + conflict_advice(conflicts.front())
+                                  : " Choose how each step continues; you can mix the options."));
+  if (unanswered_conflicts(facts.state).empty()) {  // the run was cancelled or marked meanwhile
+    add_next_steps(card, facts);
+  } else {
+    card.next(titled_commands(facts.titles, answer_commands(facts.state, facts.run, conflicts)));
+  }
+  return card.take();
+}
+
+std::vector<NextStep> steps_for_conflicts(const RunState& state, const std::string& run) {
+  const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
+  return conflicts.empty() ? std::vector<NextStep>() : answer_commands(state, run, conflicts);
+}
+
+}  // namespace runbook

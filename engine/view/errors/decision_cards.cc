@@ -1,0 +1,229 @@
+#include "engine/view/errors/decision_cards.h"
+
+#include <fmt/format.h>
+
+#include "engine/base/duration.h"
+#include "engine/base/value_outline.h"
+#include "engine/journal/loops/loop_progress.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/waits/earlier_decisions.h"
+#include "engine/journal/waits/suspended_waits.h"
+#include "engine/view/diff_colors.h"
+#include "engine/view/titled_text.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::size_t kLongestValue = 600;
+
+const StepState* unknown_step(const RunState& state, const std::string& named) {
+  if (const StepState* step = state.find_step(named)) {
+    return step;
+  }
+  for (const StepState& step : state.steps) {
+    if (step.state == State::unknown) {
+      return &step;
+    }
+  }
+  return nullptr;
+}
+
+void add_intent(Card& card, const CallState& call) {
+  card.block("intended", fmt::format("{}, started {} in attempt {}", call.primitive,
+                                     date_and_time(call.begun_time), call.attempt));
+  if (call.arguments.is_object()) {
+    for (const auto& argument : call.arguments.items()) {
+      if (argument.key() == "keep" || argument.key() == "check") {
+        continue;  // they concern the result, not what the call does
+      }
+      if (argument.key() == "argv") {
+        card.block("", one_line(failed_command_text(argument.value()), kLongestValue));
+        continue;
+      }
+      card.block("", fmt::format("{} = {}", argument.key(),
+                                 one_line(value_text(argument.value()), kLongestValue)));
+    }
+  }
+  if (!call.intents.empty() && !call.intents.back().empty()) {
+    const std::string text = intent_text(call);
+    card.block("prepared",
+               text.empty() ? one_line(value_text(call.intents.back()), kLongestValue) : text);
+  }
+  if (!call.resource.empty()) {
+    card.exact("consumes", call.resource);
+  }
+}
+
+/// The option does not apply to payments, nor to a run that is being cancelled.
+bool takes_on_unknown(const RunState& state, const StepState& step) {
+  const std::vector<const CallState*> open = state.open_calls_of(step.path);
+  return !open.empty() && open.front()->resource.empty() && !state.cancel;
+}
+
+std::string until(Timestamp expires, Timestamp now) {
+  if (expires == 0) {
+    return {};
+  }
+  return expires <= now ? fmt::format(", expired {}", ago(expires, now))
+                        : fmt::format(", expires in {} ({})",
+                                      format_duration(std::chrono::milliseconds(expires - now)),
+                                      date_and_time(expires));
+}
+
+/// "one of eu, us", "list of address", "integer, at least 1", as the recipe declared it.
+std::string field_type(const Json& declared) {
+  if (declared.contains("values")) {
+    std::string text;
+    for (const Json& value : declared["values"]) {
+      text += (text.empty() ? "one of " : ", ") + value_text(value);
+    }
+    return text;
+  }
+  std::string text = value_text(declared.value("type", Json("string")));
+  if (declared.contains("of")) {
+    const Json& of = declared["of"];
+    text += " of " + (of.is_object() ? field_type(of) : value_text(of));
+  }
+  for (const auto& [limit, word] : {std::pair("min", "at least"), std::pair("max", "at most")}) {
+    text +=
+        declared.contains(limit) ? fmt::format(", {} {}", word, value_text(declared[limit])) : "";
+  }
+  return text;
+}
+
+void add_fields(Card& card, const Json& fields) {
+  if (!fields.is_object()) {
+    return;
+  }
+  std::string_view name = "answers";
+  for (const auto& field : fields.items()) {
+    const Json& declared = field.value();
+    std::string text = field.key();
+    if (declared.is_object()) {
+      text += "  " + field_type(declared);
+      if (declared.contains("default")) {
+        text += "; default: " + value_text(declared["default"]);
+      } else if (declared.value("required", Json(true)) == Json(false)) {
+        text += "; optional";
+      }
+      if (declared.contains("help")) {
+        text += "; " + value_text(declared["help"]);
+      }
+    }
+    card.block(name, one_line(text, kLongestValue));
+    name = {};
+  }
+}
+
+void add_question(Card& card, const CardFacts& facts, const StepState& step,
+                  const Question& question, const LoopsByPath& loops) {
+  card.exact("step", facts.titles.shown(step.path));
+  card.block("waiting",
+             "for " + one_line(step.waiting_for.text()) + until(question.asked.expires, facts.now));
+  if (!question.asked.text.empty()) {
+    card.block("", question.asked.text);
+  }
+  std::string_view name = "shows";
+  OutlineColors colors;
+  for (const std::string& line : value_outline(question.asked.shown)) {
+    card.block(name, line, colors.next(line));
+    name = {};
+  }
+  for (const std::string& line : remaining_item_lines(loops, step.path)) {
+    card.block("loop", titled_message(facts.titles, line));
+  }
+  name = "history";
+  for (const std::string& line : earlier_decision_lines(question)) {
+    card.block(name, line);
+    name = {};
+  }
+  add_fields(card, question.asked.fields);
+}
+
+void add_suspended_waits(Card& card, const CardFacts& facts) {
+  const std::vector<SuspendedWait> waits = suspended_waits(facts.state);
+  for (const auto& [step, record] : waits) {
+    card.exact("step", facts.titles.shown(step->path));
+    card.block("waiting", one_line(step->waiting_for.text(), kLongestValue));
+    card.block("since", date_and_time(record.since) + until(step->waiting_until, facts.now));
+    std::string_view name = "shows";
+    for (const std::string& line : value_outline(record.shown)) {
+      card.block(name, line);
+      name = {};
+    }
+  }
+  if (!waits.empty()) {
+    for (const std::string& line : stalled_step_lines(facts.state)) {
+      card.block("warning", titled_message(facts.titles, line));
+    }
+  }
+  if (const std::string why = string_field(facts.error.detail, "not_checked"); !why.empty()) {
+    card.block("warning", "could not check: " + why);
+  }
+}
+
+}  // namespace
+
+std::string unknown_card(const CardFacts& facts, const Style& style) {
+  const StepState* step = unknown_step(facts.state, facts.error.path);
+  Card card(style, facts.state_option);
+  card.head(facts.error.code, Color::wait);
+  add_step(card, facts, step);
+  if (step != nullptr) {
+    for (const CallState* call : facts.state.open_calls_of(step->path)) {
+      add_intent(card, *call);
+    }
+  }
+  add_open_calls(card, facts, step == nullptr ? "" : step->path);
+  if (const std::string& failure = string_field(facts.error.detail, "failure"); !failure.empty()) {
+    card.block("failure", one_line(failure, kLongestValue));
+  }
+  card.block("evidence", facts.error.message);
+  add_next_session(card, facts);
+  if (const std::string log = log_of(facts, step); !log.empty()) {
+    card.exact("log", log);
+  }
+  if (step != nullptr && takes_on_unknown(facts.state, *step) &&
+      !facts.error.detail.contains("needs_secret") &&
+      !facts.error.detail.contains("rerun_is_unsafe")) {
+    card.block("option", R"(set on_unknown = "rerun" or "fail" on the step to decide in advance)");
+  }
+  card.exact("more", "runbook explain " + code_text(facts.error.code));
+  card.say(kept_sentence(facts.state) +
+           (facts.state.cancel ? " The run will end once the call can no longer take effect."
+                               : " Check whether the call took effect, then record the outcome."));
+  add_next_steps(card, facts);
+  return card.take();
+}
+
+std::string waiting_card(const CardFacts& facts, const Style& style) {
+  Card card(style, facts.state_option);
+  card.head(facts.error.code, Color::wait);
+  const bool is_suspended = facts.error.code == Code::run_suspended;
+  // That somebody is asked is no news: what follows says what. An answer that was refused is.
+  if (facts.error.code != Code::input_needed && !is_suspended) {
+    card.block("why", facts.error.message);
+  }
+  const LoopsByPath loops = loop_progress(facts.state);
+  for (const StepState& step : facts.state.steps) {
+    const auto question = facts.state.questions.find(step.path);
+    if (step.state == State::waiting && question != facts.state.questions.end() &&
+        !question->second.answer) {
+      add_question(card, facts, step, question->second, loops);
+    }
+  }
+  add_suspended_waits(card, facts);
+  if (!facts.error.hint.empty() && !is_suspended) {
+    card.block("hint", facts.state_option.put_into(facts.error.hint));
+  }
+  card.say(
+      is_suspended
+          ? "The run is saved. Nothing checks the condition until you resume it."
+          : "The run is saved, so you can close this terminal and answer later from any terminal.");
+  add_next_steps(card, facts);
+  return card.take();
+}
+
+}  // namespace runbook

@@ -1,0 +1,310 @@
+#include "engine/view/errors/failure_card.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <set>
+
+#include "engine/base/first_line.h"
+#include "engine/base/installed.h"
+#include "engine/base/path.h"
+#include "engine/base/shown_text.h"
+#include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/open_call.h"
+#include "engine/view/errors/excerpt.h"
+#include "engine/view/errors/loop_commands.h"
+#include "engine/view/errors/next_commands.h"
+#include "engine/view/resume_table.h"
+#include "engine/view/titled_text.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::size_t kLastLines = 20;
+constexpr std::size_t kOtherFailures = 20;
+constexpr std::size_t kOpenCalls = 8;
+
+/// "deploy.lua:84" and that line's text; of what came with runbook, the whole path.
+std::string place(const std::string& site, const std::string& root) {
+  const std::size_t colon = site.rfind(':');
+  if (colon == std::string::npos) {
+    return site;
+  }
+  const std::size_t number = std::strtoul(site.c_str() + colon + 1, nullptr, 10);
+  const std::filesystem::path file = root / find_named_file(root, site.substr(0, colon));
+  const std::string shown = is_installed(file) ? file.string() + site.substr(colon) : site;
+  const std::string line = number == 0 ? "" : source_line(file.string(), number);
+  return line.empty() ? shown : shown + "    " + one_line(line, 120);
+}
+
+void add_last_lines(Card& card, const Json& detail, const std::string& log) {
+  std::vector<std::string> lines;
+  if (detail.is_object() && detail.contains("lines") && detail["lines"].is_array()) {
+    for (const Json& line : detail["lines"]) {
+      lines.push_back(one_line(value_text(line), 1000));
+    }
+  } else if (!log.empty()) {
+    lines = last_log_lines(log, kLastLines);
+  }
+  if (lines.size() > kLastLines) {
+    lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(kLastLines));
+  }
+  if (!lines.empty()) {
+    card.exact("last", fmt::format("{} {}", lines.size(), lines.size() == 1 ? "line" : "lines"));
+    card.quote(lines);
+  }
+}
+
+/// Adds the command, unless the message has it.
+void add_command(Card& card, const Error& error) {
+  const Json& detail = error.detail;
+  if (!detail.is_object() || !detail.contains("command")) {
+    return;
+  }
+  std::string text = failed_command_text(detail["command"]);
+  if (error.message.find(text.substr(0, text.rfind(" …"))) != std::string::npos) {
+    return;
+  }
+  if (detail.contains("exit") && !detail["exit"].is_null()) {
+    text += "    exit " + value_text(detail["exit"]);
+  } else if (detail.contains("signal") && !detail["signal"].is_null()) {
+    text += "    signal " + value_text(detail["signal"]);
+  }
+  card.exact("command", text);
+}
+
+/// The paths of the failures that the message lists by itself.
+std::set<std::string> listed_failures(const Error& error) {
+  std::set<std::string> paths;
+  if (error.detail.is_object() && error.detail.contains("failures")) {
+    for (const Json& failure : error.detail["failures"]) {
+      paths.insert(Error::from_json(failure).path);
+    }
+  }
+  return paths;
+}
+
+/// The other steps that failed in this session: a failing finally, what failed below an item.
+void add_other_failures(Card& card, const CardFacts& facts) {
+  const RunState& state = facts.state;
+  const Error& why = facts.error;
+  const std::string& path = why.path;
+  const std::set<std::string> listed = listed_failures(why);
+  std::size_t count = 0;
+  for (const StepState& step : state.steps) {
+    const bool failed = step.state == State::failed || step.state == State::unknown;
+    if (!failed || step.handled || step.session != state.sessions || step.path == path ||
+        is_under(path, step.path) || step.value.empty() || is_in_tolerated_item(state, step.path)) {
+      continue;
+    }
+    const Error error = Error::from_json(step.value.parse());
+    if (listed.contains(step.path) || listed.contains(error.path)) {
+      continue;
+    }
+    if (++count <= kOtherFailures) {
+      card.block(count == 1 ? "also" : "",
+                 fmt::format("{}  {} {}", facts.titles.shown(step.path), code_text(error.code),
+                             one_line(titled_error(facts.titles, error).message)));
+    }
+  }
+  if (count > kOtherFailures) {
+    card.block("", fmt::format("and {} more", count - kOtherFailures));
+  }
+}
+
+/// Names the tolerated failures that the error does not list. They did not cause it.
+void add_tolerated_failures(Card& card, const CardFacts& facts) {
+  const Error& why = facts.error;
+  constexpr std::size_t kNamedItems = 5;
+  const std::set<std::string> listed = listed_failures(why);
+  std::vector<const StepState*> items = tolerated_items(facts.state);
+  std::erase_if(items, [&](const StepState* item) { return listed.contains(item->path); });
+  if (items.empty() || why.code == Code::items_failed) {
+    return;
+  }
+  std::string text =
+      "failed earlier within max_failures: " + facts.titles.shown(items.front()->path);
+  for (std::size_t i = 1; i < std::min(items.size(), kNamedItems); ++i) {
+    text += ", " + facts.titles.shown(items[i]->path);
+  }
+  if (items.size() > kNamedItems) {
+    text += fmt::format(" and {} more", items.size() - kNamedItems);
+  }
+  card.block("note", text);
+}
+
+/// Warns about what another attempt of the failed step would do.
+void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
+  constexpr std::size_t kNamedCalls = 8;
+  const Json& detail = facts.error.detail;
+  if (detail.contains("replayed")) {
+    card.block("note",
+               "this attempt used only recorded results, so a resume fails in the same way");
+  }
+  if (detail.contains("script") && !is_partly_done) {
+    card.block("note",
+               "a resume runs this script again from its first line, including the commands that "
+               "succeeded");
+  }
+  if (!detail.contains("repeats") || !detail["repeats"].is_array() || detail["repeats"].empty()) {
+    return;
+  }
+  const Json& calls = detail["repeats"];
+  card.block("note",
+             "a resume would repeat these finished changes, which may revert the step's later "
+             "work. If they are still in place (not rolled back), you can skip them, and keep the "
+             "earlier results of the step's reads, with --reuse " +
+                 shell_word(facts.titles.shown(facts.error.path)));
+  for (std::size_t i = 0; i < std::min(calls.size(), kNamedCalls); ++i) {
+    card.exact("", value_text(calls[i]));
+  }
+  if (calls.size() > kNamedCalls) {
+    card.block("", fmt::format("and {} more", calls.size() - kNamedCalls));
+  }
+}
+
+/// Returns whether the hint would only repeat the message or the next commands.
+bool has_redundant_hint(const Error& error) {
+  const bool is_default = error.hint == code_info(error.code).hint;
+  return error.code == Code::items_tolerated ||
+         (is_default && (error.code == Code::recipe_failed || error.code == Code::gate_denied ||
+                         error.code == Code::run_stopped));
+}
+
+}  // namespace
+
+std::string failed_command_text(const Json& command) {
+  if (command.is_string()) {
+    return first_line(command.get<std::string>(), 2000);
+  }
+  std::string text;
+  for (const Json& word : command) {
+    text += (text.empty() ? "" : " ") +
+            (word.is_string() ? shell_word(word.get<std::string>()) : value_text(word));
+  }
+  return text;
+}
+
+std::string site_of(const Json& detail, const StepState* step) {
+  if (detail.is_object() && detail.contains("file") && detail.contains("line")) {
+    return fmt::format("{}:{}", value_text(detail["file"]), value_text(detail["line"]));
+  }
+  return step == nullptr ? "" : std::string(step->site.text());
+}
+
+std::string error_lines(const Error& error, const StateOption& state_option) {
+  std::string text =
+      fmt::format("error {}: {}\n", code_text(error.code), plain_text(error.message));
+  if (const std::string site = site_of(error.detail, nullptr); !site.empty()) {
+    text += fmt::format("at: {}\n", site);
+  }
+  const std::string_view hint = error.hint.empty() ? code_info(error.code).hint : error.hint;
+  if (!hint.empty()) {
+    std::string lines = plain_text(state_option.put_into(hint));
+    for (std::size_t end = lines.find('\n'); end != std::string::npos;
+         end = lines.find('\n', end + 1)) {
+      lines.insert(end + 1, "      ");
+    }
+    text += fmt::format("hint: {}\n", lines);
+  }
+  return text;
+}
+
+void add_step(Card& card, const CardFacts& facts, const StepState* step) {
+  if (step != nullptr) {
+    card.exact("step",
+               fmt::format("{}    attempt {}", facts.titles.shown(step->path), step->attempts));
+  }
+  if (const std::string site = site_of(facts.error.detail, step); !site.empty()) {
+    const std::string stored(string_field(facts.error.detail, "stored_line"));
+    card.exact("at", stored.empty() ? place(site, facts.state.created.root)
+                                    : site + "    " + one_line(stored, 120));
+    if (!stored.empty()) {
+      card.block("note", "this line is from the stored copy of the file, which has changed since");
+    }
+  }
+}
+
+void add_open_calls(Card& card, const CardFacts& facts, std::string_view except) {
+  const RunState& state = facts.state;
+  std::size_t count = 0;
+  for (const std::uint32_t index : state.open_calls) {
+    const CallState& call = state.calls[index];
+    if (call.step != except && ++count <= kOpenCalls) {
+      card.block(count == 1 ? "unknown" : "", titled_message(facts.titles, open_call_text(call)));
+    }
+  }
+  if (count > kOpenCalls) {
+    card.block("", fmt::format("and {} more", count - kOpenCalls));
+  }
+}
+
+void add_next_steps(Card& card, const CardFacts& facts) {
+  card.next(
+      titled_commands(facts.titles, next_steps(facts.state, facts.run, facts.phase, facts.now)));
+}
+
+void add_next_session(Card& card, const CardFacts& facts) {
+  const StepState* step = facts.state.find_step(facts.error.path);
+  const CallState* failed = step == nullptr ? nullptr : partly_done_call(facts.state, *step);
+  const bool is_shown = failed != nullptr && string_field(titled_error(facts.titles, failed->error),
+                                                          "message") == facts.error.message;
+  const std::string shown =
+      is_shown ? call_command(*failed) + " in " + facts.titles.shown(step->path) : "";
+  for (auto& [label, text] : next_session_rows(facts.state, facts.now)) {
+    if (const std::size_t at = text.find(shown); is_shown && at != std::string::npos) {
+      text.replace(at, shown.size(), "this command");  // a long command is printed only once
+    }
+    card.block(label, text);
+  }
+}
+
+std::string log_of(const CardFacts& facts, const StepState* step) {
+  if (step == nullptr || !facts.log_file) {
+    return {};
+  }
+  std::string log = facts.log_file(facts.run, step->index + 1, *step);
+  std::error_code missing;
+  return std::filesystem::exists(log, missing) ? log : "";
+}
+
+std::string failure_card(const CardFacts& facts, const Style& style) {
+  const Error& error = facts.error;
+  const StepState* step = facts.state.find_step(error.path);
+  Card card(style, facts.state_option);
+  card.head(error.code, Color::bad);
+  add_step(card, facts, step);
+  card.block("why", error.message);
+  add_command(card, error);
+  const std::string log = log_of(facts, step);
+  add_last_lines(card, error.detail, log);
+  add_other_failures(card, facts);
+  add_tolerated_failures(card, facts);
+  add_open_calls(card, facts, {});
+  if (step != nullptr && !is_ended_next(facts.state, error.to_json())) {
+    add_resume_notes(card, facts, partly_done_call(facts.state, *step) != nullptr);
+  }
+  add_next_session(card, facts);
+  if (!log.empty()) {
+    card.exact("log", log);
+  }
+  if (has_redundant_hint(error)) {
+    card.exact("more", "runbook explain " + code_text(error.code));
+  } else {
+    card.advice(error);
+  }
+  for (const std::string& command : look_commands(facts.state, facts.run, facts.phase)) {
+    card.exact("", facts.state_option.put_into(titled_commands(facts.titles, command)));
+  }
+  if (!is_ended_next(facts.state, error.to_json())) {
+    card.say(kept_sentence(facts.state));
+    add_next_steps(card, facts);
+  }
+  return card.take();
+}
+
+}  // namespace runbook

@@ -1,0 +1,84 @@
+#include "engine/view/formats/plain.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "engine/view/resume_table.h"
+#include "engine/view/titled_text.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+
+PlainView::PlainView(ViewOutput output)
+    : View(output.can_ask),
+      output_(std::move(output)),
+      progress_(output_.style),
+      ending_(output_),
+      transitions_(output_.state_option, titles_) {}
+
+void PlainView::begun(const std::string& run) {
+  ending_.begun(run);
+  transitions_.begun(run);
+}
+
+void PlainView::event(const Event& event, const RunState& state) {
+  titles_.follow(event, state);
+  if (const auto said = transitions_.of(event, state)) {
+    print_transition(format_line(event.time, said->what, said->text, said->color), event, state);
+  }
+  progress_.event(event);
+  ending_.event(event, state);
+}
+
+void PlainView::progress(const std::vector<ActiveWork>& active, Timestamp time) {
+  for (const std::string& text : progress_.update(active, time, transitions_)) {
+    output_.err.write(format_line(time, "progress", text) + "\n");
+  }
+}
+
+void PlainView::notice(const std::string& sentence) {
+  print_message("note", titled_message(titles_, sentence));
+}
+
+void PlainView::log(const std::string& step, const std::string& text) {
+  print_message("log", step.empty() ? text : titles_.shown(step) + ": " + text);
+}
+
+void PlainView::resume(const KeptSteps& kept) {
+  for (const auto& [label, text] : resume_rows(titled_steps(titles_, kept))) {
+    print_message(label, text);
+  }
+}
+
+void PlainView::prompt(const ShownPrompt* prompt) {
+  progress_.set_asking(prompt != nullptr);
+  asked_.show(output_.err, prompt, output_.style);
+}
+
+void PlainView::end(const RunReport& report) {
+  ending_.print_failure(report);
+  ending_.print_results();
+}
+
+void PlainView::print_transition(const std::string& line, const Event& /*event*/,
+                                 const RunState& /*state*/) {
+  output_.err.write(line + "\n");
+}
+
+void PlainView::print_message(std::string_view label, std::string_view text) {
+  output_.err.write(format_line(output_.clock == nullptr ? 0 : output_.clock->now(), label, text) +
+                    "\n");
+}
+
+std::string PlainView::format_line(Timestamp time, std::string_view label, std::string_view text,
+                                   Color color) const {
+  return fmt::format("{} {} {}", time == 0 ? "--:--:--" : clock_time(time),
+                     paint(fmt::format("{:<11}", label), color, output_.style), plain_text(text));
+}
+
+std::unique_ptr<View> make_plain_view(ViewOutput output) {
+  return std::make_unique<PlainView>(std::move(output));
+}
+
+}  // namespace runbook

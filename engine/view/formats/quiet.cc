@@ -1,0 +1,42 @@
+#include "engine/view/formats/quiet.h"
+
+#include "engine/base/shown_text.h"
+#include "engine/view/ending.h"
+#include "engine/view/prompt_line.h"
+#include "engine/view/titled_text.h"
+
+namespace runbook {
+
+namespace {
+
+class QuietView final : public View {
+ public:
+  explicit QuietView(ViewOutput output)
+      : View(output.can_ask), err_(output.err), ending_(std::move(output)) {}
+  void begun(const std::string& run) override { ending_.begun(run); }
+  void event(const Event& event, const RunState& state) override {
+    titles_.follow(event, state);
+    ending_.event(event, state);
+  }
+  void warning(const std::string& text, const std::string& details) override {
+    err_.write(plain_text(titled_message(titles_, text) + details) + "\n");
+  }
+  void prompt(const ShownPrompt* prompt) override { asked_.show(err_, prompt); }
+  void end(const RunReport& ending) override {
+    ending_.print_results();
+    ending_.print_failure(ending);
+  }
+
+ private:
+  TextStream& err_;
+  EndingPrinter ending_;
+  PromptLine asked_;
+};
+
+}  // namespace
+
+std::unique_ptr<View> make_quiet_view(ViewOutput output) {
+  return std::make_unique<QuietView>(std::move(output));
+}
+
+}  // namespace runbook
