@@ -50,7 +50,7 @@ Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> 
   std::erase_if(differences, std::not_fn(is_changed_variable));
   const Session& session = dialog_.parts.session;
   if (differences.empty() || session.state().steps.empty() || session.state().starts.empty() ||
-      !dialog_.reporter.observer.can_ask()) {
+      !must_stop("changed_variable", session.settings.stops)) {
     co_return;
   }
   // The previous session may be the one that had the wrong value.
@@ -78,7 +78,7 @@ Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting se
     co_return;
   }
   Session& session = dialog_.parts.session;
-  if (!setting.needs_confirmation || !dialog_.reporter.observer.can_ask()) {
+  if (!setting.needs_confirmation || !must_stop("ignored_setting", session.settings.stops)) {
     co_await session.journal.durable();  // earlier events are printed first
     if (reported_.insert(setting.message).second) {
       session.warn(fmt::format("warning: {}; {}", setting.message, setting.hint));

@@ -150,17 +150,18 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   for (const std::string& notice : found.notices) {
     context.reporter.notice(notice);
   }
-  // An unattended resume must not decide a question that an operator has left open.
   if (options.epilogue.empty()) {  // a test file is never resumed
     session.settings.trace_folder = options.state_folder / "runs" / run_id;
   }
   session.settings.root = host.root;
-  session.settings.has_operator = options.is_attended || context.reporter.observer.can_ask();
-  session.settings.is_attended =
-      session.settings.has_operator ||
-      (string_field(journal.state().error, "code") == code_text(Code::replay_conflict) &&
-       !unanswered_conflicts(journal.state()).empty());
-  session.settings.has_terminal = context.reporter.observer.can_ask();
+  if (context.reporter.observer.can_ask()) {
+    session.settings.stops.attendance = Attendance::terminal;
+  } else if (options.is_attended) {
+    session.settings.stops.attendance = Attendance::web;
+  }
+  if (string_field(journal.state().error, "code") == code_text(Code::replay_conflict)) {
+    session.settings.open_questions = unanswered_conflicts(journal.state());
+  }
   if (!options.retry_failed) {
     session.held_failures = held_failures(journal.state());
   }

@@ -24,6 +24,7 @@
 #include "engine/journal/moved_calls.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/progress.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/step/first_action.h"
 #include "engine/step/loops/item_names.h"
 #include "engine/step/options.h"
@@ -56,10 +57,11 @@ struct SessionSettings {
   std::filesystem::path root{};       ///< of the project
   std::vector<std::string> reuse{};   ///< the steps named by --reuse
   std::vector<std::string> repeat{};  ///< the steps named by --repeat
-  bool is_attended = false;   ///< an operator is asked about conflicts in steps without on_replay
-  bool has_operator = false;  ///< the session runs at a terminal, or was started in the web UI
-  bool has_terminal = false;  ///< a wait with `suspend` polls instead of ending the session
-  std::string once_for{};     ///< for a lock function, which runs before the run is recorded
+  StopContext stops{};
+  std::vector<OpenConflict> open_questions{};  ///< the conflicts that stopped the previous session
+  std::string once_for{};  ///< for a lock function, which runs before the run is recorded
+
+  bool has_terminal() const { return stops.attendance == Attendance::terminal; }
 };
 
 /// What a resumed session has replayed so far, for the table that it shows before it acts.

@@ -136,11 +136,7 @@ bool LiveCall::resolve_conflict(const ReplayConflict& conflict) {
   RB_CHECK(scope_ != nullptr);
   ReplayConflicts& conflicts = AttemptReplay::of(session_, *scope_->attempt).conflicts;
   const std::string subject = conflict.kind + " " + fingerprint(Json(conflict.call));
-  if (!conflict.can_reuse && conflicts.is_waived(subject)) {
-    announce("warning: " + conflict.text);
-    return false;
-  }
-  return conflicts.resolve(conflict, subject, [&conflict] { return conflict.details; });
+  return conflicts.resolve_external(conflict, subject);
 }
 
 void LiveCall::log(Stream stream, std::string_view line) {

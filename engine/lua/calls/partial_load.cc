@@ -30,12 +30,7 @@ void check_partial_load(Session& session, const Scope& scope, const CallSpec& sp
           "applied a part of it. Undo that part first, or rewind to a step that resets the data",
       .details = {},
       .can_reuse = false};
-  ReplayConflicts& conflicts = AttemptReplay::of(session, *scope.attempt).conflicts;
-  if (conflicts.is_waived(conflict.kind)) {
-    session.warn("warning: " + conflict.text);
-    return;
-  }
-  conflicts.resolve(conflict, conflict.kind, [] { return std::string(); });
+  AttemptReplay::of(session, *scope.attempt).conflicts.resolve_external(conflict, conflict.kind);
 }
 
 }  // namespace runbook::lua

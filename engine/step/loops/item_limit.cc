@@ -114,8 +114,8 @@ std::string exclusion_advice(const Glob& glob, const std::vector<std::string>& k
                      shell_word("!" + near));
 }
 
-/// Stops at a mistyped exclusion, unless the loop has already started an item. Unattended, a near
-/// miss only warns: a script may still exclude an item that has been removed.
+/// Reports a mistyped exclusion, unless the loop has already started an item. A near miss is not
+/// always an error: a script may still exclude an item that has been removed.
 void check_exclusions(Session& session, const std::string& path, const std::vector<Glob>& globs,
                       const std::vector<std::string>& keys) {
   const auto is_started_item = [&path](const StepState& step) {
@@ -133,7 +133,7 @@ void check_exclusions(Session& session, const std::string& path, const std::vect
     const std::string problem =
         fmt::format("{} in --limit excludes no item of {}; {}",
                     shell_word((glob.excludes ? "!" : "") + glob.text), path, advice);
-    if (session.settings.has_operator || lacks_comma(glob)) {
+    if (must_stop("mistyped_limit", session.settings.stops) || lacks_comma(glob)) {
       const Error error(Code::limit_unmatched, problem, {},
                         Json{{"loop", path}, {"exclusion", glob.text}});
       throw SessionStop(RunPhase::interrupted, error);

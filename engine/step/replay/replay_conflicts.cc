@@ -106,7 +106,8 @@ void ReplayConflicts::reuse_by_default(const std::string& subject) {
   }
 }
 
-OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse) const {
+OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse,
+                                     std::string_view kind) const {
   OnReplay policy = answer_for(subject);
   if (policy == OnReplay::unset) {
     policy = awaits_kept_call() ? OnReplay::reuse : attempt_.on_replay;
@@ -114,24 +115,30 @@ OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse)
   // An inserted call has never been made, so only an answer to its own question skips it.
   can_reuse =
       can_reuse && (!subject.starts_with(kEditedCall) || answers_.by_subject.contains(subject));
-  const bool is_asked =
-      (session_.settings.is_attended && !attempt_.is_retry) || subject == kOverwrittenExport;
-  if ((policy == OnReplay::unset && is_asked) || (policy == OnReplay::reuse && !can_reuse)) {
+  const StopCase found{.on_replay = policy,
+                       .is_open_question = !session_.settings.open_questions.empty(),
+                       .is_retry = attempt_.is_retry};
+  const std::string_view row = subject == kOverwrittenExport ? "overwritten_export" : kind;
+  if (must_stop(row, session_.settings.stops, found) || (policy == OnReplay::reuse && !can_reuse)) {
     return OnReplay::ask;
   }
   return policy;
 }
 
-bool ReplayConflicts::is_waived(const std::string& subject) const {
-  const OnReplay policy = policy_for(subject, true);
-  return answer_for(subject) == OnReplay::unset &&
-         (policy == OnReplay::reuse || policy == OnReplay::repeat);
+bool ReplayConflicts::resolve_external(const ReplayConflict& conflict, const std::string& subject) {
+  const OnReplay policy = policy_for(subject, true, conflict.kind);
+  if (!conflict.can_reuse && answer_for(subject) == OnReplay::unset &&
+      (policy == OnReplay::reuse || policy == OnReplay::repeat)) {
+    session_.warn("warning: " + conflict.text);
+    return false;
+  }
+  return resolve(conflict, subject, [&conflict] { return conflict.details; });
 }
 
 bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subject,
                               const std::function<std::string()>& details) {
   conflict.step = attempt_.path;
-  const OnReplay policy = policy_for(subject, conflict.can_reuse);
+  const OnReplay policy = policy_for(subject, conflict.can_reuse, conflict.kind);
   if (policy == OnReplay::ask) {
     conflict.details = details();
     throw SessionStop(RunPhase::unknown, ask(std::move(conflict), subject, Code::replay_conflict));

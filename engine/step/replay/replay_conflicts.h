@@ -35,14 +35,15 @@ class ReplayConflicts {
   /// Answers with `reuse` for the rest of the attempt, unless the operator has given an answer.
   void reuse_by_default(const std::string& subject);
   /// Returns `reuse`, `repeat`, `ask`, or `unset` for a repeat with a warning.
-  OnReplay policy_for(const std::string& subject, bool can_reuse) const;
-  /// Returns whether a conflict without a result to reuse needs only a warning, because the recipe
-  /// has chosen 'reuse' or 'repeat' over a question.
-  bool is_waived(const std::string& subject) const;
+  OnReplay policy_for(const std::string& subject, bool can_reuse,
+                      std::string_view kind = "repeated_change") const;
   /// Returns true to reuse the earlier result and false to repeat the call, or throws SessionStop.
   /// `details` is called only if the conflict is shown.
   bool resolve(ReplayConflict conflict, const std::string& subject,
                const std::function<std::string()>& details);
+  /// Does the same for a call that would repeat or destroy external work. If nothing can be reused
+  /// and the recipe has chosen 'reuse' or 'repeat' over a question, it warns and returns false.
+  bool resolve_external(const ReplayConflict& conflict, const std::string& subject);
 
   /// Returns whether an operator has chosen to continue with this once call, although the step now
   /// makes it with other arguments. `on_replay` never chooses that.

@@ -227,11 +227,11 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
     record(Status::dismissed);
     return;
   }
-  const bool can_ask = is_open || session_.settings.has_operator;
   const bool is_by_module =
       rollback.is_certain ||
       !module_rollbacks(session_.state(), rollback.failed, rollback.failure).empty();
-  if (is_by_module || (can_ask && !conflicts.is_decided_by_recipe())) {
+  if (must_stop(is_by_module ? "module_rollback" : kRollbackKind, session_.settings.stops,
+                {.on_replay = attempt.on_replay, .is_open_question = is_open})) {
     record(Status::asked);
     const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
     conflicts.ask_about_rollback({.kind = kRollbackKind,

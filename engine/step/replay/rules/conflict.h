@@ -1,16 +1,14 @@
 #pragma once
 // A conflict: a new attempt of a step may revert or misread the work of an earlier one.
 
-#include <cstdint>
 #include <string>
+
+#include "engine/journal/stops/stop_table.h"
 
 namespace runbook {
 
-/// The option `on_replay`, or an operator's answer.
-enum class OnReplay : std::uint8_t { unset, reuse, repeat, ask };
-
 struct ReplayConflict {
-  /// One of the kinds in engine/journal/stops/conflict_answers.cc, such as "changed_read".
+  /// One of the kinds in engine/journal/stops/stop_table.cc, such as "changed_read".
   std::string kind;
   std::string step;
   std::string call;  ///< "fs.read at deploy.lua:12"

@@ -1,0 +1,140 @@
+#include "engine/journal/stops/stop_table.h"
+
+#include <algorithm>
+#include <array>
+
+namespace runbook {
+namespace {
+
+using When = StopRow::When;
+using Policy = StopRow::Policy;
+
+constexpr auto kStopTable = std::to_array<StopRow>({
+    {.kind = "repeated_change",
+     .on_replay = Policy::decides,
+     .condition = "An idempotent change would be repeated after later, finished work of its step",
+     .answers = "`--reuse`, `--repeat`, `--rerun`",
+     .reuse = "skips the change, which the earlier attempt made",
+     .repeat = "makes the change again",
+     .advice = "Choose reuse, unless the change has been reverted or corrected since."},
+    {.kind = "changed_read",
+     .on_replay = Policy::decides,
+     .condition = "A read has another result than the one on which its step has already acted",
+     .answers = "`--reuse`, `--repeat`, `--rerun`",
+     .reuse = "keeps the earlier result",
+     .repeat = "reads again",
+     .advice = "Choose reuse if the step needs the value from before its own changes, and repeat "
+               "if the read checks something that must hold now.",
+     .prevention = "move the read into its own step, whose result is always kept, or set on_replay "
+                   "= 'reuse' or 'repeat' on this step"},
+    {.kind = "caught_failure",
+     .on_replay = Policy::decides,
+     .condition =
+         "A call would be retried, although its step caught the error and made another change",
+     .answers = "`--reuse`, `--repeat`, `--rerun`",
+     .reuse = "keeps the earlier error, and takes the same branch",
+     .repeat = "tries the call again",
+     .advice = "Choose reuse if a later call took the place of the failed one, and repeat if the "
+               "step still needs it."},
+    {.kind = "overwritten_export",
+     .without_edition = When::always,
+     .on_replay = Policy::decides,
+     .condition = "A command would replace its `stdout_file` after later changes of its step. JSON "
+                  "reports this as `repeated_change`",
+     .answers = "`--reuse`, `--repeat`, `--rerun`"},
+    {.kind = "changed_call",
+     .code = Code::outcome_unknown,
+     .without_edition = When::always,
+     .condition = "A finished non-idempotent call now has other arguments",
+     .answers = "`--reuse`, `--new`, `--rerun`",
+     .reuse = "continues with the recorded call instead",
+     .advice = "Choose reuse, unless both calls must take effect.",
+     .prevention = "read or compute the call's arguments in an earlier step, whose result is "
+                   "always kept. Put a call that you add in a new step"},
+    {.kind = "deleted_job",
+     .on_replay = Policy::decides,
+     .condition = "A step would delete a running or completed Job that it has created",
+     .answers = "`--reuse`, `--repeat`, `--rerun`",
+     .reuse = "keeps the Job",
+     .repeat = "deletes the Job, so that it runs again",
+     .advice = "Choose reuse, unless the Job must run a second time.",
+     .prevention = "start the Job with kubectl.run_job, which attaches to it on resume"},
+    {.kind = "repeated_work",
+     .on_replay = Policy::decides,
+     .condition = "Retrying a job would run its successful pods or allocations again",
+     .answers = "`--repeat`",
+     .repeat = "runs the whole job again, including its completed work",
+     .prevention = "make the job's tasks idempotent, and set on_replay = 'repeat' on this step"},
+    {.kind = "partial_load",
+     .on_replay = Policy::decides,
+     .condition =
+         "A failed command would load its `stdin_file` again, without `--single-transaction`",
+     .answers = "`--repeat`",
+     .repeat = "if nothing of the file is left applied: loads all of it",
+     .prevention = "load the file in one transaction, and set on_replay = 'repeat' on this step"},
+    {.kind = "rollback",
+     .on_replay = Policy::waives,
+     .condition = "A side effect after a failure may have rolled back a finished change",
+     .answers = "`--reuse`, `--rerun`, `rewind`",
+     .reuse = "if nothing was rolled back: continues without repeating the change",
+     .advice = "Choose reuse if those calls only reported the failure. After a rollback, cancel "
+               "the run, or start over from the first step that was rolled back.",
+     .prevention = "end a rollback with fail { 'rolled back', final = true }. If the calls only "
+                   "report the failure, set on_replay = 'reuse' or 'repeat'"},
+    {.kind = "module_rollback",
+     .without_edition = When::always,
+     .condition = "The run has rolled back its own deployment with a module's function. JSON "
+                  "reports this as `rollback`",
+     .answers = "`--rerun`, `rewind`"},
+    {.kind = "changed_variable",
+     .code = Code::target_unconfirmed,
+     .without_edition = When::at_terminal,
+     .condition = "An environment variable that selects a system has changed",
+     .answers = "`--may-change VARIABLE`"},
+    {.kind = "ignored_setting",
+     .code = Code::target_unconfirmed,
+     .without_edition = When::at_terminal,
+     .condition = "A tool's setting selects a target that the module would not use",
+     .answers = "The option that the error names"},
+    {.kind = "mistyped_limit",
+     .code = Code::limit_unmatched,
+     .condition = "An exclusion in `--limit` matches no item, but resembles one",
+     .answers = "A corrected `--limit`"},
+});
+
+}  // namespace
+
+std::span<const StopRow> stop_table() {
+  return kStopTable;
+}
+
+const StopRow& stop_row(std::string_view kind) {
+  const auto* found = std::ranges::find(kStopTable, kind, &StopRow::kind);
+  return found == kStopTable.end() ? kStopTable.front() : *found;
+}
+
+bool must_stop(std::string_view kind, const StopContext& context, const StopCase& found) {
+  const StopRow& row = stop_row(kind);
+  const bool is_waived = found.on_replay == OnReplay::reuse || found.on_replay == OnReplay::repeat;
+  if (is_waived && row.on_replay != Policy::none) {
+    return false;
+  }
+  if (context.edition >= row.edition ||
+      (found.on_replay == OnReplay::ask && row.on_replay == Policy::decides)) {
+    return true;
+  }
+  switch (row.without_edition) {
+    case When::always:
+      return true;
+    case When::attended:
+      return !found.is_retry &&
+             (found.is_open_question || context.attendance != Attendance::unattended);
+    case When::at_terminal:
+      return context.attendance == Attendance::terminal;
+    case When::never:
+      break;
+  }
+  return false;
+}
+
+}  // namespace runbook
