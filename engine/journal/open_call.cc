@@ -29,11 +29,6 @@ std::string open_call_text(const CallState& call) {
   return fmt::format("{} in {}{}{}", call.primitive, call.step, text.empty() ? "" : ": ", text);
 }
 
-bool starts_a_service(const CallState& call) {
-  return call.primitive == "service.start" || call.primitive == "hardhat.node" ||
-         call.primitive == "kubectl.port_forward";
-}
-
 std::string left_out_text(const CallState& call) {
   return fmt::format("The rest of the step after {} is skipped.", call.primitive);
 }

@@ -11,8 +11,6 @@ namespace runbook {
 /// Returns what the call's newest intent tells people: "nonce 7, 0xab…, at most 2 gwei". May be
 /// empty.
 std::string intent_text(const CallState& call);
-/// Returns whether the call's primitive starts a supervised service.
-bool starts_a_service(const CallState& call);
 /// Returns "eth.send in pay: nonce 7, 0xab…, at most 2 gwei".
 std::string open_call_text(const CallState& call);
 /// Returns "What the step does behind eth.send is left out.", for a step that was cut off in this

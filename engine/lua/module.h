@@ -242,6 +242,10 @@ class Call {
   /// Records the present state of a file or directory that the call has written or removed, so that
   /// a resume in another working directory can compare it. Ignores paths outside the project.
   virtual Task<void> record_file(std::filesystem::path /*path*/) { co_return; }
+  /// Does the same for a tool's state file, which repeating the call updates and does not replace.
+  virtual Task<void> record_state_file(std::filesystem::path path) {
+    return record_file(std::move(path));
+  }
   /// In a cluster job, records a file that is the only copy of a generated private key.
   virtual Task<void> record_key_file(std::filesystem::path /*path*/) { co_return; }
 
@@ -370,6 +374,11 @@ struct Function {
   ReplayTraits replay{};
   /// Predicts the result's field `changed` or `removed`, so that it survives a crash in the call.
   bool (*will_change)(Call& call) = nullptr;
+
+  /// It uses only the names of the objects in its input, so a masked value there does no harm.
+  bool uses_only_names = false;
+  /// It starts a service, which is named by its option `name` or else `object`.
+  bool starts_service = false;
 };
 
 inline Effect declared_effect(const Function& function, const Json& options) {

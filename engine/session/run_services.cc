@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "engine/base/command_text.h"
@@ -58,10 +59,18 @@ Task<void> record_stopping(EngineParts& parts, std::string name) {
   co_await parts.journal.durable();
 }
 
+bool starts_service(const EngineParts& parts, std::string_view primitive) {
+  const std::size_t dot = primitive.find('.');
+  const Module* module = parts.adapter.modules().find(primitive.substr(0, dot));
+  return module != nullptr && std::ranges::any_of(module->functions, [&](const Function& function) {
+           return function.starts_service && function.name == primitive.substr(dot + 1);
+         });
+}
+
 /// The service that a call starts; empty if it starts none.
-std::string service_of(const CallState& call) {
+std::string service_of(const EngineParts& parts, const CallState& call) {
   const Json& arguments = call.arguments;
-  if (!arguments.is_object() || !starts_a_service(call)) {
+  if (!arguments.is_object() || !starts_service(parts, call.primitive)) {
     return {};
   }
   for (const char* field : {"name", "object"}) {  // a port_forward is named like its object
@@ -77,10 +86,11 @@ std::string service_of(const CallState& call) {
 
 // The step whose result rests on the service. Empty if there is none, since it was forgotten
 // (--rerun), failed, or was cut off: it will start the service anew, or find out.
-std::string step_that_started(const RunState& state, const std::string& name) {
+std::string step_that_started(const EngineParts& parts, const std::string& name) {
+  const RunState& state = parts.journal.state();
   for (auto step = state.steps.rbegin(); step != state.steps.rend(); ++step) {
     for (const CallState* call : state.calls_of(*step)) {
-      if (call->end == CallState::End::ok && service_of(*call) == name) {
+      if (call->end == CallState::End::ok && service_of(parts, *call) == name) {
         return step->path;
       }
     }
@@ -88,9 +98,9 @@ std::string step_that_started(const RunState& state, const std::string& name) {
   return {};
 }
 
-bool is_needed(const RunState& state, const std::string& name) {
-  return std::ranges::any_of(state.calls, [&name](const CallState& call) {
-    return !call.forgotten && call.end != CallState::End::failed && service_of(call) == name;
+bool is_needed(const EngineParts& parts, const std::string& name) {
+  return std::ranges::any_of(parts.journal.state().calls, [&](const CallState& call) {
+    return !call.forgotten && call.end != CallState::End::failed && service_of(parts, call) == name;
   });
 }
 
@@ -104,8 +114,8 @@ int last_port(const RunState& state, const std::string& name) {
 void refuse_other_port(const EngineParts& parts, const std::string& name, int port) {
   const RunState& state = parts.journal.state();
   const auto start =
-      std::find_if(state.calls.rbegin(), state.calls.rend(), [&name](const CallState& call) {
-        return call.end == CallState::End::ok && service_of(call) == name;
+      std::find_if(state.calls.rbegin(), state.calls.rend(), [&](const CallState& call) {
+        return call.end == CallState::End::ok && service_of(parts, call) == name;
       });
   const auto known = state.services.find(name);
   if (start != state.calls.rend() && !start->forgotten && known != state.services.end() &&
@@ -147,8 +157,9 @@ std::vector<std::string> living_services(EngineParts& parts) {
 }
 
 // Without a restart rule a person decides: what it held is lost, and other steps may rest on it.
-[[noreturn]] void refuse_to_go_on(const RunState& state, const std::string& name,
+[[noreturn]] void refuse_to_go_on(const EngineParts& parts, const std::string& name,
                                   const std::string& step, const ServiceStatus& status) {
+  const RunState& state = parts.journal.state();
   Error gone(Code::service_gone,
              fmt::format("the service \"{}\" has not been running since {}", name,
                          format_timestamp(status.since)),
@@ -161,6 +172,13 @@ std::vector<std::string> living_services(EngineParts& parts) {
     gone.hint = "resume the run there, or rerun the step to start the service here";
   }
   gone.path = step;
+  std::set<std::string> primitives;  // the advice does not count their calls as repeated work
+  for (const CallState& call : state.calls) {
+    if (starts_service(parts, call.primitive)) {
+      primitives.insert(call.primitive);
+    }
+  }
+  gone.detail["started_by"] = primitives;
   throw SessionStop(RunPhase::interrupted, std::move(gone));
 }
 
@@ -174,9 +192,7 @@ void record_services(EngineParts& parts) {
   parts.services.on_stopping = [&parts](std::string name) -> Task<void> {
     return record_stopping(parts, std::move(name));
   };
-  parts.services.is_needed = [&parts](const std::string& name) {
-    return is_needed(parts.journal.state(), name);
-  };
+  parts.services.is_needed = [&parts](const std::string& name) { return is_needed(parts, name); };
   parts.services.last_port = [&parts](const std::string& name) {
     return last_port(parts.journal.state(), name);
   };
@@ -205,7 +221,7 @@ Task<void> find_services_again(EngineParts& parts) {
     if (status.running || recorded.contains("ended")) {
       continue;
     }
-    const std::string step = step_that_started(parts.journal.state(), name);
+    const std::string step = step_that_started(parts, name);
     if (step.empty()) {
       continue;
     }
@@ -214,7 +230,7 @@ Task<void> find_services_again(EngineParts& parts) {
     const ServiceSpec spec =
         from_record(name, parts.vault.reveal(parts.vault.from_references(here)));
     if (spec.restart == "never") {
-      refuse_to_go_on(parts.journal.state(), name, step, status);
+      refuse_to_go_on(parts, name, step, status);
     }
     if (spec.port != 0 && !is_free_port(spec.port)) {
       refuse_other_port(parts, name, spec.port);
@@ -231,7 +247,7 @@ Task<void> end_services(EngineParts& parts) {
   }
   const RunState& state = parts.journal.state();
   for (const auto& [name, recorded] : state.services) {
-    const StepState* step = state.find_step(step_that_started(state, name));
+    const StepState* step = state.find_step(step_that_started(parts, name));
     if (step != nullptr && !recorded.contains("ended") && was_elsewhere(state, step->started)) {
       tell(parts, fmt::format("service {}: may still be running in {}; stop it there with {}", name,
                               directory_text(state, step->started),

@@ -175,7 +175,8 @@ Function node_function() {
                      Code::option_invalid},
           .run = start,
           .prepare = prepare_start,
-          .probe = probe_start};
+          .probe = probe_start,
+          .starts_service = true};
 }
 
 }  // namespace runbook::hardhat

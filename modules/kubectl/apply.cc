@@ -277,7 +277,8 @@ Function delete_function() {
                            Code::kubernetes_invalid, Code::file_not_found, Code::encoding_invalid}),
           .run = remove,
           .describe = describe_delete,
-          .preview = if_permitted<preview_delete>};
+          .preview = if_permitted<preview_delete>,
+          .uses_only_names = true};
 }
 
 }  // namespace

@@ -46,6 +46,9 @@ Module kubectl_module() {
         kubectl::cp_function, kubectl::port_forward_function, kubectl::run_function}) {
     module.functions.push_back(declare());
   }
+  for (Function& function : module.functions) {
+    function.replay.has_outcomes = true;
+  }
   return module;
 }
 

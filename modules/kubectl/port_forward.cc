@@ -215,7 +215,8 @@ Function port_forward_function() {
           .run = forward,
           .prepare = prepare_forward,
           .probe = probe_forward,
-          .executes_in_dry_run = true};
+          .executes_in_dry_run = true,
+          .starts_service = true};
 }
 
 }  // namespace runbook::kubectl

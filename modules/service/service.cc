@@ -309,7 +309,8 @@ Function start_function() {
           .probe = probe_start,
           .describe = service::describe_start,
           .preview = preview_start,
-          .handles_overlay = true};
+          .handles_overlay = true,
+          .starts_service = true};
 }
 
 Function stop_function() {

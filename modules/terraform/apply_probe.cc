@@ -104,7 +104,7 @@ Task<Outcome> probe_apply(Call& call) {
   }
   const bool has_state = has_state_left_by(call, *plan, intent);
   if (has_state) {
-    co_await call.record_file(call.host().root / string_field(intent, "state"));
+    co_await call.record_state_file(call.host().root / string_field(intent, "state"));
   }
   if (end == "0") {
     forget_plans(call, intent);

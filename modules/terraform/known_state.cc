@@ -146,7 +146,7 @@ Task<void> require_unsaved_state(Call& call, const Json& known, const Json& pres
 /// `former`: the record before the change.
 Task<void> record_state_files(Call& call, const Json& former) {
   if (const fs::path file = local_state_file(call); !file.empty()) {
-    co_await call.record_file(call.host().root / file);
+    co_await call.record_state_file(call.host().root / file);
   }
   const fs::path errored = folder_of(call) / kErroredState;
   if (fs::exists(errored) || (former.is_object() && !former.at("unsaved").is_null())) {

@@ -81,8 +81,10 @@ std::map<std::string, LeftFile> left_files(const RunState& state,
     }
     if (step.empty()) {
       files[file].is_probed = true;
+      files[file].is_state |= writer.value.is_state;
     } else if (!is_forgotten && (writer.value.is_once || !body_runs_again(state, step, rerun))) {
       files[file].steps.emplace_back(step);
+      files[file].is_state |= writer.value.is_state;
     }
   }
   for (auto& [name, file] : files) {

@@ -21,6 +21,7 @@ struct LeftFile {
   std::vector<std::string> steps;  ///< that changed it and will not do so again, in their order
   bool is_probed = false;          ///< a probe found a change, which has no step
   bool is_created = false;         ///< a command that `creates` it is skipped if it exists
+  bool is_state = false;           ///< see Call::record_state_file()
 };
 
 /// Returns the files that a resume with these --rerun steps would not, or might not, write again.

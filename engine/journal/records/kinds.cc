@@ -62,11 +62,15 @@ void from_json(const Json& json, FinallyOrder& value) {
 
 void to_json(Json& json, const FileWriter& value) {
   json = {{"once", value.is_once}, {"creates", value.creates}};
+  if (value.is_state) {
+    json["state"] = true;
+  }
 }
 
 void from_json(const Json& json, FileWriter& value) {
   value.is_once = json.value("once", false);
   value.creates = json.value("creates", false);
+  value.is_state = json.value("state", false);
 }
 
 void to_json(Json& json, const Suspension& value) {

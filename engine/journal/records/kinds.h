@@ -128,8 +128,9 @@ inline constexpr ScopedRecord<FinallyOrder> kChildFinally{"child finally"};
 // Project files
 
 struct FileWriter {
-  bool is_once = false;  ///< a once call changed the file, which another attempt does not repeat
-  bool creates = false;  ///< the file is the `creates` path of a command
+  bool is_once = false;   ///< a once call changed the file, which another attempt does not repeat
+  bool creates = false;   ///< the file is the `creates` path of a command
+  bool is_state = false;  ///< see Call::record_state_file()
   bool operator==(const FileWriter&) const = default;
 };
 void to_json(Json& json, const FileWriter& value);

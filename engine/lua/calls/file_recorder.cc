@@ -62,7 +62,8 @@ void record_file_writer(Session& session, const std::string& file,
                         const FileRecorder::Writer& writer) {
   const auto before = records::kFileWriter.find(session.state(), writer.step, file);
   const records::FileWriter value{.is_once = writer.is_once || (before && before->is_once),
-                                  .creates = writer.creates || (before && before->creates)};
+                                  .creates = writer.creates || (before && before->creates),
+                                  .is_state = writer.is_state || (before && before->is_state)};
   if (before != value) {
     session.journal.append(records::kFileWriter.event(value, file), writer.step);
   }

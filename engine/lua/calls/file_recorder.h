@@ -27,6 +27,7 @@ class FileRecorder {
     bool is_once = false;
     bool creates = false;  ///< the path is the option `creates` of a command
     bool is_key = false;
+    bool is_state = false;
   };
 
   /// Records `path`, and reads the recorded paths above and below it again. For the project's root

@@ -191,12 +191,21 @@ void LiveCall::report_progress(WorkProgress progress) {
 }
 
 Task<void> LiveCall::record_file(std::filesystem::path path) {
+  return record_written(std::move(path), false);
+}
+
+Task<void> LiveCall::record_state_file(std::filesystem::path path) {
+  return record_written(std::move(path), true);
+}
+
+Task<void> LiveCall::record_written(std::filesystem::path path, bool is_state) {
   if (is_dry_run()) {
     co_return;
   }
   FileRecorder::Writer writer{.step = scope_ == nullptr ? std::string() : scope_->attempt->path,
                               .is_once = !intents_.empty(),
-                              .creates = has("creates")};
+                              .creates = has("creates"),
+                              .is_state = is_state};
   FileRecorder& recorder = host().of_session<FileRecorder>();
   co_await recorder.record(session_, host(), std::move(path), std::move(writer));
 }

@@ -59,6 +59,7 @@ class LiveCall final : public Call {
   void report_progress(WorkProgress progress) override;
   /// With the project's root, notes that a command may have changed any recorded file.
   Task<void> record_file(std::filesystem::path path) override;
+  Task<void> record_state_file(std::filesystem::path path) override;
   Task<void> record_key_file(std::filesystem::path path) override;
   Task<void> amend(Json intent) override;
   Task<std::vector<OpenIntent>> open_intents(std::string resource_prefix) override;
@@ -73,6 +74,7 @@ class LiveCall final : public Call {
   void state_put(std::string key, Json value) override;
 
  private:
+  Task<void> record_written(std::filesystem::path path, bool is_state);
   void flush_log();
   static Task<void> flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call);
 

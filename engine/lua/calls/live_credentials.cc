@@ -20,8 +20,7 @@ void warn_of_masks(Session& session, const Scope& scope, const Primitive& primit
                    const Json& options) {
   const Function& function = *primitive.function;
   const bool has_own_check = std::ranges::count(function.errors, Code::mask_in_input) > 0;
-  // kubectl.delete uses only the names in its manifests.
-  if (has_own_check || primitive.name == "kubectl.delete" || session.settings.replay_only) {
+  if (has_own_check || function.uses_only_names || session.settings.replay_only) {
     return;
   }
   const std::vector<std::string> fields = masked_fields(options, "");

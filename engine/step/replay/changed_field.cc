@@ -141,8 +141,7 @@ bool restore_changed_field(AttemptReplay& replay, MadeCall& call, std::string ke
                            const replay::EarlierCall* earlier, Json& result) {
   const char* field = changed_field_of(result);
   if (field == nullptr) {
-    return call.primitive.starts_with("kubectl.") &&
-           restore_outcomes(replay, call, earlier, result);
+    return call.traits->has_outcomes && restore_outcomes(replay, call, earlier, result);
   }
   if (key.empty()) {
     key = next_change_key(replay, call);

@@ -296,10 +296,11 @@ std::vector<NextStep> steps_for_phase(const RunState& state, const std::string& 
   }
   if (string_field(state.error, "code") == code_text(Code::service_gone)) {
     const std::string step = string_field(state.error, "path");
+    const auto starters = names_in_detail(state, Code::service_gone, "started_by");
     return {rerun_suggestion(
         state, run, {step},
         fmt::format("reruns {} to restart the service, then continues", shown_step(state, step)),
-        starts_a_service)};
+        [&](const CallState& call) { return std::ranges::count(starters, call.primitive) > 0; })};
   }
   if (const auto lost = names_in_detail(state, Code::target_changed, "again"); !lost.empty()) {
     return {rerun_suggestion(state, run, lost, "reruns only the steps whose effects were lost",

@@ -33,8 +33,7 @@ std::string rewritten_files(const RunState& state, const std::vector<std::string
   std::string text;
   std::size_t count = 0;
   for (const auto& [name, file] : left_files(state, {})) {
-    const bool is_state = name.ends_with("terraform.tfstate");  // even reading it is recorded
-    if (!is_state && !file.is_created && std::ranges::any_of(file.steps, is_forgotten) &&
+    if (!file.is_state && !file.is_created && std::ranges::any_of(file.steps, is_forgotten) &&
         ++count <= kMostNamed) {
       text += (text.empty() ? "" : ", ") + plain_text(name);
     }
@@ -44,7 +43,7 @@ std::string rewritten_files(const RunState& state, const std::vector<std::string
 
 NextStep rerun_suggestion(const RunState& state, const std::string& run,
                           const std::vector<std::string>& steps, std::string meaning,
-                          IsLostCall is_lost) {
+                          const IsLostCall& is_lost) {
   std::string flags;
   for (const std::string& step : steps) {
     flags += (flags.empty() ? "--rerun " : " --rerun ") + shell_word(step);
@@ -57,7 +56,7 @@ NextStep rerun_suggestion(const RunState& state, const std::string& run,
     }
   }
   if (is_lost != nullptr) {
-    std::erase_if(calls, [is_lost](const CallState* call) { return is_lost(*call); });
+    std::erase_if(calls, [&is_lost](const CallState* call) { return is_lost(*call); });
   }
   return with_repeated_calls({continue_command(state, run, flags), std::move(meaning)}, calls);
 }

@@ -3,6 +3,7 @@
 // would repeat.
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -11,7 +12,7 @@
 namespace runbook {
 
 /// Returns whether the effect of a finished call is gone, so that repeating it doubles nothing.
-using IsLostCall = bool (*)(const CallState& call);
+using IsLostCall = std::function<bool(const CallState& call)>;
 
 /// Lists the project files that these finished steps wrote, and would write again. One of them may
 /// be a backup from before the run's changes.
@@ -19,7 +20,7 @@ std::string rewritten_files(const RunState& state, const std::vector<std::string
 
 NextStep rerun_suggestion(const RunState& state, const std::string& run,
                           const std::vector<std::string>& steps, std::string meaning,
-                          IsLostCall is_lost = nullptr);
+                          const IsLostCall& is_lost = nullptr);
 /// The command has --yes only if it repeats no once call and overwrites no file.
 NextStep rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
                            std::string meaning);

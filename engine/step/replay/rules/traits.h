@@ -34,6 +34,9 @@ struct ReplayTraits {
   using Deployments = std::vector<std::string> (*)(const Json& options, const Json& result);
   Deployments deploys = nullptr;
   Deployments rolls_back = nullptr;
+
+  /// The result is one or more objects with `kind`, `name` and `outcome`, such as "configured".
+  bool has_outcomes = false;
 };
 
 }  // namespace runbook
