@@ -93,6 +93,7 @@ JobRequest JobRequest::from_json(const Json& request) {
           .flags = string_field(request, "flags"),
           .paths = request.value("paths", Json::object()),
           .is_attended = request.value("attended", false),
+          .consented_sessions = request.value("consented_sessions", 0U),
           .settings = request.value("settings", std::map<std::string, std::string>()),
           .git = request.value("git", Json())};
 }
@@ -101,6 +102,9 @@ Json JobRequest::to_json() const {
   Json request{{"version", version}, {"files", files},         {"workspace", workspace},
                {"volume", volume},   {"purpose", purpose},     {"flags", flags},
                {"paths", paths},     {"attended", is_attended}};
+  if (consented_sessions > 0) {
+    request["consented_sessions"] = consented_sessions;
+  }
   if (!settings.empty()) {
     request["settings"] = settings;
   }
@@ -158,6 +162,7 @@ void apply_request(RunOptions& options, const RunState& state, const StateKeys& 
   options.workspace = request.workspace;
   options.purpose = request.purpose;
   options.is_attended = request.is_attended;
+  options.consented_sessions = request.consented_sessions;
   apply_flags(options, decrypt_flags(keys, request.flags), scratch);
   std::erase_if(options.rerun, [&submission](const std::string& step) {
     return std::ranges::find(submission.reruns, step) != submission.reruns.end();

@@ -1,6 +1,7 @@
 #pragma once
 // The instructions for a job, which its submission records.
 
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <string>
@@ -19,9 +20,10 @@ struct JobRequest {
   JobWorkspace workspace = JobWorkspace::ephemeral;
   std::string volume;  ///< the name of the claim, unless the workspace is ephemeral
   Purpose purpose = Purpose::run;
-  std::string flags;            ///< encrypt_flags(), because --answer can hold a secret
-  Json paths = Json::object();  ///< Inputs::paths, for the run's first session
-  bool is_attended = false;     ///< not among the flags, which need the team key
+  std::string flags;                     ///< encrypt_flags(), because --answer can hold a secret
+  Json paths = Json::object();           ///< Inputs::paths, for the run's first session
+  bool is_attended = false;              ///< not among the flags, which need the team key
+  std::uint32_t consented_sessions = 0;  ///< as in RunOptions; excludes the job's own sessions
   std::map<std::string, std::string> settings{};  ///< setting_fingerprints(); may be empty
   Json git = Json::value_t::null;  ///< the GitState of the archived files, if recorded
 

@@ -244,6 +244,8 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
     context.print(fmt::format("The new job keeps the options of job {}.", previous->job));
   }
   request.is_attended = options.is_attended;
+  request.consented_sessions =
+      std::max(request.consented_sessions, std::min(options.consented_sessions, state.sessions));
   if (!continues) {
     request.purpose = options.purpose;
     request.flags = encrypt_flags(*context.store.shared(), flags);

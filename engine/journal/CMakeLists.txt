@@ -7,5 +7,5 @@ runbook_library(runbook_journal HOT
     loops/loop_records.cc kept_options.cc locations/left_files.cc locations/path_prefixes.cc locations/run_locations.cc pseudo_run.cc waits/question_history.cc
     waits/earlier_decisions.cc waits/self_approval.cc waits/open_requests.cc records/session_context.cc records/replay_warning.cc
     stops/conflict_answers.cc stops/rollbacks.cc waits/expired_questions.cc stops/other_commit.cc step_titles.cc
-    stops/stop_table.cc
+    stops/stop_table.cc stops/failed_command.cc
   LINK runbook_store runbook_io)

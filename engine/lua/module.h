@@ -21,6 +21,7 @@
 #include "engine/io/process/process.h"
 #include "engine/io/process/tool_program.h"
 #include "engine/journal/progress.h"
+#include "engine/lua/option.h"
 #include "engine/lua/session_objects.h"
 #include "engine/step/effect.h"
 #include "engine/step/preview.h"
@@ -34,97 +35,6 @@ class HttpClient;
 class SecretVault;
 class Services;
 struct ReplayConflict;
-
-/// What an option may be, and what Call::options() has for it.
-enum class Type {
-  string,
-  bytes,  ///< a string whose bytes count
-  integer,
-  number,
-  boolean,
-  path,      ///< absolute text
-  duration,  ///< valid text: "30s"
-  url,
-  secret,
-  list,     ///< an array
-  strings,  ///< an array of strings
-  table,    ///< an object
-  data      ///< anything that can be recorded
-};
-/// Returns the type in the words of messages: "a whole number".
-std::string_view type_name(Type type);
-
-enum class Required { no, yes };
-
-/// The program and the URL that the fields of a table option name. Either may be empty.
-struct OptionReach {
-  std::string program{};
-  std::string url{};
-};
-
-struct Option {
-  std::string_view name;
-  Type type = Type::string;
-  Required required = Required::no;
-  std::string_view help;
-  std::vector<std::string_view> one_of{};  ///< the only words that it takes; empty: any
-  /// Filled by position, in the order of the declaration: fs.write(path, content).
-  bool positional = false;
-  /// Takes the list part of the table: process.run { "git", "push", cwd = … }.
-  bool rest = false;
-  Json fallback = nullptr;  ///< its value if it is not given; null: none
-  /// Returns what recipe{ allow } must list for this value, whose fields are not validated yet.
-  OptionReach (*reaches)(const Json& value) = nullptr;
-  /// As with Type::secret, a probe runs without the option if one of its secrets is missing.
-  bool is_credential = false;
-};
-
-/// Lets a call produce secrets: `keep = "name"`, or `keep = { name = "/pointer/into/value" }` with
-/// `*` and `-` as kept_secrets.h says, or a list of pointers. The adapter takes them out of the
-/// result. A module that sees call.keeps() does not log the output.
-inline const Option kKeepOption{.name = "keep",
-                                .type = Type::data,
-                                .help =
-                                    "store stdout (or the body) as a secret with this name, or "
-                                    "select fields with { name = \"/json/pointer into value\" }"};
-
-/// With these two the recipe says what a command of its own does to the world.
-inline const Option kReadsOption{
-    .name = "reads",
-    .type = Type::boolean,
-    .help = "true: the call is read-only and can be repeated at any time"};
-inline const Option kIdempotentOption{
-    .name = "idempotent",
-    .type = Type::boolean,
-    .help = "true: repeating the call has the same effect as making it once"};
-/// Returns what these two say, `reads` first; without them, `once`. Fits Function::effect_of.
-Effect effect_by_options(const Json& options);
-
-inline const Option kCheckOption{
-    .name = "check",
-    .type = Type::boolean,
-    .help = "false: return a non-zero exit status as a result instead of raising an error",
-    .fallback = true};
-inline const Option kDecodeOption{
-    .name = "decode",
-    .type = Type::string,
-    .help = "parse stdout in this format into the result's value field",
-    .one_of = {"json", "yaml", "lines"}};
-
-/// With these two a module that is written in Lua settles a once call of its own. The adapter does
-/// the work.
-inline const Option kAsOption{
-    .name = "as",
-    .type = Type::string,
-    .help =
-        "the call's name in the journal, such as \"git.push\"; after an interruption, "
-        "probe.push(call) in the git module checks whether it took effect"};
-inline const Option kIntentOption{
-    .name = "intent",
-    .type = Type::table,
-    .help =
-        "data for the probe, recorded before the call starts; its text field is shown to the "
-        "operator, and its optional identity field identifies the call in place of the arguments"};
 
 /// What all calls of a session share.
 struct Host {
@@ -145,6 +55,7 @@ struct Host {
   /// Null unless the run is recorded in a shared store. Only its thread-safe functions may be used.
   const SharedStore* shared_store = nullptr;
   JobWorkspace workspace = JobWorkspace::none;  ///< the storage of `root` in a cluster job
+  int edition = 1;  ///< with which the run started; it selects the defaults of modules
 
   /// Returns the session's object of this type.
   template <typename T>
@@ -231,6 +142,11 @@ class Call {
   virtual void log(Stream stream, std::string_view line) = 0;
   /// Shows a message to the operator, even in a probe.
   virtual void announce(const std::string& /*message*/) {}
+  /// Prints a warning, and records it for `runbook status`, reports and the last lines of the run.
+  /// A step records only its first warning of each kind.
+  virtual void warn(const std::string& /*kind*/, const std::string& text) {
+    announce("warning: " + text);
+  }
   /// Shows why the call is not done yet, and when it gives up (0: nobody knows), until the next
   /// call of this. waits({}, 0) says that it goes on. It is recorded, if it is new.
   virtual void waits(const std::string& /*why*/, Timestamp /*until*/) {}

@@ -32,7 +32,9 @@ constexpr std::array<ConflictKey, 4> kConflictKeys{
 Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
   Prompt prompt;
   prompt.step = conflict.step;
-  prompt.lines = {conflict.step + " conflicts with its earlier attempt"};
+  prompt.lines = {conflict.step + (stop_row(conflict.kind).is_about_finished_work
+                                       ? " is no longer current"
+                                       : " conflicts with its earlier attempt")};
   std::istringstream lines(plain_text(conflict.shown_text() + "\n" + conflict.details));
   for (std::string line; std::getline(lines, line);) {
     prompt.lines.push_back("  " + line);

@@ -7,16 +7,28 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/open_conflicts.h"
 
 namespace runbook {
 namespace {
 
+/// A later attempt may have stopped before it reached the command.
+const CallState* markable_failure(const RunState& state, const StepState& step) {
+  const CallState* failed = failed_command(state, step);
+  return failed != nullptr ? failed : partly_done_call(state, step);
+}
+
 const CallState* call_meant(const RunState& state, const StepState& step) {
   const std::vector<const CallState*> open = state.open_calls_of(step.path);
   if (!open.empty()) {
     return open.front();
+  }
+  const CallState* failed = markable_failure(state, step);
+  if (failed != nullptr && failed->resource.empty() && !step.marked && !has_result(step.state)) {
+    return failed;
   }
   const std::vector<const CallState*> calls = state.calls_of(step);
   const auto said = std::find_if(calls.rbegin(), calls.rend(),
@@ -46,10 +58,10 @@ std::string sentence_of(const CallState& call, const CallVerdict& word) {
 }
 
 [[noreturn]] void refuse_settling(const StepState& step, std::string hint) {
-  throw Error(
-      Code::nothing_asked,
-      fmt::format("{} has no interrupted call: its state is {}", step.path, state_name(step.state)),
-      std::move(hint));
+  throw Error(Code::nothing_asked,
+              fmt::format("{} has no interrupted call or failed command: its state is {}",
+                          step.path, state_name(step.state)),
+              std::move(hint));
 }
 
 }  // namespace
@@ -65,13 +77,19 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
                               : "to run a step again: runbook resume --rerun STEP");
   }
   if (call != nullptr) {
-    std::string sentence = sentence_of(*call, word);
-    return {event::CallMarked{.call = call->begun,
-                              .done = word.done,
-                              .result = word.done ? RawJson::of(word.result) : RawJson(),
-                              .reason = std::move(word.reason),
-                              .actor = std::move(word.actor)},
-            std::move(sentence)};
+    SettledCall settled{.sentence = sentence_of(*call, word)};
+    Sequence marked = call->begun;
+    if (call->end == CallState::End::failed && !call->said_done.has_value()) {
+      settled.events.emplace_back(copy_for_mark(*call));
+      marked = state.last + 1;
+    }
+    settled.events.emplace_back(
+        event::CallMarked{.call = marked,
+                          .done = word.done,
+                          .result = word.done ? RawJson::of(word.result) : RawJson(),
+                          .reason = std::move(word.reason),
+                          .actor = std::move(word.actor)});
+    return settled;
   }
   if (std::ranges::count(unanswered_conflicts(state), step.path, &OpenConflict::step) > 0) {
     refuse_settling(step, "the step has a replay conflict; to list the answers: " +
@@ -81,11 +99,11 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
     refuse_settling(
         step, has_result(step.state) ? "" : "to run the rest of the step, use: runbook resume");
   }
-  return {event::StepMarked{.state = State::interrupted,
-                            .value = RawJson(),
-                            .reason = std::move(word.reason),
-                            .actor = std::move(word.actor),
-                            .renamed_from = {}},
+  return {{event::StepMarked{.state = State::interrupted,
+                             .value = RawJson(),
+                             .reason = std::move(word.reason),
+                             .actor = std::move(word.actor),
+                             .renamed_from = {}}},
           fmt::format("{} is no longer marked {}: the next session runs the step. Its finished "
                       "non-idempotent calls are not repeated.",
                       step.path, state_name(step.state))};

@@ -3,6 +3,7 @@
 // body of the step then runs again, and does what follows the call.
 
 #include <string>
+#include <vector>
 
 #include "engine/journal/run_state.h"
 
@@ -15,14 +16,14 @@ struct CallVerdict {
 };
 
 struct SettledCall {
-  Payload event;
-  std::string sentence;  ///< for who said it, on several lines
+  std::vector<Payload> events;  ///< must directly follow the last event of the run
+  std::string sentence;         ///< for who said it, on several lines
 };
 
-/// Returns the event that says so of the step's first open call. If it has none, the event corrects
-/// what a person has said of its last call that was ended by hand; if a mark or a skip ended the
-/// step without such a call, "not done" takes that back. Throws Error(nothing_asked) if the step
-/// ended well by itself, or has no such call.
+/// Returns the events that mark the step's first open call, or else its failed command. Without
+/// either, they correct its latest marked call; "not done" also reverts a mark or a skip of the
+/// whole step. Throws Error(nothing_asked) if the step has succeeded by itself, or has no such
+/// call.
 SettledCall settle_call(const RunState& state, const std::string& run, const StepState& step,
                         CallVerdict word);
 

@@ -179,9 +179,10 @@ class Steering {
     refuse_acting(step);
     const bool done = said_.kind == Instruction::Kind::call_done;
     SettledCall settled =
-        settle_call(state_, said_.run, step,
-                    {.done = done, .result = result(), .reason = reason(), .actor = said_.actor});
-    add(std::move(settled.event));
+        settle_call(state_, said_.run, step, {done, result(), reason(), said_.actor});
+    for (Payload& event : settled.events) {
+      add(std::move(event));
+    }
     steered_.sentence = std::move(settled.sentence);
   }
 

@@ -7,6 +7,9 @@
 #include <utility>
 #include <variant>
 
+#include "engine/session/repeated_command.h"
+#include "engine/session/session_record.h"
+
 namespace runbook {
 namespace {
 
@@ -39,6 +42,10 @@ bool is_changed_variable(const ContextDifference& difference) {
 
 TargetConfirmation::TargetConfirmation(OperatorDialog& dialog, lua::Globals& globals)
     : dialog_(dialog) {
+  dialog.parts.session.confirm = [this](const Scope& scope, SessionStop refusal,
+                                        std::vector<std::string> lines) {
+    return ask(scope, std::move(refusal), std::move(lines));
+  };
   if (dialog.parts.host.answers == nullptr) {
     globals.hooks.report_setting = [this](const Scope& scope, const lua::IgnoredSetting& setting) {
       return report(scope, setting);
@@ -46,18 +53,24 @@ TargetConfirmation::TargetConfirmation(OperatorDialog& dialog, lua::Globals& glo
   }
 }
 
-Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> differences) {
-  std::erase_if(differences, std::not_fn(is_changed_variable));
+Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> differences,
+                                                 const RunOptions& options) {
   const Session& session = dialog_.parts.session;
+  std::erase_if(differences, [&](const ContextDifference& difference) {
+    return !is_changed_variable(difference) ||
+           changes_allowed(session.state(), options).contains(difference.name);
+  });
   if (differences.empty() || session.state().steps.empty() || session.state().starts.empty() ||
-      !must_stop("changed_variable", session.settings.stops)) {
+      session.dry_run != nullptr || !must_stop("changed_variable", session.settings.stops)) {
     co_return;
   }
   // The previous session may be the one that had the wrong value.
   const std::vector<ContextDifference> earlier = co_await earlier_differences(dialog_.parts);
   std::vector<std::string> changes;
+  RunOptions accepting = options;
   std::vector<std::string> lines;
   for (const ContextDifference& difference : differences) {
+    accepting.may_change.push_back(difference.name);
     changes.push_back(difference.sentence());
     for (const ContextDifference& first : earlier) {
       if (is_changed_variable(first) && first.name == difference.name) {
@@ -67,10 +80,13 @@ Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> 
     }
   }
   const Error refusal(Code::target_unconfirmed, fmt::format("{}", fmt::join(changes, "; ")),
-                      "set the value that the finished steps used, then repeat the command");
+                      "set the value that the finished steps used, then repeat the command\nto "
+                      "continue with the new value: " +
+                          repeated_command(accepting, dialog_.parts.run_id, ""));
   lines.emplace_back(
       "The rest of the run may act on a different system than its earlier steps. Continue?");
-  co_await ask(session.root, refusal, lines);
+  const SessionStop stop(RunPhase::interrupted, refusal);
+  co_await ask(session.root, stop, lines);
 }
 
 Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting setting) {
@@ -78,7 +94,8 @@ Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting se
     co_return;
   }
   Session& session = dialog_.parts.session;
-  if (!setting.needs_confirmation || !must_stop("ignored_setting", session.settings.stops)) {
+  if (!setting.needs_confirmation || session.dry_run != nullptr ||
+      !must_stop("ignored_setting", session.settings.stops)) {
     co_await session.journal.durable();  // earlier events are printed first
     if (reported_.insert(setting.message).second) {
       session.warn(fmt::format("warning: {}; {}", setting.message, setting.hint));
@@ -89,9 +106,18 @@ Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting se
                       setting.hint + ", then runbook resume");
   const std::vector<std::string> lines{setting.message + ". Continue?",
                                        fmt::format("  To avoid this question, {}.", setting.hint)};
-  WaitingSteps::Pause timeouts(*session.waiting, scope.attempt->path);
+  const SessionStop stop(RunPhase::interrupted, refusal);
+  co_await ask(scope, stop, lines);
+}
+
+Task<void> TargetConfirmation::ask(const Scope& scope, SessionStop refusal,
+                                   std::vector<std::string> lines) {
+  if (!dialog_.reporter.observer.can_ask()) {
+    throw SessionStop(refusal);
+  }
+  WaitingSteps::Pause timeouts(*dialog_.parts.session.waiting, scope.attempt->path);
   try {
-    co_await ask(scope, refusal, lines);
+    co_await prompt_once(scope, std::move(refusal), std::move(lines));
   } catch (const std::exception&) {
     timeouts.end();
     throw;
@@ -99,24 +125,25 @@ Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting se
   timeouts.end();
 }
 
-Task<void> TargetConfirmation::ask(const Scope& scope, Error refusal,
-                                   std::vector<std::string> lines) {
+Task<void> TargetConfirmation::prompt_once(const Scope& scope, SessionStop refusal,
+                                           std::vector<std::string> lines) {
   const OperatorDialog::Asking asking(dialog_);
   co_await dialog_.wait_for_turn(scope.cancel);
-  if (!refusal_ && !reported_.contains(refusal.message)) {  // a concurrent step may have asked
+  if (!refusal_ &&
+      !reported_.contains(refusal.error.message)) {  // a concurrent step may have asked
     const OperatorDialog::Turn turn(dialog_, "", scope.cancel);
     Prompt prompt;
     prompt.lines = std::move(lines);
     prompt.choices = {{'y', "[y]es", "continue anyway"}, {'n', "[n]o", "stop before acting on it"}};
     const std::optional<std::string> key = co_await dialog_.prompt(prompt, turn.node());
     if (key == "y") {
-      reported_.insert(refusal.message);
+      reported_.insert(refusal.error.message);
     } else {
       refusal_ = std::move(refusal);
     }
   }
   if (refusal_) {
-    throw SessionStop(RunPhase::interrupted, *refusal_);
+    throw SessionStop(*refusal_);
   }
 }
 

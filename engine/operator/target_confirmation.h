@@ -15,23 +15,24 @@ namespace runbook {
 /// A refusal stops the session with SessionStop(target_unconfirmed). Must outlive the running loop.
 class TargetConfirmation {
  public:
-  /// Receives the ignored settings from now on, unless the run uses mocks. Each is reported once:
-  /// as a question at a terminal, and otherwise as a warning.
+  /// Provides Session::confirm, and reports each ignored setting once, unless the run uses mocks.
   TargetConfirmation(OperatorDialog& dialog, lua::Globals& globals);
   TargetConfirmation(const TargetConfirmation&) = delete;
   TargetConfirmation& operator=(const TargetConfirmation&) = delete;
 
-  /// At a terminal, asks if a variable that selects a system has changed. Call it before the
+  /// Asks or stops if a variable that selects a system has changed. Call it before the
   /// session is recorded, so that the session after a refusal is compared with the same values.
-  Task<void> confirm_variables(std::vector<ContextDifference> differences);
+  Task<void> confirm_variables(std::vector<ContextDifference> differences,
+                               const RunOptions& options);
 
  private:
   Task<void> report(const Scope& scope, lua::IgnoredSetting setting);
-  Task<void> ask(const Scope& scope, Error refusal, std::vector<std::string> lines);
+  Task<void> ask(const Scope& scope, SessionStop refusal, std::vector<std::string> lines);
+  Task<void> prompt_once(const Scope& scope, SessionStop refusal, std::vector<std::string> lines);
 
   OperatorDialog& dialog_;
   std::set<std::string> reported_;  ///< messages that were printed as a warning, or confirmed
-  std::optional<Error> refusal_;
+  std::optional<SessionStop> refusal_;
 };
 
 }  // namespace runbook

@@ -7,7 +7,9 @@
 #include <cmath>
 
 #include "engine/base/duration.h"
+#include "engine/base/shown_text.h"
 #include "engine/base/version_range.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/recipe/declaration.h"
 #include "engine/step/options.h"
 
@@ -157,13 +159,32 @@ void read_lock(const Declaration& recipe, Header& header) {
   }
 }
 
+int read_edition(const Json& header) {
+  const Json edition = header.contains("edition") ? header.at("edition") : Json(1);
+  for (int known = 1; known <= kLatestEdition; ++known) {
+    if (edition == known) {
+      return known;
+    }
+  }
+  const bool is_later = edition.is_number_integer() && edition.get<double>() > kLatestEdition;
+  refuse(Code::recipe_header_invalid,
+         fmt::format("recipe.edition is {}, but this version of runbook supports editions 1 to {}",
+                     one_line(edition.dump()), kLatestEdition),
+         is_later ? "upgrade runbook. To print the installed version, run: runbook version"
+                  : fmt::format("write the edition as a number: edition = {}", kLatestEdition));
+}
+
 }  // namespace
 
 Header parse_header(const Json& value) {
+  Header header;
+  header.edition = read_edition(value);  // first, because a later edition may have other fields
+  if (header.edition >= 2) {
+    header.on_replay = OnReplay::ask;
+  }
   const Declaration recipe("recipe", value,
                            {"name", "version", "summary", "description", "params", "needs",
-                            "target", "lock", "allow", "limits", "on_replay"});
-  Header header;
+                            "target", "lock", "allow", "limits", "on_replay", "edition"});
   header.name = recipe.text("name");
   if (recipe.has("name") && !is_recipe_name(header.name)) {
     recipe.refuse("name", "may contain only letters, digits, . _ - and /");

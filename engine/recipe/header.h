@@ -38,6 +38,7 @@ struct Header {
   std::optional<std::string> lock;  ///< `lock = "name"`: a constant instead of a function
   std::optional<std::chrono::milliseconds> lua_time;  ///< limits.lua_time
   std::optional<std::size_t> memory;                  ///< limits.memory, bytes
+  int edition = 1;
   OnReplay on_replay = OnReplay::unset;
 };
 

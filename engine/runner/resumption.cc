@@ -17,6 +17,7 @@
 #include "engine/lua/globals/targets.h"
 #include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
+#include "engine/step/replay/finished_work.h"
 #include "engine/store/run_cursor.h"
 
 namespace runbook {
@@ -39,6 +40,15 @@ Task<void> check_targets_again(PreparedRun& run) {
 bool has_begun_finally(const RunState& state) {
   return std::ranges::any_of(state.steps,
                              [](const StepState& step) { return is_under(step.path, "finally"); });
+}
+
+Task<void> check_finished_work(PreparedRun& run) {
+  Session& session = run.parts.session;
+  if (has_begun_finally(session.state())) {
+    co_return;
+  }
+  std::vector<OutdatedWork> findings;
+  resolve_outdated_work(session, std::move(findings));
 }
 
 constexpr Sequence kLongestRun = 5'000;
@@ -156,6 +166,7 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   if (parts.purpose != Purpose::run) {
     co_return;
   }
+  co_await check_finished_work(run);
   co_await parts.journal.durable();  // what is shown is durable first
   const ReplayedSteps& replayed = parts.session.replayed;
   std::vector<std::string> expected = co_await find_expected(parts, replayed.next);
@@ -173,14 +184,17 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
 // Once a `finally` began to tear down, nothing need be there. What is wrong outside is no failure
 // of the recipe.
 Task<void> look_before_done(PreparedRun& run) {
-  if (!run.opened.resumed || run.globals.targets.empty() || !run.parts.session.is_replaying() ||
+  if (!run.opened.resumed || !run.parts.session.is_replaying() ||
       has_begun_finally(run.parts.journal.state())) {
     co_return;
   }
   std::optional<Error> failure;  // a coroutine cannot wait inside a handler
   try {
-    co_await find_services_again(run.parts);
-    co_await check_targets(run);
+    if (!run.globals.targets.empty()) {
+      co_await find_services_again(run.parts);
+      co_await check_targets(run);
+    }
+    co_await check_finished_work(run);
   } catch (const Error& error) {
     failure = error;
   }

@@ -110,7 +110,7 @@ Task<void> RunningSession::do_purpose() {
   RunReport& report = result_.report;
   report.phase = RunPhase::ok;
   try {
-    co_await targets_->confirm_variables(differences_);
+    co_await targets_->confirm_variables(differences_, options_);
     if (options_.purpose == Purpose::cancel) {
       co_await cancel_run();
     } else if (options_.purpose == Purpose::undo) {

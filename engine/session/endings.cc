@@ -86,9 +86,7 @@ Task<void> run_on_fail(EngineParts& parts, lua::Globals& globals, const RunRepor
   const auto told = std::make_shared<const Situation>(globals.situation_of(report.error));
   const std::string prefix = fmt::format("on_fail/{}", parts.journal.state().sessions);
   std::vector<lua::ChildEnding> all = globals.child_on_fail;
-  for (std::size_t number = 1; number <= globals.on_fail.size(); ++number) {
-    all.push_back({.number = number, .function = globals.on_fail[number - 1]});
-  }
+  all.insert(all.end(), globals.on_fail.begin(), globals.on_fail.end());
   RollbackWatch& rollbacks = RollbackWatch::of(parts.session);
   if (report.error) {
     rollbacks.note_failed_run(*report.error);
@@ -96,6 +94,9 @@ Task<void> run_on_fail(EngineParts& parts, lua::Globals& globals, const RunRepor
   for (const lua::ChildEnding& ending : all) {
     Body body = globals.body(ending.function);
     std::string own = ending_prefix(prefix, ending);
+    if (!ending.may_revert) {
+      rollbacks.note_alert(join_path(own, std::to_string(ending.number)));
+    }
     co_await run_ending(parts.session, std::move(own), Kind::on_fail, ending.number,
                         std::move(body), told);
     rollbacks.update_failed_run();

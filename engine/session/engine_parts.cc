@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/secrets/protected_values.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/lua/source.h"
@@ -42,6 +43,8 @@ SessionSettings settings_of(const RunOptions& options, const std::filesystem::pa
   settings.accept_new = options.accept_new;
   settings.grace = options.grace;
   settings.once_for = options.once_for;
+  settings.consented_sessions = options.consented_sessions;
+  settings.has_mocks = options.call_answers != nullptr;
   settings.run_folder = run_folder;
   if (resumed) {
     settings.reuse = options.reuse;
@@ -154,11 +157,10 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
     session.settings.trace_folder = options.state_folder / "runs" / run_id;
   }
   session.settings.root = host.root;
-  if (context.reporter.observer.can_ask()) {
-    session.settings.stops.attendance = Attendance::terminal;
-  } else if (options.is_attended) {
-    session.settings.stops.attendance = Attendance::web;
-  }
+  const int edition = run.file.header ? run.file.header->edition : 1;
+  host.edition =
+      journal.state().sessions == 0 ? edition : recorded_edition(journal.state(), kDefaultsEdition);
+  session.settings.stops = {edition, options.attendance(context.reporter.observer.can_ask())};
   if (string_field(journal.state().error, "code") == code_text(Code::replay_conflict)) {
     session.settings.open_questions = unanswered_conflicts(journal.state());
   }

@@ -104,6 +104,7 @@ lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {
     return changes_allowed(state, options_).contains(name) || children.may_change(name) ||
            !was_used(state, parts.vault, name);
   };
+  hooks.edition = parts.host.edition;
   hooks.root = parts.host.root;
   hooks.has_old_lists = !hides_null_fields(parts.journal.state());
   return hooks;

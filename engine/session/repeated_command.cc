@@ -62,6 +62,13 @@ std::string suggested_flags(const RunOptions& options, SessionOption::Suggested 
 
 std::string repeated_command(const RunOptions& options, const std::string& run,
                              const std::string& flags) {
+  if (options.purpose ==
+      Purpose::cancel) {  // it rejects most options of the session that started it
+    RunOptions kept;
+    kept.may_change = options.may_change;
+    return command_text("cancel", {run},
+                        suggested_flags(kept, SessionOption::Suggested::if_rejected, flags));
+  }
   return command_text(options.purpose == Purpose::undo ? "undo" : "resume", {run},
                       suggested_flags(options, SessionOption::Suggested::if_rejected, flags));
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/base/job_workspace.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/recipe/given_file.h"
 #include "engine/recipe/project.h"
 
@@ -61,7 +62,10 @@ struct RunOptions {
   bool force = false;                        ///< cancel: executes nothing of the run
 
   std::vector<std::string> reuse{}, repeat{};  ///< --reuse STEP, --repeat STEP
-  bool is_attended = false;     ///< stop at a replay conflict, although the session cannot prompt
+  bool is_attended = false;  ///< stop at a replay conflict, although the session cannot prompt
+  /// The commands that failed in this many sessions of the run may run again; 0 for an automatic
+  /// start.
+  std::uint32_t consented_sessions = UINT32_MAX;
   bool follows_answer = false;  ///< reject the session if there are answer_obstacles()
 
   bool accept_files = false;    ///< --accept-files (directory_change.h)
@@ -90,6 +94,12 @@ struct RunOptions {
   std::string epilogue;           ///< Lua that runs after the recipe, as if it stood at its end
   std::vector<std::string> deny;  ///< steps that somebody says no to
 
+  Attendance attendance(bool can_prompt) const {
+    if (can_prompt) {
+      return Attendance::terminal;
+    }
+    return is_attended ? Attendance::web : Attendance::unattended;
+  }
   /// Returns where relative paths start.
   const std::filesystem::path& base() const { return files.empty() ? root : files; }
   Project project() const { return {.root = root, .state = state_folder}; }

@@ -31,7 +31,8 @@ std::span<const SessionOption> session_option_table() {
       {"--reuse", &RunOptions::reuse, "reuse", always, kOneSession, "STEP",
        "on a replay conflict in this step, continue with the call's earlier result"},
       {"--repeat", &RunOptions::repeat, "repeat", always, kOneSession, "STEP",
-       "on a replay conflict in this step, make the call again and use its new result"},
+       "on a replay conflict in this step, make the call again and use its new result; also runs "
+       "its failed command again"},
       {"--limit", &RunOptions::limit, "limit", if_rejected, kLasting, "PATTERN",
        "in loops with the option limit, run only the items that match, such as 'web*,!web3'"},
       {"--retry-failed", &RunOptions::retry_failed, "retry_failed", if_rejected, kOneSession, "",
@@ -45,7 +46,8 @@ std::span<const SessionOption> session_option_table() {
        "in another working directory, continue although files that earlier steps left are "
        "different"},
       {"--accept-changes", &RunOptions::accept_changes, "accept_changes", if_rejected, kLasting, "",
-       "in another working directory, continue although the recipe or its libraries are different"},
+       "continue although the run belongs to another commit, a later run has succeeded, or the "
+       "recipe differs from that in the previous working directory"},
       {"--same", &RunOptions::as_same, "same", always},
       {"--new", &RunOptions::as_new, "new", always},
       {"--may-change", &RunOptions::may_change, "may_change", if_rejected},

@@ -15,8 +15,11 @@
 #include "engine/io/process/process_table.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/profile.h"
+#include "engine/session/context/kubeconfig.h"
+#include "engine/session/context/variables.h"
 #include "engine/session/given_answers.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/title_record.h"
@@ -118,6 +121,10 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (options.is_attended && (!run.resumed || journal.state().session.options.contains("web"))) {
     started.options["web"] = true;  // the web UI has started every session so far
   }
+  if (parts.session.settings.stops.edition > 1 || parts.host.edition > 1) {
+    started.options[kSessionEdition] = parts.session.settings.stops.edition;
+    started.options[kDefaultsEdition] = parts.host.edition;
+  }
   if (options.retry_failed) {
     started.options["retry_failed"] = true;
   }
@@ -144,6 +151,7 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (was_blank) {
     journal.append(language_rules_event());
   }
+  record_kubeconfig_target(parts);
   record_titles(parts, options, journal.state().created.recipe);
   const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
   if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {
@@ -209,7 +217,7 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
     }
   }
   for (const std::string& name : options.may_change) {
-    if (std::ranges::find(known, name) == known.end()) {
+    if (std::ranges::find(known, name) == known.end() && !is_system_variable(name)) {
       throw Error(Code::parameters_invalid,
                   fmt::format("--may-change {}: the run has no such parameter or secret{}", name,
                               did_you_mean(name, known)));
@@ -262,6 +270,7 @@ bool record_source(EngineParts& parts, const std::string& path, const std::strin
 }
 
 void record_end(EngineParts& parts, const RunReport& ending) {
+  record_kubeconfig_target(parts);  // the run itself may have changed it
   Json error;
   if (ending.error) {
     error = recordable(parts.vault, ending.error->to_json());

@@ -15,6 +15,7 @@
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
+#include "engine/step/replay/command_consent.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/retry_rules.h"
 #include "engine/step/step_events.h"
@@ -289,6 +290,13 @@ Task<void> AttemptRunner::pause(const Error& error) const {
 
 Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::string& path,
                            const StepSpec& spec, const Body& body) {
+  if (const StepState* step = session.settings.resumed ? session.state().find_step(path) : nullptr;
+      step != nullptr && !step->calls.empty() && step->started < session.state().starts.back()) {
+    co_await require_command_consent(session, outer, *step, spec);
+    if (is_ended_by_hand(session.state(), path)) {
+      co_return recorded_end(session, *step, spec);
+    }
+  }
   AttemptRunner runner{session, outer, path, spec, body};
   for (;;) {
     if (session.before_attempt) {

@@ -6,8 +6,6 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
-#include "engine/base/duration.h"
-#include "engine/base/log.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
@@ -16,17 +14,15 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/step/local_evidence.h"
+#include "engine/step/probes.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/step_events.h"
 
 namespace runbook {
 namespace {
 
-constexpr std::chrono::milliseconds kSettleLimit = std::chrono::minutes(15);
 constexpr std::chrono::milliseconds kVoidLimit{10'000};  // for payments that nobody wants any more
 constexpr std::chrono::milliseconds kVoidPause{300};
-constexpr std::chrono::milliseconds kFirstWait{1'000};
-constexpr std::chrono::milliseconds kLongestWait{30'000};
 
 std::string evidence_of(const std::string& path, const CallState& call, const std::string& seen) {
   return fmt::format("{} was interrupted in {}{}{}", path, call.primitive,
@@ -77,45 +73,6 @@ void record_outcome(Session& session, const CallState& call, const Outcome& outc
     ended.error = recordable(session.vault, not_done_error(outcome.progress));
   }
   session.journal.append(std::move(ended), call.step, call.attempt);
-}
-
-using Probe = std::function<Task<Outcome>()>;
-
-/// Returns what the probe says. One that fails has not said "no": an error that may pass counts as
-/// in progress, any other as "cannot tell".
-Task<Outcome> ask_once(const Probe& probe) {
-  try {
-    co_return co_await probe();
-  } catch (const Error& error) {
-    co_return error.transient ? Outcome::in_progress(error.message)
-                              : Outcome::cannot_tell(error.message);
-  }
-}
-
-/// Asks again while the effect is in progress: after 1 s, growing to 30 s. After `limit` nobody can
-/// tell.
-Task<Outcome> ask_until_settled(Session& session, Probe probe, std::string path,
-                                std::chrono::milliseconds limit, CancelPtr cancel) {
-  const auto deadline = session.loop.clock().steady() + limit;
-  std::chrono::milliseconds wait = kFirstWait;
-  for (;;) {
-    log_debug(fmt::format("probe of step \"{}\" started", path));
-    Outcome outcome = co_await ask_once(probe);
-    log_debug(fmt::format("probe of step \"{}\": {}{}{}", path, verdict_of(outcome),
-                          outcome.text.empty() ? "" : ": ", outcome.text));
-    if (outcome.kind != Outcome::Kind::in_progress) {
-      co_return outcome;
-    }
-    if (session.loop.clock().steady() + wait > deadline) {
-      co_return Outcome::cannot_tell(
-          fmt::format("still in progress after {}: {}", format_duration(limit), outcome.text));
-    }
-    session.notice(fmt::format(
-        "{}: a call from an earlier attempt is still in progress: {}; checking again in {}", path,
-        outcome.text, format_duration(wait)));
-    co_await session.loop.sleep(wait, cancel);
-    wait = std::min(wait * 2, kLongestWait);
-  }
 }
 
 /// Asks the call's primitive. If that has no probe, nobody can tell. A call that cannot happen any
@@ -198,8 +155,6 @@ struct StepExaminer {
   std::vector<const CallState*> open() const { return session.state().open_calls_of(path); }
   void close_plain(const Outcome& outcome, std::string_view settled) const;
   [[noreturn]] void fail(Error error) const;
-  Task<Json> describe_calls(const Scope& scope) const;
-  Task<Outcome> ask_step(CancelPtr cancel) const;
   void settle_unknown(const CallState& call, const Outcome& outcome) const;
 };
 
@@ -217,35 +172,6 @@ void StepExaminer::fail(Error error) const {
   error.path = path;
   record_error(session, path, number, State::failed, error);
   throw error;
-}
-
-/// Returns what the step's own probe is given: {primitive, arguments, intent, result?} of each
-/// call, in order.
-Task<Json> StepExaminer::describe_calls(const Scope& scope) const {
-  Json list = Json::array();
-  for (const CallState* call : session.state().calls_of(*session.state().find_step(path))) {
-    Json arguments = session.present_arguments ? session.present_arguments(*call) : call->arguments;
-    Json entry{{"primitive", call->primitive},
-               {"arguments", std::move(arguments)},
-               {"intent", call->intents.back()}};
-    if (call->end == CallState::End::ok) {
-      Json result = co_await recorded_result(session, scope, *call);
-      entry["result"] = std::move(result);
-    }
-    list.push_back(std::move(entry));
-  }
-  co_return session.vault.from_references(std::move(list));
-}
-
-/// Asks the step's own probe.
-Task<Outcome> StepExaminer::ask_step(CancelPtr cancel) const {
-  Attempt looking;
-  looking.path = path;
-  looking.number = number;
-  Scope scope{.path = path, .attempt = &looking, .cancel = cancel->child(), .mode = Mode::look};
-  const Json calls = co_await describe_calls(scope);
-  Probe probe = [this, &scope, &calls] { return spec.options.probe(scope, calls); };
-  co_return co_await ask_until_settled(session, std::move(probe), path, limit, cancel);
 }
 
 /// Does what on_unknown says. What uses up a resource is never made again before its end is known.
@@ -275,7 +201,7 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
     step.close_plain(Outcome::not_done(), "idempotent");
   }
   if (spec.options.probe && !step.open().empty()) {
-    Outcome outcome = co_await step.ask_step(outer.cancel);
+    Outcome outcome = co_await ask_step_probe(session, path, spec, step.limit, outer.cancel);
     if (outcome.kind == Outcome::Kind::done) {
       if (!step.open().empty()) {
         session.notice(fmt::format("{}: its probe reports that the step is done. {}", path,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/undo_order.h"
 
 namespace runbook {
@@ -60,6 +61,12 @@ std::filesystem::path Session::log_file(const Scope& scope) const {
   const StepState* step = state().find_step(attempt.path);
   return step == nullptr ? std::filesystem::path()
                          : logs.file(step->index + 1, attempt.path, attempt.number);
+}
+
+void Session::record_warning(const std::string& step, const std::string& kind,
+                             const std::string& text) {
+  record_replay_warning(journal, {.step = step, .kind = kind, .text = vault.conceal(text)}, 0);
+  warn("warning: " + (step.empty() ? text : step + ": " + text));
 }
 
 void Session::show_wait(const Scope& scope, const std::string& why, Timestamp until) {

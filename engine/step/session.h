@@ -59,6 +59,8 @@ struct SessionSettings {
   std::vector<std::string> repeat{};  ///< the steps named by --repeat
   StopContext stops{};
   std::vector<OpenConflict> open_questions{};  ///< the conflicts that stopped the previous session
+  std::uint32_t consented_sessions = UINT32_MAX;  ///< as in RunOptions
+  bool has_mocks = false;
   std::string once_for{};  ///< for a lock function, which runs before the run is recorded
 
   bool has_terminal() const { return stops.attendance == Attendance::terminal; }
@@ -100,6 +102,9 @@ struct Session {
   /// Records why a call in the scope's step is not done yet, and when it gives up (0: nobody
   /// knows). An empty `why`: it goes on. Does nothing if that was said last, or outside of a step.
   void show_wait(const Scope& scope, const std::string& why, Timestamp until);
+  /// Prints a warning, and records the step's first one of this kind for the run's last lines,
+  /// `status` and JSON.
+  void record_warning(const std::string& step, const std::string& kind, const std::string& text);
 
   Loop& loop;
   Journal& journal;
@@ -132,6 +137,9 @@ struct Session {
   /// Called before a call with a side effect is prepared or recorded: may wait, or stop the
   /// session. `description` has placeholders in place of secrets.
   std::function<Task<void>(const Scope& scope, std::string description)> before_call;
+  /// Asks a yes-or-no question at the terminal. Throws `refusal` after a no, or without a terminal.
+  std::function<Task<void>(const Scope& scope, SessionStop refusal, std::vector<std::string> lines)>
+      confirm;
   /// Receives the latest line that a command of the step has printed.
   std::function<void(const std::string& path, std::string_view line)> output;
   /// Receives the progress of loops and downloads, at every change.

@@ -208,10 +208,14 @@ void mark_for_test(Store& store, const std::string& run, Clock& clock, const Jso
                             .result = outcome.value("done", Json()),
                             .reason = "may_ask",
                             .actor = "test"};
-  std::vector<Event> events(1);
-  events[0].step = step->path;
-  events[0].attempt = step->attempts;
-  events[0].payload = settle_call(state, run, *step, verdict).event;
+  const SettledCall settled = settle_call(state, run, *step, verdict);
+  std::vector<Event> events;
+  for (const Payload& payload : settled.events) {
+    Event& event = events.emplace_back();
+    event.step = step->path;
+    event.attempt = step->attempts;
+    event.payload = payload;
+  }
   append_directly(store, run, clock, events);
 }
 

@@ -562,17 +562,18 @@ G.skip = host.skip
 G.finally = host.finally
 
 --- Registers a function that runs once in each session that fails. The function may have side effects. `situation()`
---- returns the failure.
+--- returns the failure. A resume treats these side effects as a possible rollback, unless you pass `reverts = false`.
 --- Errors: RB1213
 --- ```lua
 --- local process = require 'process'
---- on_fail(function()
+--- on_fail({ reverts = false }, function()
 ---   local failure = situation().failure
 ---   local place = failure.path or 'the recipe'  -- path is nil for a failure outside any step
 ---   process.run { 'mail', '-s', place .. ': ' .. failure.message, 'team@example.org' }
 --- end)
 --- ```
---- @param fn function
+--- @param options { reverts: boolean? }|function may be omitted; reverts = false: the function only reports the failure
+--- @param fn? function
 G.on_fail = host.on_fail
 
 --- Returns the context of the current undo, probe, on_fail or finally function. Elsewhere it returns an empty table,
@@ -712,6 +713,8 @@ G.secret = host.secret
 G.recipe = host.recipe
 
 --- @class recipe.Header
+--- @field edition? integer 2: every check of `runbook explain stops` also stops an unattended run, on_replay defaults
+---   to 'ask', and modules use their corrected defaults. Default: 1
 --- @field name? string a name such as "site/publish", which commands accept instead of the file's path
 --- @field version? string the recipe's version, shown by `runbook show`
 --- @field summary? string a one-line description, shown by `runbook list`

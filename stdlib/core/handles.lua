@@ -218,6 +218,12 @@ return function(declared, in_lua, module_name)
     return host.run_purpose()
   end
 
+  --- Returns the edition with which the run started. It selects the defaults of modules.
+  --- @return integer
+  function M.edition()
+    return host.edition and host.edition() or 1 -- there is no run while a recipe's header is read
+  end
+
   --- Logs a warning, and records it for `runbook status`, reports and the last lines of the run. A step records only
   --- its first warning of each kind.
   --- @param kind string such as "safe adoption"

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "engine/base/error.h"
 #include "engine/base/error_pages.h"
@@ -13,6 +14,7 @@
 #include "engine/cli/reference/primitives.h"
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/state_folder.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/recipe/libraries.h"
 #include "engine/testing/test_module.h"
 
@@ -51,6 +53,30 @@ local half = math.floor(7 / 2)
 log(('half is %d'):format(half))
 )";
 
+std::string stop_text(const StopRow& row) {
+  constexpr std::array<std::string_view, 4> kWhen{"Stops", "Asks at a terminal and in the web UI",
+                                                  "Asks at a terminal", "Warns"};
+  constexpr std::array<std::string_view, 3> kPolicy{"Ignored", "'reuse' and 'repeat' continue",
+                                                    "Decides"};
+  return fmt::format(
+      "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Without an edition: {}\n  "
+      "on_replay: {}\n",
+      row.kind, code_text(row.code), code_info(row.code).exit, row.condition, row.answers,
+      kWhen.at(static_cast<std::size_t>(row.without_edition)),
+      kPolicy.at(static_cast<std::size_t>(row.on_replay)));
+}
+
+std::string stops_page() {
+  std::string text =
+      "With recipe { edition = 2 }, each of these checks stops a run, at a terminal and in CI "
+      "alike.\n"
+      "Without an edition, a check that does not ask only warns. Manual: docs/resume-rules.md\n";
+  for (const StopRow& row : stop_table()) {
+    text += stop_text(row);
+  }
+  return text;
+}
+
 std::string code_line(const CodeInfo& info) {
   return fmt::format("  {}  {}\n", code_text(info.code), info.sentence);
 }
@@ -88,6 +114,7 @@ std::string glossary_term_lines() {
 std::string everything(const std::vector<Module>& modules) {
   std::string text = "The recipe language (runbook explain NAME)\n";
   text += fmt::format("  {:<12} {}\n", "lua", "The Lua version, and what the sandbox provides.");
+  text += fmt::format("  {:<12} {}\n", "stops", "The checks that stop a resume for a decision.");
   for (const LanguageWord& word : language_words()) {
     text += fmt::format("  {:<12} {}\n", word.name, word.summary);
   }
@@ -117,7 +144,7 @@ std::string explanation(const std::string& topic, const std::vector<Module>& mod
   if (const std::optional<std::string> page = language_page(topic)) {
     return *page;
   }
-  std::vector<std::string> names = {"lua"};
+  std::vector<std::string> names = {"lua", "stops"};
   for (const LanguageWord& word : language_words()) {
     names.push_back(word.name);
   }
@@ -151,6 +178,10 @@ int explain(Context& context) {
   const std::string topic = arguments.has("topic") ? arguments.text("topic") : "";
   if (const std::optional<Code> code = parse_code(topic)) {
     context.out.write(code_page_text(*code));
+    return 0;
+  }
+  if (topic == "stops") {
+    context.out.write(stops_page());
     return 0;
   }
   if (topic == "lua") {

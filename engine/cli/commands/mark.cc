@@ -47,7 +47,7 @@ Command mark_command() {
            kStepParameter,
            {"as", "",
             "done or failed (marks the whole step); call-done or not-done (marks only the step's "
-            "interrupted call)",
+            "interrupted call or failed command)",
             required, "done failed call-done not-done"},
            kReasonParameter,
            {"--result", "JSON|@FILE",

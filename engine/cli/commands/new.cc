@@ -32,9 +32,8 @@ local fs, process = require 'fs', require 'process'
 local p = recipe {
   summary = 'Write a report of the free disk space',
   params = { directory = param.string { default = '.', help = 'a directory on the disk to measure' } },
-  -- Ask before a resumed step reverts or misreads its own work. See `runbook explain on_replay`.
-  -- Unattended, a question exits with code 11, and blocks later runs until someone answers it.
-  on_replay = 'ask',
+  -- Stop for a decision whenever a resume could repeat, revert or lose work. See `runbook explain stops`.
+  edition = 2,
 }
 
 -- The result of a step is recorded. A resumed run reuses it and does not run the step again.

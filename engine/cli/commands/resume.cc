@@ -7,7 +7,6 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/normal_form.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_options.h"
@@ -17,6 +16,7 @@
 #include "engine/cli/shared/if_head.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/other_checkout.h"
+#include "engine/cli/shared/outdated_run.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
@@ -123,33 +123,6 @@ RunRow run_to_resume(Context& context, const Project& project, Store& store) {
   return runs.empty() ? newest : runs.front();
 }
 
-/// Says that a run of the recipe that began later is done: what this one still does comes on top of
-/// that. Where somebody can be asked: whether they want it.
-bool confirm_older(Context& context, const Project& project, Store& store, const RunRow& row) {
-  RecipeRuns recipe(project, store, place_of(project, store, row).recipe);
-  const auto may_conflict = [&](const RunRow& other) {
-    const bool has_other_lock = store.shared() != nullptr && !row.lock.empty() &&
-                                !other.lock.empty() &&
-                                shared_spelling(other.lock) != shared_spelling(row.lock);
-    return !has_other_lock && recipe.contains(other);
-  };
-  const std::optional<RunRow> newer = find_newest_run(
-      store, recipe.narrowed({.states = states_of({RunPhase::ok})}),
-      [&](const RunRow& other) { return other.created <= row.created || may_conflict(other); });
-  if (!newer || newer->created <= row.created) {
-    return true;
-  }
-  context.err.write(
-      fmt::format("Run {} of this recipe started later and has finished ({}). Resuming run {} may "
-                  "overwrite its changes.\n",
-                  newer->id, ago(newer->updated, context.clock.now()), row.id));
-  if (!can_ask(context.arguments) || is_confirmed(context, "Resume the older run?")) {
-    return true;
-  }
-  context.err.write("Nothing was changed.\n");
-  return false;
-}
-
 /// Returns the command that starts a new run with the inputs of an ended one.
 std::string restart_command(const Context& context, const Project& project, Store& store,
                             const RunRow& row) {
@@ -225,10 +198,10 @@ int resume_notifying(Context& context, Notifier& notifier) {
   go_on_with(options, project, *store, row);
   check_run_directory(context, project, options, "resume");
   notifier.choose_profile_for(*store, options);
-  if (!check_typed_steps(context, *store, options) ||
-      !confirm_older(context, project, *store, row)) {
+  if (!check_typed_steps(context, *store, options)) {
     return kNotConfirmed;
   }
+  check_newer_run(context, *store, row, options);
   if (!options.rerun.empty()) {
     const RunState state = read_run_state(*store, row.id);
     show_secret_names(context, project, row.id, state);

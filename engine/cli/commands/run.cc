@@ -14,6 +14,7 @@
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/once_for.h"
+#include "engine/cli/shared/outdated_run.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
@@ -101,9 +102,12 @@ bool choose_how_to_start(Context& context, const Project& project, Notifier& not
     return true;
   }
   options = std::move(resumed);
+  check_newer_run(context, store, unfinished, options);
   options.own_parameters = refusal.has_value();
   if (refusal && refusal->code == Code::secret_changed) {
-    options.may_change = refusal->detail.at("secrets").get<std::vector<std::string>>();
+    for (const Json& name : refusal->detail.at("secrets")) {
+      options.may_change.push_back(name.get<std::string>());
+    }
   }
   return options.rerun.empty() || confirm_reruns(context, state, options.rerun);
 }
@@ -181,6 +185,7 @@ Command run_command() {
                 "resume the unfinished run without prompting, or start a new run if there is none",
                 optional},
                kOnceForParameter,
+               kMayChangeParameter,
                kScheduleParameter,
                kScheduleNameParameter,
                kScheduleWaitParameter,

@@ -217,6 +217,7 @@ void continue_on_cluster(const Context& context, const Project& project, Store& 
   try {
     RunOptions options;
     options.is_attended = context.arguments.has(kFromWebArgument);
+    options.consented_sessions = 0;
     go_on_with(options, project, store, row);
     if (is_being_undone(state)) {
       options.purpose = Purpose::undo;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <exception>
@@ -68,20 +69,13 @@ std::string event_of_end(const RunReport& report) {
 
 /// Returns the run that is in the way, if the error is about one. `own` is the session's run.
 std::string blocking_run(const Error& error, const std::string& own) {
-  switch (error.code) {
-    case Code::run_locked:
-      return error.detail.contains("run") ? std::string(string_field(error.detail, "run")) : own;
-    case Code::unfinished_run:
-    case Code::lock_held:
-    case Code::once_for_ended:
-    case Code::outcome_unknown:
-    case Code::replay_conflict:
-    case Code::input_needed:
-    case Code::run_suspended:
-      return std::string(string_field(error.detail, "run"));
-    default:
-      return {};
+  constexpr std::array kBlocking{Code::run_locked,     Code::unfinished_run,  Code::lock_held,
+                                 Code::once_for_ended, Code::outcome_unknown, Code::replay_conflict,
+                                 Code::input_needed,   Code::run_suspended,   Code::run_outdated};
+  if (error.code == Code::run_locked && !error.detail.contains("run")) {
+    return own;
   }
+  return std::ranges::count(kBlocking, error.code) > 0 ? string_field(error.detail, "run") : "";
 }
 
 /// Returns the innermost step that has not finished, the latest first; empty if there is none.
@@ -232,7 +226,8 @@ Notification Notifier::refusal(Store* store, const Error& error) const {
   if (store != nullptr && !run.empty()) {
     add_run(notification, *store, run);
   }
-  if (blocker.empty() || notification.next.empty() || error.code == Code::once_for_ended) {
+  if (blocker.empty() || notification.next.empty() || error.code == Code::once_for_ended ||
+      error.code == Code::run_outdated) {
     notification.next = hint_lines(error);
   }
   add_error(notification, error);

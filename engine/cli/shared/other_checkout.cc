@@ -13,6 +13,7 @@
 #include "engine/base/file.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/utf8.h"
+#include "engine/cli/shared/outdated_run.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/lua/edits/tracked_files.h"
 #include "engine/session/context/git_state.h"
@@ -73,14 +74,15 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
       "run {} of {} is unfinished, and belongs to {}, another clone that shares this state "
       "directory",
       row->id, recipe, place_of(project, store, *row).root.string());
-  if (!context.arguments.has("continue")) {
+  if (!context.arguments.has("continue") &&
+      !must_stop("other_clone", command_stop_context(context, options))) {
     context.err.write(plain_text("warning: " + problem + ". This run may repeat its work") + "\n");
     return;
   }
   throw Error(Code::target_changed, problem,
-              fmt::format("to finish it there: {}\nto start a separate run, replace --continue "
-                          "with --fresh",
-                          command_text("resume", {row->id})),
+              fmt::format("to finish it there: {}\nto start a separate run, {} --fresh",
+                          command_text("resume", {row->id}),
+                          context.arguments.has("continue") ? "replace --continue with" : "add"),
               Json{{"run", row->id}});
 }
 

@@ -12,7 +12,7 @@
 namespace runbook {
 
 /// Call it before a new run starts. If only another clone has an unfinished run of the recipe,
-/// warns, or with --continue throws Error(target_changed).
+/// warns, or throws Error(target_changed).
 void check_runs_of_other_clones(Context& context, Store& store, const RunOptions& options);
 
 /// Call it before `command` continues a run in `options.root`. Says so if that is not this project.

@@ -13,16 +13,15 @@
 #include "engine/cli/shared/continued_run.h"
 #include "engine/cli/shared/once_for.h"
 #include "engine/cli/shared/other_checkout.h"
+#include "engine/cli/shared/outdated_run.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/load.h"
-#include "engine/journal/open_call.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/open_conflicts.h"
-#include "engine/journal/stops/unattended.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/expired_questions.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -43,10 +42,12 @@ bool has_other_parameters(const RunReport& report) {
   return report.error && report.error->code == Code::parameters_changed;
 }
 
-/// Returns whether the run can continue, but not with this working directory as it is.
-bool is_in_wrong_directory(const RunReport& report) {
-  return report.error &&
-         (report.error->code == Code::files_differ || report.error->code == Code::sources_differ);
+/// Returns whether the run can continue after an operator's decision, so it must not be cancelled.
+bool awaits_decision(const RunReport& report) {
+  const Code code = report.error ? report.error->code : Code::internal;
+  return report.phase == RunPhase::waiting || code == Code::files_differ ||
+         code == Code::sources_differ || code == Code::command_unconfirmed ||
+         code == Code::target_unconfirmed;
 }
 
 /// Returns whether the run was last driven with --cancel-on-failure.
@@ -84,46 +85,6 @@ std::string failed_question_text(const RunState& state, const RunOptions& option
   return {};
 }
 
-/// Throws Error if a person has to know of the run before it ends.
-void refuse_to_end(const RunState& state, const std::string& run) {
-  if (const auto conflicts = unanswered_conflicts(state); !conflicts.empty()) {
-    throw Error(Code::replay_conflict,
-                fmt::format("run {} needs a decision about step \"{}\": {}", run,
-                            conflicts.front().step, conflicts.front().text),
-                fmt::format("to list the answers, run: {}\nto cancel the run instead: {}",
-                            command_text("status", {run}), command_text("cancel", {run})),
-                Json{{"run", run}});
-  }
-  const RunPhase phase = phase_now(state, false);
-  const auto open = std::ranges::find_if(state.open_calls, [&state](std::uint32_t index) {
-    const CallState& call = state.calls[index];
-    return !call.resource.empty() || !is_unattended_step(state, call.step);
-  });
-  if (open != state.open_calls.end() || phase == RunPhase::unknown) {
-    const std::string what = open == state.open_calls.end() ? std::string("one of its steps")
-                                                            : open_call_text(state.calls[*open]);
-    throw Error(
-        Code::outcome_unknown,
-        fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
-                    what),
-        fmt::format("to see the details, run: {}\nto check the outcome and continue, run: {}\nto "
-                    "handle unknown outcomes automatically in later runs, set the step option "
-                    "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)",
-                    command_text("status", {run}), continue_command(state, run)),
-        Json{{"run", run}});
-  }
-  if (const auto waits = suspended_waits(state); !waits.empty() && phase != RunPhase::failed) {
-    throw Error(Code::run_suspended,
-                fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
-                "to check again, run: " + continue_command(state, run), Json{{"run", run}});
-  }
-  if (phase == RunPhase::waiting) {
-    throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),
-                fmt::format("to see the pending question, run: {}", command_text("status", {run})),
-                Json{{"run", run}});
-  }
-}
-
 }  // namespace
 
 void RunStart::report_crash() {
@@ -152,13 +113,14 @@ std::optional<int> RunStart::use_existing_run() {
       }
       continue;
     }
+    RunOptions options = options_of(*row);
+    check_still_current(*row, state, options);
     const OutputFormat format = output_format(context_.arguments, true);
     if (format != OutputFormat::json && format != OutputFormat::quiet) {
       context_.err.write(fmt::format("Resuming run {} of {} for {}.\n", run_with_starter(*row),
                                      row->recipe, one_line(row->once_for)));
     }
     context_.err.write(repeated_by_reruns(state, options_.rerun));
-    RunOptions options = options_of(*row);
     report_withheld(context_, withhold_denied_answers(state, options));
     prepare_to_continue(store_, context_.clock, options, find_other_commit(store_, state, options),
                         context_.arguments.has("continue"));
@@ -246,6 +208,13 @@ std::optional<int> RunStart::finish(const RunRow& row) {
   if (is_cancelled(state) || (ends_by_failure(state) && has_failed)) {
     return cancel(row, "it was interrupted");
   }
+  if (options_.cancel_on_failure && has_failed && state.phase == RunPhase::failed &&
+      other_commit_error(context_, store_, state, options_of(row))) {
+    return cancel(row, "it failed (--cancel-on-failure)");
+  }
+  if (failed_question_text(state, options_).empty()) {  // otherwise no step can act
+    check_still_current(row, state, options_of(row));
+  }
   if (!options_.once_for.empty()) {
     context_.err.write(fmt::format("Run {}{} is unfinished. Finishing it first.\n", row.id,
                                    row.once_for.empty() ? "" : " for " + one_line(row.once_for)));
@@ -314,7 +283,7 @@ std::optional<int> RunStart::finish_earlier(const RunRow& row) {
         "{}\nor give up:   {}\n",
         row.id, command_text("resume", {row.id}, "--retry-failed"),
         command_text("cancel", {row.id})));
-  } else if (is_in_wrong_directory(report) || report.phase == RunPhase::waiting) {
+  } else if (awaits_decision(report)) {
     context_.err.write(context_.state_option.put_into(fmt::format(
         "The new run was not started, because run {} is unfinished.\nTo give it up:  {}\n", row.id,
         command_text("cancel", {row.id}))));
@@ -334,10 +303,22 @@ std::optional<int> RunStart::finish_earlier(const RunRow& row) {
   return report.exit;
 }
 
+/// Throws Error(run_outdated) if only an operator may continue the run.
+void RunStart::check_still_current(const RunRow& row, const RunState& state,
+                                   const RunOptions& options) {
+  if (const std::optional<Error> error = other_commit_error(context_, store_, state, options)) {
+    throw Error(*error);
+  }
+  check_newer_run(context_, store_, row, options);
+}
+
 /// Returns the options of a session that goes on with this run. Throws Error(parameters_changed) if
 /// the run belongs to another profile.
 RunOptions RunStart::options_of(const RunRow& row) {
   RunOptions options = options_;
+  if (!options.retry_failed) {
+    options.consented_sessions = 0;
+  }
   go_on_with(options, project_, store_, row);
   notifier_.choose_profile_for(store_, options);
   return options;

@@ -44,6 +44,7 @@ class RunStart {
   std::optional<int> finish(const RunRow& row);
   std::optional<int> finish_requested(const RunRow& row, const RunState& state);
   std::optional<int> finish_earlier(const RunRow& row);
+  void check_still_current(const RunRow& row, const RunState& state, const RunOptions& options);
   RunOptions options_of(const RunRow& row);
   bool has_lost_race(const RunReport& report);
   std::optional<RunRow> run_to_end(const RunReport& report);

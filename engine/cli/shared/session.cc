@@ -179,6 +179,9 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
   options.directory = std::filesystem::current_path();
   options.is_attended = arguments.has(kFromWebArgument);
   options.follows_answer = arguments.has(kAfterAnswerArgument);
+  if (options.follows_answer) {
+    options.consented_sessions = 0;
+  }
   read_option_table(arguments, options);
   for (const std::string& file : arguments.all("params-file")) {
     const std::filesystem::path here = std::filesystem::current_path();

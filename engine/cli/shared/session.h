@@ -27,7 +27,8 @@ std::vector<CommandParameter> with_dry_run_parameters(std::vector<CommandParamet
 /// A parameter of commands that go on with a run: resume, cancel and undo.
 inline constexpr CommandParameter kMayChangeParameter{
     "--may-change", "NAME",
-    "allow this parameter or secret to differ from its original value, such as after a rotation",
+    "allow this parameter, secret or environment variable to differ from its original value, such "
+    "as after a rotation",
     CommandParameter::Count::many};
 /// A parameter of every command that continues or changes a run that uses mocks.
 inline constexpr CommandParameter kMocksParameter{

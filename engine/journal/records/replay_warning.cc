@@ -11,7 +11,7 @@
 namespace runbook {
 
 std::string ReplayWarning::line() const {
-  if (kind == kRollbackKind) {
+  if (kind == kRollbackKind || step.empty()) {
     return text;
   }
   if (call.empty()) {  // a module's own warning, which is not about a conflict

@@ -4,6 +4,7 @@
 
 #include "engine/base/file.h"
 #include "engine/base/path.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -39,6 +40,9 @@ std::vector<OpenConflict> unanswered_conflicts(const RunState& state) {
   std::vector<OpenConflict> conflicts = conflicts_in_error(Error::from_json(state.error));
   std::erase_if(conflicts, [&state](const OpenConflict& conflict) {
     const StepState* step = state.find_step(conflict.step);
+    if (stop_row(conflict.kind).is_about_finished_work) {
+      return step == nullptr || step->state == State::pending || state.cancel.has_value();
+    }
     return step == nullptr ||
            (step->state != State::interrupted && step->state != State::unknown) ||
            (state.cancel && !is_under(conflict.step, "finally"));

@@ -80,12 +80,34 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .advice = "Choose reuse if those calls only reported the failure. After a rollback, cancel "
                "the run, or start over from the first step that was rolled back.",
      .prevention = "end a rollback with fail { 'rolled back', final = true }. If the calls only "
-                   "report the failure, set on_replay = 'reuse' or 'repeat'"},
+                   "report the failure, write on_fail({ reverts = false }, fn), or set on_replay = "
+                   "'reuse' or 'repeat'"},
     {.kind = "module_rollback",
      .without_edition = When::always,
      .condition = "The run has rolled back its own deployment with a module's function. JSON "
                   "reports this as `rollback`",
      .answers = "`--rerun`, `rewind`"},
+    {.kind = "failed_command",
+     .code = Code::command_unconfirmed,
+     .condition = "A failed non-idempotent command would run again without consent, or although "
+                  "its step's probe reports that it is done",
+     .answers = "`resume`, `--repeat`, `mark call-done`, `mark not-done`"},
+    {.kind = "other_commit",
+     .code = Code::run_outdated,
+     .without_edition = When::never,
+     .condition = "`run --continue` or `--once-for` would resume the run of another Git commit",
+     .answers = "`--accept-changes`"},
+    {.kind = "newer_run",
+     .code = Code::run_outdated,
+     .without_edition = When::at_terminal,
+     .condition = "A later run of the recipe has succeeded",
+     .answers = "`--accept-changes`"},
+    {.kind = "other_clone",
+     .code = Code::target_changed,
+     .without_edition = When::never,
+     .condition = "Another clone with this state directory has an unfinished run of the recipe. "
+                  "`run --continue` always stops for this",
+     .answers = "`resume RUN`, `--fresh`"},
     {.kind = "changed_variable",
      .code = Code::target_unconfirmed,
      .without_edition = When::at_terminal,

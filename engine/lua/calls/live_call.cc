@@ -177,6 +177,14 @@ void LiveCall::announce(const std::string& message) {
   session_.warn(message);
 }
 
+void LiveCall::warn(const std::string& kind, const std::string& text) {
+  if (scope_ == nullptr || !scope_->in_step() || session_.settings.replay_only) {
+    Call::warn(kind, text);
+  } else {
+    session_.record_warning(scope_->attempt->path, kind, text);
+  }
+}
+
 void LiveCall::waits(const std::string& why, Timestamp until) {
   if (scope_ != nullptr) {
     session_.show_wait(*scope_, why, until);

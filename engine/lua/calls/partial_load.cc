@@ -3,6 +3,7 @@
 #include <string>
 
 #include "engine/journal/next_session.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/step/replay/attempt_replay.h"
 
 namespace runbook::lua {
@@ -15,9 +16,7 @@ void check_partial_load(Session& session, const Scope& scope, const CallSpec& sp
   }
   const RunState& state = session.state();
   const CallState* failed = partly_done_call(state, *state.find_step(scope.attempt->path));
-  if (failed == nullptr || failed->attempt == scope.attempt->number ||
-      !failed->arguments.contains("stdin_file") ||
-      dump_json(failed->arguments).find("--single-transaction") != std::string::npos) {
+  if (failed == nullptr || failed->attempt == scope.attempt->number || !is_partial_load(*failed)) {
     return;
   }
   const ReplayConflict conflict{

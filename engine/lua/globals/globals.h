@@ -56,13 +56,14 @@ struct RecipeCall {
   const ChildRecipe* caller = nullptr;  ///< null: the run's own recipe
 };
 
-/// A `finally` or `on_fail` function of a called recipe.
+/// A `finally` or `on_fail` function. The path is empty for the run's own recipe.
 struct ChildEnding {
   std::string path;        ///< of the recipe's group
   std::size_t number = 0;  ///< within that recipe, from 1
   std::size_t after = 0;   ///< how many `finally` functions the run's own recipe had registered
   Sequence order = 0;      ///< when it was first registered
   Ref function;
+  bool may_revert = true;  ///< false for an `on_fail` function that only reports the failure
 };
 
 /// What the host's functions share in one session. Loop thread only. The recipe runner owns it, and
@@ -86,6 +87,7 @@ struct Globals {
     /// True in runs that version 0.1.0 began: each() goes through lists alone, up to the first
     /// hole.
     bool has_old_lists = false;
+    int edition = 1;  ///< Host::edition
     /// Runs a called recipe to its end, and returns its outputs in stored form.
     std::function<Task<Json>(Scope& scope, RecipeCall call)> run_recipe;
     /// Like `lock`, for a called recipe.
@@ -127,8 +129,8 @@ struct Globals {
   Session& session;
   Hooks hooks;
   // What the recipe has registered so far, in order.
-  std::vector<Ref> finally, on_fail;
-  std::vector<ChildEnding> child_finally, child_on_fail;
+  std::vector<Ref> finally;
+  std::vector<ChildEnding> on_fail, child_finally, child_on_fail;
   std::vector<Target> targets;
 
   /// The called recipe whose code is calling a HostFunction; null for the run's own recipe. Read it

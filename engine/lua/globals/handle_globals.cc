@@ -101,6 +101,14 @@ int host_run_purpose(Globals& globals, lua_State* L) {
   });
 }
 
+// edition(): Host::edition
+int host_edition(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    lua_pushinteger(state, globals.hooks.edition);
+    return 1;
+  });
+}
+
 // record_warning(kind, text): does nothing where the code may only read.
 int host_record_warning(Globals& globals, lua_State* L) {
   const char* kind = luaL_checkstring(L, 1);
@@ -130,13 +138,10 @@ int host_pause(Globals& globals, lua_State* L) {
 }  // namespace
 
 std::vector<HostFunction> handle_functions() {
-  return {{"handle_number", host_handle_number},
-          {"tool_variables", host_tool_variables},
-          {"tool_file", host_tool_file},
-          {"report_setting", host_report_setting},
-          {"run_purpose", host_run_purpose},
-          {"record_warning", host_record_warning},
-          {"pause", host_pause}};
+  return {{"handle_number", host_handle_number},   {"tool_variables", host_tool_variables},
+          {"tool_file", host_tool_file},           {"report_setting", host_report_setting},
+          {"run_purpose", host_run_purpose},       {"edition", host_edition},
+          {"record_warning", host_record_warning}, {"pause", host_pause}};
 }
 
 }  // namespace runbook::lua

@@ -10,6 +10,7 @@
 #include "engine/lua/globals/child_globals.h"
 #include "engine/lua/globals/misspelled_options.h"
 #include "engine/lua/globals/note_options.h"
+#include "engine/lua/globals/on_fail.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/state.h"
@@ -338,20 +339,6 @@ int global_at_end(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
 }
 
-int global_at_failure(Globals& globals, lua_State* L) {
-  require_function(L, 1, "on_fail");
-  if (globals.caller != nullptr) {
-    add_child_on_fail(globals, globals.ref(L, 1));
-    return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
-  }
-  if (globals.scheduler.scope().in_step()) {
-    refuse(Code::wrong_place,
-           "on_fail must be called at the top level of the recipe, not inside a step");
-  }
-  globals.on_fail.push_back(globals.ref(L, 1));
-  return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
-}
-
 // situation(): what the function that the engine called is called for.
 int global_situation(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&globals](lua_State* state) {
@@ -387,7 +374,7 @@ std::vector<HostFunction> run_functions() {
       {"recipe", global_recipe},  {"target", global_target},      {"setup", global_setup},
       {"output", global_output},  {"attach", global_attach},      {"note", global_note},
       {"log", global_log},        {"fail", global_fail},          {"skip", global_skip},
-      {"finally", global_at_end}, {"on_fail", global_at_failure}, {"situation", global_situation},
+      {"finally", global_at_end}, {"on_fail", global_on_fail},    {"situation", global_situation},
       {"run_id", global_run_id},  {"step_path", global_step_path}};
 }
 

@@ -10,6 +10,7 @@
 
 #include "engine/journal/records/kinds.h"
 #include "engine/session/context/git_state.h"
+#include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/variables.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/prepared_run.h"
@@ -135,6 +136,11 @@ std::vector<ContextDifference> establish_context(PreparedRun& run, const RunOpti
     previous->options.reset();
   }
   std::vector<ContextDifference> differences = context_differences(*previous, run.session_context);
+  // Any difference keeps an approval from continuing the run.
+  compare_kubeconfig_targets(
+      run.parts,
+      !options.follows_answer || must_stop("changed_variable", run.parts.session.settings.stops),
+      differences);
   if (const auto change = commit_change_in_session(state)) {
     differences.push_back(*change);
   }

@@ -95,6 +95,10 @@ std::string mask_credentials(std::string_view text) {
   return masked + mask_query_fields(text);
 }
 
+bool is_system_variable(std::string_view name) {
+  return std::ranges::count(kSystemVariables, name) > 0;
+}
+
 SessionContext::Values system_variables(
     const std::filesystem::path& root,
     const std::function<bool(const std::string& name, std::string_view value)>& is_secret) {

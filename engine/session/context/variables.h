@@ -13,6 +13,8 @@ namespace runbook {
 /// Masks the credentials in a URL or a connection string.
 std::string mask_credentials(std::string_view text);
 
+bool is_system_variable(std::string_view name);
+
 /// Returns those that are set, with credentials masked and paths in `root` made relative.
 SessionContext::Values system_variables(
     const std::filesystem::path& root,

@@ -173,7 +173,7 @@ void RollbackWatch::update_failed_run() {
   }
   std::vector<Rollback> found = module_rollbacks(session_.state(), "", *run_failure_);
   if (found.empty()) {
-    found = possible_rollback("", *run_failure_, changes_.since(*run_failure_));
+    found = possible_rollback("", *run_failure_, changes_.since(*run_failure_, alerts_));
   }
   for (Rollback& rollback : found) {
     rollback.failure = *run_failure_;

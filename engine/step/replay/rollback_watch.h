@@ -24,6 +24,8 @@ class RollbackWatch {
   void note_failed_attempt(const Attempt& attempt, const replay::Trace& trace);
   /// Notes the error that has escaped the recipe, before `on_fail` runs.
   void note_failed_run(const Error& error);
+  /// Notes an `on_fail` step that the recipe has declared to revert nothing.
+  void note_alert(const std::string& step) { alerts_.push_back(step); }
   /// Records a rollback by the steps since that error, if there was one.
   void update_failed_run();
 
@@ -45,6 +47,7 @@ class RollbackWatch {
   Session& session_;
   StepChanges changes_;
   std::vector<Rollback> undecided_;
+  std::vector<std::string> alerts_;
   std::optional<Sequence> run_failure_;
   bool was_rethrown_ = false;  ///< the recipe caught the run's error before it escaped
 };

@@ -103,10 +103,14 @@ std::optional<Rollback> StepChanges::latest_before(Sequence failure,
                   .restart = restart};
 }
 
-std::vector<std::string> StepChanges::since(Sequence failure) const {
+std::vector<std::string> StepChanges::since(Sequence failure,
+                                            const std::vector<std::string>& ignored) const {
   std::vector<std::string> names;
   for (const StepState& step : state_.steps) {
-    if (step.started <= failure) {
+    const auto contains_step = [&step](const std::string& path) {
+      return is_under(step.path, path);
+    };
+    if (step.started <= failure || std::ranges::any_of(ignored, contains_step)) {
       continue;
     }
     const std::vector<const CallState*> calls = state_.calls_of(step);

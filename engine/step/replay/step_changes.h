@@ -27,8 +27,9 @@ class StepChanges {
   /// Returns the last changes before the failure that a resume would not repeat, as a rollback
   /// without `effects`. Ignores the other items of the loops around `failed`.
   std::optional<Rollback> latest_before(Sequence failure, const std::string& failed) const;
-  /// Names the side effects of the steps that have started since the failure.
-  std::vector<std::string> since(Sequence failure) const;
+  /// Names the side effects of the steps that have started since the failure, except those in
+  /// `ignored`.
+  std::vector<std::string> since(Sequence failure, const std::vector<std::string>& ignored) const;
 
  private:
   struct SkippedChange {

@@ -8,6 +8,7 @@
 #include "engine/base/id.h"
 #include "engine/base/path.h"
 #include "engine/io/passing_clock.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/journal/undo_order.h"
 #include "engine/step/replay/rules/values.h"
 #include "engine/step/step_events.h"
@@ -188,7 +189,7 @@ const CallState* once_call_of(const RunState& state, const std::string& step,
   for (; index != owner->calls.end() && begun(*index) <= call.end.sequence; ++index) {
     const CallState& once = state.calls[*index];
     if (!once.forgotten && (found == nullptr || found->end == CallState::End::failed)) {
-      found = &once;
+      found = &as_marked(state, once);
     }
   }
   return found;

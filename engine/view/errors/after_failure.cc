@@ -247,6 +247,22 @@ std::vector<NextStep> steps_if_failed_again(const RunState& state, const std::st
   return steps;
 }
 
+/// Returns the answers for a failed command that was not repeated.
+std::vector<NextStep> steps_for_unconfirmed(const RunState& state, const std::string& run,
+                                            const StepState& failed) {
+  const bool looks_done = Error::from_json(state.error).detail.value("looks_done", false);
+  std::vector<NextStep> steps{
+      {continue_command(state, run, looks_done ? "--repeat " + shell_word(failed.path) : ""),
+       "if it is safe to repeat: runs the failed command again from its start"},
+      {command_text("mark", {run, failed.path, "call-done"}, kReason),
+       "if its work is done: a resume continues after the command"},
+      {command_text("cancel", {run}), "ends the run without repeating anything"}};
+  if (looks_done) {
+    std::swap(steps[0], steps[1]);
+  }
+  return steps;
+}
+
 void append_new_commands(std::vector<NextStep>& steps, const std::vector<NextStep>& more) {
   for (const NextStep& step : more) {
     if (std::ranges::find(steps, step.command, &NextStep::command) == steps.end()) {
@@ -319,6 +335,9 @@ std::vector<NextStep> steps_for_failed(const StepState& step, const std::string&
 
 std::vector<NextStep> steps_after_failure(const RunState& state, const std::string& run) {
   const StepState* failed = failed_step(state);
+  if (failed != nullptr && Error::from_json(state.error).detail.contains("looks_done")) {
+    return steps_for_unconfirmed(state, run, *failed);
+  }
   const bool is_of_recipe =
       !undo_has_begun(state) && (failed == nullptr || !is_ending(failed->path));
   if (is_of_recipe) {

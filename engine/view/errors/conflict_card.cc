@@ -8,6 +8,7 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/journal/stops/conflict_answers.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/view/errors/after_failure.h"
 #include "engine/view/titled_text.h"
 
@@ -52,10 +53,13 @@ std::vector<NextStep> answer_commands(const RunState& state, const std::string& 
 std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
                           const Style& style) {
   Card card(style, facts.state_option);
-  card.head(facts.error.code, Color::wait,
-            facts.error.code == Code::outcome_unknown
-                ? "a call differs from the one that the step has already made"
-                : "");
+  const char* title = "";
+  if (facts.error.code == Code::outcome_unknown) {
+    title = "a call differs from the one that the step has already made";
+  } else if (stop_row(conflicts.front().kind).is_about_finished_work) {
+    title = "finished work is no longer current";
+  }
+  card.head(facts.error.code, Color::wait, title);
   for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
     card.exact("step", facts.titles.shown(conflict.step));
     card.block("why", titled_message(facts.titles, conflict.shown_text()));

@@ -7,6 +7,7 @@
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -202,7 +203,11 @@ Html question_review(const RunView& run, const StepState& step, const Question& 
 
 Html open_calls_html(const RunView& run, const StepState& step) {
   Html calls;
-  for (const CallState* call : run.state.open_calls_of(step.path)) {
+  std::vector<const CallState*> uncertain = run.state.open_calls_of(step.path);
+  if (const CallState* failed = failed_command(run.state, step)) {
+    uncertain.push_back(failed);
+  }
+  for (const CallState* call : uncertain) {
     calls +=
         html("<pre>{}\n{}</pre>", {run.text.line(titled_message(run.titles, open_call_text(*call))),
                                    run.text.value(call->arguments, 1000)});

@@ -1,0 +1,25 @@
+#pragma once
+// Checks, before a session starts, whether a commit or a later run has superseded a run.
+
+#include <optional>
+
+#include "engine/cli/shared/command.h"
+#include "engine/journal/run_state.h"
+#include "engine/journal/stops/stop_table.h"
+#include "engine/session/run_options.h"
+#include "engine/store/store.h"
+
+namespace runbook {
+
+/// Returns the context of the session that the command would start. Reads the recipe's header.
+StopContext command_stop_context(const Context& context, const RunOptions& options);
+
+/// Reports a later run of the recipe that has succeeded, and asks at a terminal. Throws
+/// Error(run_outdated) if the run must not continue.
+void check_newer_run(Context& context, Store& store, const RunRow& row, const RunOptions& options);
+
+/// For an automatic start: returns the error to stop with if the checkout is at another commit.
+std::optional<Error> other_commit_error(const Context& context, Store& store, const RunState& state,
+                                        const RunOptions& options);
+
+}  // namespace runbook

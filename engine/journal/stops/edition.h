@@ -1,0 +1,21 @@
+#pragma once
+// The editions that a session records in its options. A missing option means edition 1.
+
+#include "engine/journal/run_state.h"
+
+namespace runbook {
+
+inline constexpr int kLatestEdition = 2;
+
+/// The edition of the main recipe in that session. It decides which checks stop the session.
+inline constexpr const char* kSessionEdition = "edition";
+/// The edition of the run's first session. It selects the defaults of modules for the whole run.
+inline constexpr const char* kDefaultsEdition = "defaults_edition";
+
+/// Returns one of those options of the latest session.
+inline int recorded_edition(const RunState& state, const char* option = kSessionEdition) {
+  const Json& options = state.session.options;
+  return options.is_object() ? options.value(option, 1) : 1;
+}
+
+}  // namespace runbook

@@ -1,0 +1,100 @@
+#include "engine/journal/stops/failed_command.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/base/path.h"
+
+namespace runbook {
+namespace {
+
+constexpr const char* kMarkedCall = "marked_call";  // in the intent of the copy
+
+bool has_failed_after_start(const CallState& call) {
+  if (call.end != CallState::End::failed) {
+    return false;
+  }
+  const Json detail = Error::from_json(call.error).detail;
+  return detail.contains("exit") && !detail.contains("not_done");
+}
+
+/// A module may have replaced the message and the code, but it passes the detail on.
+bool is_cause_of(const CallState& call, const Error& error) {
+  if (!has_failed_after_start(call) || !error.detail.contains("exit") ||
+      error.detail.contains("reads")) {
+    return false;
+  }
+  const Json detail = Error::from_json(call.error).detail;
+  const auto agrees = [&](const char* field) {
+    return !detail.contains(field) || !error.detail.contains(field) ||
+           detail.at(field) == error.detail.at(field);
+  };
+  return agrees("exit") && agrees("command");
+}
+
+const CallState* cause_of_failure(const StepState& step,
+                                  const std::vector<const CallState*>& calls) {
+  const Error error = Error::from_json(step.value.empty() ? Json() : step.value.parse());
+  if (error.code == Code::outcome_unknown && calls.back()->end == CallState::End::failed) {
+    return calls.back();  // on_unknown = 'fail'
+  }
+  const auto cause = std::find_if(calls.rbegin(), calls.rend(), [&error](const CallState* call) {
+    return is_cause_of(*call, error);
+  });
+  return cause == calls.rend() ? nullptr : *cause;
+}
+
+bool has_continued_after(const RunState& state, const CallState& call) {
+  return std::ranges::any_of(state.steps, [&call](const StepState& nested) {
+    return nested.started > call.begun && is_under(nested.path, call.step);
+  });
+}
+
+}  // namespace
+
+const CallState* failed_command(const RunState& state, const StepState& step) {
+  std::vector<const CallState*> calls = state.calls_of(step);
+  std::erase_if(calls, [&step](const CallState* call) { return call->begun < step.started; });
+  // A waiting step was about to be retried.
+  if (calls.empty() || has_result(step.state) || step.state == State::waiting) {
+    return nullptr;
+  }
+  if (step.state == State::failed) {
+    return cause_of_failure(step, calls);
+  }
+  const CallState& last = *calls.back();
+  return has_failed_after_start(last) && !has_continued_after(state, last) ? &last : nullptr;
+}
+
+bool is_partial_load(const CallState& failed) {
+  return failed.arguments.contains("stdin_file") &&
+         dump_json(failed.arguments).find("--single-transaction") == std::string::npos;
+}
+
+event::CallBegun copy_for_mark(const CallState& failed) {
+  Json intent = failed.intents.back().is_object() ? failed.intents.back() : Json::object();
+  intent[kMarkedCall] = failed.begun;
+  return {.primitive = failed.primitive,
+          .fingerprint = failed.fingerprint,
+          .occurrence = failed.occurrence,
+          .arguments = failed.arguments,
+          .intent = std::move(intent)};
+}
+
+const CallState& as_marked(const RunState& state, const CallState& call) {
+  const StepState* step = state.find_step(call.step);
+  if (call.end != CallState::End::failed || step == nullptr) {
+    return call;
+  }
+  for (const CallState* copy : state.calls_of(*step)) {
+    const Json& intent = copy->intents.front();
+    if (intent.contains(kMarkedCall) && intent.at(kMarkedCall) == call.begun) {
+      return *copy;
+    }
+  }
+  return call;
+}
+
+}  // namespace runbook

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "engine/lua/globals/globals.h"
+
+namespace runbook::lua {
+
+/// on_fail([options,] function)
+int global_on_fail(Globals& globals, lua_State* L);
+
+}  // namespace runbook::lua

@@ -1,0 +1,20 @@
+#pragma once
+// Compares KUBECONFIG by the server and namespace that it selects. Each CI job may write the same
+// configuration to another path, or another configuration to the same path.
+
+#include <vector>
+
+#include "engine/session/context/differences.h"
+#include "engine/session/engine_parts.h"
+
+namespace runbook {
+
+/// Records the present selection, if it differs from the recorded one.
+void record_kubeconfig_target(EngineParts& parts);
+
+/// Replaces a difference between the paths with that between the selections, if both are known.
+/// A change behind the same path is added only with `adds_difference`.
+void compare_kubeconfig_targets(const EngineParts& parts, bool adds_difference,
+                                std::vector<ContextDifference>& differences);
+
+}  // namespace runbook

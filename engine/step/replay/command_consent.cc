@@ -1,0 +1,101 @@
+#include "engine/step/replay/command_consent.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <vector>
+
+#include "engine/base/path.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/stops/failed_command.h"
+#include "engine/step/local_evidence.h"
+#include "engine/step/probes.h"
+
+namespace runbook {
+namespace {
+
+constexpr const char* kFailedCommand = "failed_command";
+
+/// A probe that can lead only to a warning neither delays the run nor uses up a test's mocks.
+Task<Outcome::Kind> probe_failed_step(Session& session, const Scope& outer, const CallState& call,
+                                      const StepSpec& spec) {
+  const bool can_stop = must_stop(kFailedCommand, session.settings.stops);
+  if (!spec.options.probe || (!can_stop && session.settings.has_mocks)) {
+    co_return Outcome::Kind::cannot_tell;
+  }
+  const auto limit =
+      can_stop ? spec.options.timeout.value_or(kSettleLimit) : std::chrono::milliseconds(0);
+  Outcome outcome = co_await ask_step_probe(session, call.step, spec, limit, outer.cancel);
+  outcome.evidence = outcome.evidence.value_or(spec.options.evidence);
+  co_return unless_unproven(session, call, outcome).kind;
+}
+
+Task<bool> has_created_nothing(Session& session, const Scope& outer, const CallState& call) {
+  if (!call.arguments.contains("creates")) {
+    co_return false;
+  }
+  const std::optional<Outcome> outcome = co_await session.probe_call(call, outer.cancel);
+  co_return outcome.has_value() &&
+      unless_unproven(session, call, *outcome).kind == Outcome::Kind::not_done;
+}
+
+/// That question is asked even of an operator who resumes, so it replaces this one.
+bool asks_about_partial_load(const Session& session, const Scope& outer, const CallState& call,
+                             const StepOptions& options) {
+  const OnReplay policy =
+      options.on_replay == OnReplay::unset ? outer.on_replay : options.on_replay;
+  return is_partial_load(call) &&
+         must_stop("partial_load", session.settings.stops, {.on_replay = policy});
+}
+
+Task<void> report_failed_command(Session& session, const Scope& outer, const CallState& call,
+                                 bool looks_done) {
+  const char* evidence =
+      looks_done ? "the step's probe reports that it is done" : "it may be partly done";
+  if (!must_stop(kFailedCommand, session.settings.stops)) {
+    session.record_warning(
+        call.step, kFailedCommand,
+        fmt::format("the failed {} is repeated, although {}", call.primitive, evidence));
+    co_return;
+  }
+  Error error(Code::command_unconfirmed,
+              fmt::format("the failed {} in {} was not repeated, because {}", call.primitive,
+                          call.step, evidence),
+              "check how far the command got, and then choose one of the next commands",
+              Json{{"looks_done", looks_done}});
+  error.path = call.step;
+  const SessionStop refusal(RunPhase::failed, error);
+  std::vector<std::string> lines;
+  lines.push_back(fmt::format("{} failed in {}, but {}. Run it again?", call_command(call),
+                              call.step, evidence));
+  co_await session.confirm(outer, refusal, lines);
+}
+
+}  // namespace
+
+Task<void> require_command_consent(Session& session, const Scope& outer, const StepState& step,
+                                   const StepSpec& spec) {
+  const CallState* call = failed_command(session.state(), step);
+  const auto contains_step = [&step](const std::string& name) { return is_under(step.path, name); };
+  if (call == nullptr || session.dry_run != nullptr || spec.options.idempotent ||
+      spec.options.reads || std::ranges::any_of(session.settings.repeat, contains_step)) {
+    co_return;
+  }
+  const Outcome::Kind probed = co_await probe_failed_step(session, outer, *call, spec);
+  if (probed == Outcome::Kind::done) {
+    co_return co_await report_failed_command(session, outer, *call, true);
+  }
+  if (probed == Outcome::Kind::not_done || step.session <= session.settings.consented_sessions ||
+      spec.options.on_unknown == OnUnknown::rerun ||
+      asks_about_partial_load(session, outer, *call, spec.options)) {
+    co_return;
+  }
+  const bool is_absent = co_await has_created_nothing(session, outer, *call);
+  if (!is_absent) {
+    co_await report_failed_command(session, outer, *call, false);
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,75 @@
+#include "engine/step/replay/finished_work.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "engine/base/path.h"
+#include "engine/step/replay/replay_conflicts.h"
+
+namespace runbook {
+namespace {
+
+/// A flag for an open question about the step's new attempt answers only that question.
+bool is_kept_by_flag(const SessionSettings& settings, const std::string& step) {
+  return std::ranges::any_of(settings.reuse, [&](const std::string& name) {
+    const auto question = std::ranges::find(settings.open_questions, name, &OpenConflict::step);
+    return is_under(step, name) && (question == settings.open_questions.end() ||
+                                    stop_row(question->kind).is_about_finished_work);
+  });
+}
+
+/// Returns false if the finding needs an operator's decision.
+bool resolve_finding(Session& session, const OutdatedWork& finding) {
+  const SessionSettings& settings = session.settings;
+  const ReplayConflict& conflict = finding.conflict;
+  const bool is_waived = !must_stop(conflict.kind, {.edition = stop_row(conflict.kind).edition},
+                                    {.on_replay = finding.on_replay});
+  if (is_waived || is_kept_by_flag(settings, conflict.step)) {
+    session.notice("keeping " + conflict.step + ", although " + conflict.text);
+    finding.accept();
+    return true;
+  }
+  const bool is_open = std::ranges::find(settings.open_questions, conflict.kind,
+                                         &OpenConflict::kind) != settings.open_questions.end();
+  if (must_stop(conflict.kind, settings.stops,
+                {.on_replay = finding.on_replay, .is_open_question = is_open})) {
+    return false;
+  }
+  session.record_warning(conflict.step, conflict.kind, conflict.text);
+  return true;
+}
+
+}  // namespace
+
+void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings) {
+  std::vector<ReplayConflict>& questions = session.open_conflicts;
+  std::map<std::string, std::size_t> positions;
+  for (OutdatedWork& finding : findings) {
+    if (resolve_finding(session, finding)) {
+      continue;
+    }
+    const auto [position, is_first] =
+        positions.try_emplace(finding.conflict.step, questions.size());
+    if (is_first) {
+      questions.push_back(std::move(finding.conflict));
+    } else {  // one answer covers both
+      questions[position->second].text += "; " + finding.conflict.text;
+      questions[position->second].headline.clear();
+    }
+  }
+  for (const OpenConflict& answered : session.settings.open_questions) {
+    if (stop_row(answered.kind).is_about_finished_work) {  // it answers nothing in a new attempt
+      std::erase(session.settings.reuse, answered.step);
+    }
+  }
+  if (!positions.empty()) {
+    const ReplayConflict& first = questions.front();
+    Error error(Code::replay_conflict, first.text, {}, conflict_fields_json(first));
+    error.path = first.step;
+    throw SessionStop(RunPhase::unknown, error);
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,22 @@
+#pragma once
+// Resolves the findings that finished work is no longer current, before a resume acts.
+
+#include <functional>
+#include <vector>
+
+#include "engine/step/session.h"
+
+namespace runbook {
+
+struct OutdatedWork {
+  ReplayConflict conflict;  ///< its step did the work, and its row is_about_finished_work
+  OnReplay on_replay = OnReplay::unset;  ///< of that step
+  /// Records that the work is kept, so that later sessions do not report the same finding.
+  std::function<void()> accept{};
+};
+
+/// Accepts the findings that --reuse or `on_replay` answers. Warns of the others, or throws
+/// SessionStop with one question for each of their steps.
+void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings);
+
+}  // namespace runbook
