@@ -106,3 +106,19 @@ export function errorsReference() {
 export function exitCodes() {
   return [...output('man').matchAll(/^\.B ([\d/]+)$/gm)].flatMap((match) => match[1].split('/'));
 }
+
+/** The rows of `runbook explain stops`. */
+export function stopTable() {
+  return output('explain', 'stops').trim().split('\n\n').slice(1).map((entry) => {
+    const [head, ...fields] = entry.split('\n');
+    const [, kind, code, exit] = /^(\w+): (RB\d+), exit code (\d+)$/.exec(head);
+    const [condition, answers, withoutEdition, onReplay] = fields.map((field) => field.slice(field.indexOf(': ') + 2));
+    return { kind, code, exit: Number(exit), condition, answers, withoutEdition, onReplay };
+  });
+}
+
+export function stopsReference() {
+  const rows = stopTable().map(({ kind, code, exit, condition, answers, withoutEdition, onReplay }) =>
+    [`\`${kind}\``, condition, answers, `[${code}](../engine/base/errors/${code}.md), ${exit}`, withoutEdition, onReplay]);
+  return table(['Kind', 'Condition', 'Answers', 'Error, exit code', 'Without an edition', '`on_replay`'], rows);
+}

@@ -35,7 +35,7 @@ test('a job that finishes the run of another commit warns in its last lines, the
   assert.ok(output.trimEnd().split('\n').at(-1).startsWith(`warning: ${warning}`), output);
   assert.ok(output.includes(`::warning title=runbook::${warning}`), output);
   for (const file of ['summary', 'message']) assert.ok(repo.outside.read(file).includes(warning), file);
-  const [{ kind, commit, requested_commit }] = JSON.parse((await job.runbook('status', '-o', 'json')).stdout).warnings;
+  const { kind, commit, requested_commit } = JSON.parse((await job.runbook('status', '-o', 'json')).stdout).warnings.at(-1);
   assert.deepEqual([kind, commit, requested_commit], ['other_commit', first, second]);
   assert.deepEqual(repo.effects(), ['v1']);
 

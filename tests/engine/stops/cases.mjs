@@ -1,0 +1,50 @@
+// The rows of the table of stops, their test cases, and the project in which those run.
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+
+import { Project, runbook } from '../../support/project.mjs';
+
+const directory = new URL('rows/', import.meta.url);
+const files = await Promise.all(readdirSync(directory).map((name) => import(new URL(name, directory))));
+export const cases = Object.assign({}, ...files.map((file) => file.default));
+
+// `verify()` fails until the file `online` exists.
+const PRELUDE = `local fs, process = require 'fs', require 'process'
+local function effect(name) process.sh('echo ' .. name .. ' >>"$HOME/effects"') end
+local function verify() process.sh { 'test -e "$HOME/online"', reads = true } end`;
+
+export class StopProject extends Project {
+  /** The runbook that `exits()` and `runbook()` start. */
+  program = runbook;
+
+  constructor(t, header = 'recipe { edition = 2 }') {
+    super(t);
+    this.header = header;
+  }
+
+  runbook(...args) {
+    return this.start(this.program, ...args).ended;
+  }
+
+  recipe(steps) {
+    this.write('r.lua', `${this.header}\n${PRELUDE}\n${steps}\n`);
+  }
+
+  /** Runs these steps until they fail, and repairs the cause. Returns the arguments of a resume. */
+  async fails(steps, ...flags) {
+    this.recipe(steps);
+    await this.exits(1, 'run', 'r.lua', ...flags);
+    this.write('online', '');
+    return ['resume'];
+  }
+
+  commit(paths = 'r.lua') {
+    return this.sh(`git init -q; git add ${paths}; git -c user.name=a -c user.email=a@b commit -q --allow-empty -m change`);
+  }
+
+  async json(...args) {
+    const { code, stdout, output } = await this.runbook(...args, '--output', 'json');
+    assert.equal(code, 0, output);
+    return JSON.parse(stdout);
+  }
+}

@@ -1,0 +1,36 @@
+// Without an edition, an unattended run ends as it does with the last release, also if that release has started it.
+// Needs `sh tests/real/setup.sh released`.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { runbook } from '../../support/paths.mjs';
+import { releasedProgram } from '../../support/released.mjs';
+import { cases, StopProject } from './cases.mjs';
+
+async function ending(t, prepare, header, [starter, finisher]) {
+  const project = new StopProject(t, header);
+  project.program = starter;
+  const args = await prepare(project, true);
+  project.program = finisher;
+  const { code } = await project.runbook(...args);
+  return { code, effects: project.lines('effects'), states: (await project.json('runs')).map(({ state }) => state) };
+}
+
+for (const [kind, { prepare }] of Object.entries(cases)) {
+  for (const header of ['recipe {}', "recipe { on_replay = 'ask' }"]) {
+    test(`${kind} with ${header}`, async (t) => {
+      const expected = await ending(t, prepare, header, [releasedProgram, releasedProgram]);
+      assert.deepEqual(await ending(t, prepare, header, [releasedProgram, runbook]), expected);
+      assert.deepEqual(await ending(t, prepare, header, [runbook, runbook]), expected);
+    });
+  }
+}
+
+test('the last release continues after a failed command that was marked as done', async (t) => {
+  const project = new StopProject(t, '');
+  await cases.failed_command.prepare(project, true);
+  await project.exits(0, 'mark', '@last', 'pay', 'call-done', '--reason', 'checked');
+  project.program = releasedProgram;
+  await project.exits(0, 'resume');
+  assert.deepEqual(project.lines('effects'), ['paid', 'receipt']);
+});

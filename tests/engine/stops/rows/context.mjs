@@ -1,0 +1,71 @@
+// The stops for another target, commit or run.
+import assert from 'node:assert/strict';
+
+import { KUBECONFIG } from '../../../support/project.mjs';
+
+const STEPS = "step('build', function() effect 'build' end)\nstep('deploy', function() verify() effect 'deploy' end)";
+const helm = (options) => `step('s', function() require('helm').run { 'test', 'web', context = 'test', ${options} } end)`;
+
+export default {
+  changed_variable: {
+    async prepare(project, isHarmful) {
+      const args = await project.fails(STEPS);
+      project.env[isHarmful ? 'PGDATABASE' : 'PGCONNECT_TIMEOUT'] = '5';
+      return args;
+    },
+    answers: [/--may-change PGDATABASE/],
+  },
+  ignored_setting: {
+    prepare(project, isHarmful) {
+      project.install('helm', 'case "$*" in *version*) echo v3.19.0 ;; *) echo helm >>effects ;; esac');
+      project.install('kubectl', `echo '${KUBECONFIG}'`);
+      project.env.HELM_NAMESPACE = 'shop';
+      project.recipe(helm(isHarmful ? '' : "namespace = 'shop'"));
+      return ['run', 'r.lua'];
+    },
+    correct: (project) => project.recipe(helm("namespace = 'shop'")),
+    answers: [/^resume RUN$/m],
+  },
+  other_commit: {
+    async prepare(project, isHarmful) {
+      project.recipe(STEPS);
+      await project.commit();
+      await project.fails(STEPS);
+      await project.commit();
+      return isHarmful ? ['run', 'r.lua', '--continue'] : ['resume'];
+    },
+    answers: [/--accept-changes/],
+  },
+  newer_run: {
+    async prepare(project, isHarmful) {
+      await project.fails(STEPS);
+      const { run } = await project.json('status');
+      project.write('other.lua', project.read('r.lua'));
+      await project.exits(0, 'run', isHarmful ? 'r.lua' : 'other.lua', '--fresh');
+      return ['resume', run];
+    },
+    answers: [/--accept-changes/],
+  },
+  other_clone: {
+    async prepare(project, isHarmful) {
+      project.env.RUNBOOK_STATE = project.path('store/shared');
+      project.recipe(STEPS);
+      await project.commit();
+      if (!isHarmful) project.write('online', '');
+      await project.sh(`mkdir store; git clone -q . first; cd first; '${project.program}' run r.lua || touch ../online`);
+      return ['run', 'r.lua'];
+    },
+    answers: [/^resume .*RUN/m],
+    otherAnswer: (project) => project.exits(0, 'run', 'r.lua', '--fresh'),
+  },
+  mistyped_limit: {
+    prepare(project, isHarmful) {
+      project.recipe("each('restart', { 'frontend', 'database' }, { limit = true }, effect)");
+      return ['run', 'r.lua', '--limit', isHarmful ? '!databse' : '!retired'];
+    },
+    async otherAnswer(project) {
+      await project.exits(0, 'resume', '--limit', '!database');
+      assert.deepEqual(project.lines('effects'), ['frontend']);
+    },
+  },
+};

@@ -1,0 +1,95 @@
+// In edition 2, every row of the table of stops has the same outcome at a terminal, in a pipe and in CI.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+
+import { stopTable } from '../../docs/declared.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { cases, StopProject } from './cases.mjs';
+
+const RUN_ID = /\b[0-9a-z]{4}-[a-z]+-[a-z]+\b/;
+
+/** Leaves any question unanswered. */
+async function atTerminal(project, args) {
+  const terminal = new TerminalRun(project, args);
+  const shows = (pattern) => waitUntil(() => pattern.exec(terminal.screen), { describe: () => terminal.screen.trimEnd() });
+  const [, prompt] = await shows(/(your choice:|\[y\/N\]:)|^exit \d+\./m);
+  if (prompt) terminal.press(terminal.screen.includes('[x]') ? 'x' : 'n', 'Enter');
+  const [, code] = await shows(/^exit (\d+)\./m);
+  return { code: Number(code), output: terminal.screen };
+}
+
+const MODES = {
+  terminal: atTerminal,
+  pipe: (project, args) => project.runbook(...args),
+  CI: (project, args) => project.start('env', 'CI=true', project.program, ...args).ended,
+};
+
+/** Returns the complete commands after `Next:`, or else after `hint:`, without the program's name. */
+function printedAnswers(output) {
+  const advice = output.slice(output.lastIndexOf(output.includes('Next:') ? 'Next:' : 'hint:'));
+  const commands = advice.match(/(?<=runbook )(resume|mark|rewind|cancel) [^#\n]*/g) ?? [];
+  return commands.map((command) => command.trim()).filter((command) => !command.includes('PATTERN'));
+}
+
+async function stop(t, row, mode) {
+  const project = new StopProject(t);
+  const args = await cases[row.kind].prepare(project, true);
+  const effects = project.read('effects');
+  const { code, output } = await MODES[mode](project, args);
+  assert.equal(code, row.exit, `${mode}:\n${output}`);
+  assert.ok(output.includes(row.code), output);
+  assert.equal(project.read('effects'), effects, output);
+  return { project, answers: printedAnswers(output) };
+}
+
+async function outcomeOf({ project, answers }) {
+  const runs = await project.json('runs');
+  return { states: runs.map(({ state }) => state), answers: answers.map((answer) => answer.replace(RUN_ID, 'RUN')) };
+}
+
+async function follow(project, answer) {
+  const [command] = answer.split(' ');
+  const [run] = RUN_ID.exec(answer);
+  const needsYes = command === 'rewind' && !answer.includes('--yes');
+  await project.sh(`'${project.program}' ${answer}${needsYes ? ' --yes' : ''}`);
+  if (command === 'mark' || command === 'rewind') await project.exits(0, 'resume', run);
+  assert.equal((await project.json('status', run)).state, command === 'cancel' ? 'cancelled' : 'ok', answer);
+}
+
+const rows = stopTable();
+
+test('every row has a case', () => {
+  assert.deepEqual(Object.keys(cases).sort(), rows.map(({ kind }) => kind).sort());
+});
+
+describe('edition 2', { concurrency: 2 }, () => {
+  for (const row of rows.filter(({ kind }) => cases[kind])) {
+    const { prepare, answers: expected = [], otherAnswer } = cases[row.kind];
+
+    test(`${row.kind} stops in every mode, and each answer finishes the run`, async (t) => {
+      const stops = [];
+      for (const mode of Object.keys(MODES)) stops.push(await stop(t, row, mode));
+      const [first, ...others] = await Promise.all(stops.map(outcomeOf));
+      for (const other of others) assert.deepEqual(other, first);
+      for (const pattern of expected) assert.match(first.answers.join('\n'), pattern);
+      assert.ok(expected.length > 0 || otherAnswer, 'the case has no answer');
+
+      const nextStop = () => stops.shift() ?? stop(t, row, 'pipe');
+      for (const index of first.answers.keys()) {
+        const { project, answers } = await nextStop();
+        await cases[row.kind].correct?.(project);
+        await follow(project, answers[index]);
+      }
+      if (otherAnswer) await otherAnswer((await nextStop()).project);
+    });
+
+    test(`${row.kind} has a harmless neighbour that does not stop`, async (t) => {
+      for (const [mode, execute] of Object.entries(MODES)) {
+        const project = new StopProject(t);
+        const { code, output } = await execute(project, await prepare(project, false));
+        assert.equal(code, 0, `${mode}:\n${output}`);
+      }
+    });
+  }
+});
