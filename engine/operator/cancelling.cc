@@ -101,4 +101,14 @@ Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_
   }
 }
 
+void report_skipped_handlers(const PreparedRun& run) {
+  const std::size_t count = run.globals.on_fail.size() + run.globals.child_on_fail.size();
+  if (count > 0) {
+    run.parts.session.notice(
+        fmt::format("a cancel skips the {} of {}; do any such cleanup yourself",
+                    count == 1 ? "on_fail handler" : fmt::format("{} on_fail handlers", count),
+                    run.parts.journal.state().created.recipe));
+  }
+}
+
 }  // namespace runbook

@@ -38,4 +38,7 @@ std::optional<Error> last_recipe_error(const RunState& state);
 /// has started, or if the run itself stopped there with `last_error` and started no step after it.
 Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_error);
 
+/// Says that the `on_fail` handlers do not run. REQUIRES: replay_for_cancel() has registered them.
+void report_skipped_handlers(const PreparedRun& run);
+
 }  // namespace runbook

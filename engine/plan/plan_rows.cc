@@ -13,6 +13,8 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kMostSqlLines = 10;
+constexpr std::size_t kLongestStaleError = 160;
+constexpr std::string_view kStalePreview = "its preview fails without";
 
 bool is_plan_detail(const PlanItem& item) {
   using Type = PlanItem::Type;
@@ -81,11 +83,21 @@ bool is_copy_to_new_directory(const PlanItem& item) {
              std::string::npos;
 }
 
-void adjust_file_row(const PlanItem& item, bool is_verbose, PlanRow& row) {
-  if (item.primitive == "fs.remove" && row.label == "unchanged" && !item.is_certain) {
+/// A preview that cannot see an earlier change is no evidence, whether it fails or finds nothing to
+/// do.
+void adjust_stale_preview(const PlanItem& item, bool is_verbose, PlanRow& row) {
+  if (row.note.starts_with(kStalePreview)) {
     row.label = "run";
-    row.note = "the path does not exist now, but an earlier step may create it";
-  } else if (!is_verbose && is_copy_to_new_directory(item)) {
+    row.note = "depends on earlier steps; " +
+               (is_verbose ? row.note : one_line(row.note, kLongestStaleError));
+  } else if (row.label == "unchanged" && !item.is_certain) {
+    row.label = "run";
+    row.note = "depends on earlier steps; without them, there is nothing to do";
+  }
+}
+
+void adjust_file_row(const PlanItem& item, bool is_verbose, PlanRow& row) {
+  if (!is_verbose && is_copy_to_new_directory(item)) {
     row.note = "new directory; --verbose shows its files";
     row.diff.clear();
   }
@@ -130,9 +142,10 @@ PlanRow row_of_entry(const PlanEntry& entry, bool is_in_wait, bool is_verbose) {
       if (!is_verbose) {
         shorten_row_content(entry, row);
       }
+      adjust_stale_preview(item, is_verbose, row);
       adjust_file_row(item, is_verbose, row);
       add_input_to_row(entry, is_verbose, row);
-      if (!item.is_certain && (is_verbose || row.label == "unchanged")) {
+      if (!item.is_certain && is_verbose) {
         row.text = "(assumed) " + row.text;
       }
       if (!is_verbose && is_unpredicted_call(item)) {

@@ -18,6 +18,7 @@
 #include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
 #include "engine/step/replay/finished_work.h"
+#include "engine/step/rotated_results.h"
 #include "engine/store/run_cursor.h"
 
 namespace runbook {
@@ -242,6 +243,15 @@ std::vector<std::string> kept_approval_warnings(const RunState& state, const std
     warnings.push_back(fmt::format("{} approved gates in total do not ask again", count));
   }
   return warnings;
+}
+
+void warn_of_rotated_parameters(const PreparedRun& run) {
+  const Json& present = run.inputs.fingerprints;
+  for (const auto& first : run.parts.journal.state().created.secrets.items()) {
+    if (present.contains(first.key()) && present.at(first.key()) != first.value()) {
+      warn_of_rotated_results(run.parts.session, first.key());
+    }
+  }
 }
 
 }  // namespace runbook

@@ -33,4 +33,7 @@ Task<void> look_before_done(PreparedRun& run);
 /// ended and no call is open. Throws SessionStop if the run must not end ok.
 Task<void> run_final_checks(PreparedRun& run);
 
+/// Names the kept results that contain a secret parameter whose value has changed.
+void warn_of_rotated_parameters(const PreparedRun& run);
+
 }  // namespace runbook

@@ -155,6 +155,7 @@ Task<void> RunningSession::drive_recipe() {
   for (const std::string& warning : kept_approval_warnings(parts_.journal.state(), parts_.run_id)) {
     parts_.session.warn(warning);
   }
+  warn_of_rotated_parameters(*run_);
   if (run_->opened.resumed) {
     co_await inbox_->take_messages();  // what was said when nobody drove the run any more
   }
@@ -215,13 +216,18 @@ Task<std::vector<std::string>> RunningSession::replace_others() {
 // --- to cancel and to undo a run ----------------------------------------------------------------
 
 Task<void> RunningSession::cancel_run() {
-  const std::optional<Error> last_error = last_recipe_error(parts_.journal.state());
+  const RunState& state = parts_.journal.state();
+  const bool has_run_on_fail = state.phase == RunPhase::failed;
+  const std::optional<Error> last_error = last_recipe_error(state);
   begin();
   listen();
   record_cancel(parts_, options_.reason);
   co_await parts_.journal.durable();
   co_await wait_for_dead_session();
   co_await replay_for_cancel(*run_, last_error);
+  if (!has_run_on_fail) {
+    report_skipped_handlers(*run_);
+  }
   if (!options_.force) {
     co_await wait_for_open_calls(parts_.session);
   }

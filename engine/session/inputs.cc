@@ -159,6 +159,18 @@ RunOptions with_recorded_options(RunOptions options, const event::RunCreated& cr
   return options;
 }
 
+/// Returns the values that a new run needs besides this command's -p and -P. The others are null.
+Json restart_values(Json recorded, const Inputs& inputs) {
+  for (const auto& entry : recorded.items()) {
+    if (is_typed_source(string_field(inputs.sources, entry.key().c_str()))) {
+      entry.value() = nullptr;
+    } else if (inputs.values.contains(entry.key())) {
+      entry.value() = inputs.values.at(entry.key());
+    }
+  }
+  return recorded;
+}
+
 /// Only a person can tell a key that was rotated from one that is mistyped or of another account.
 [[noreturn]] void refuse_changed(const std::set<std::string>& secrets, const RunOptions& options) {
   std::string flags;
@@ -173,7 +185,8 @@ RunOptions with_recorded_options(RunOptions options, const event::RunCreated& cr
               fmt::format("{} {} changed since the run was started", fmt::join(secrets, ", "),
                           secrets.size() == 1 ? "has" : "have"),
               fmt::format("if it was rotated:  {}\notherwise:          restore the original value "
-                          "and repeat the command\nor cancel the run:  {}",
+                          "and repeat the command\nor cancel the run:  {}\nif it differs in every "
+                          "session, declare it with may_change = true",
                           command_text(command, {options.run}, flags),
                           command_text("cancel", {options.run}, cancels ? "--force" : flags)),
               Json{{"secrets", secrets}});
@@ -274,7 +287,8 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
               command_text("resume", {options.run}), shell_word(name),
               command_text("rewind", {options.run}, "--to STEP"),
               command_text("cancel", {options.run}),
-              start_command(with_recorded_options(options, created), header.parameters, values)));
+              start_command(with_recorded_options(options, created), header.parameters,
+                            restart_values(values, inputs))));
     }
   }
   for (const Parameter& parameter : header.parameters) {

@@ -20,6 +20,7 @@
 #include "engine/session/loop_options.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/repeated_command.h"
+#include "engine/session/run_parameters.h"
 #include "engine/session/run_search.h"
 #include "engine/session/start_command.h"
 #include "engine/session/store_secrets.h"
@@ -139,14 +140,39 @@ bool is_admitted_by_lock(const RunContext& context, const RunOptions& options) {
   return header && (header->has_lock || !header->lock.value_or("").empty());
 }
 
+/// Returns null if the parameters are not valid. Reads no profile, whose sources may run commands.
+Json parameters_of_new_run(const RunContext& context, const RunOptions& options) {
+  if (options.profile != nullptr) {
+    return nullptr;
+  }
+  try {
+    OpenedRun run = opened(context, new_run_id(),
+                           read_recipe_file(options.root, options.recipe, context.modules));
+    return run.file.header ? first_inputs(*run.file.header, options, *run.vault).values : Json();
+  } catch (const Error&) {
+    return nullptr;
+  }
+}
+
 /// Returns the error for a start beside an unfinished run of the recipe. It offers --fresh only
-/// where that run's lock would not block the new run anyway.
+/// where that run's lock would not block the new run anyway, and first if their locks differ.
 Error refusal_of_start(const RunContext& context, const RunOptions& options, const Rival& rival) {
   const std::vector<Parameter> declared = declared_parameters(context.modules, options);
-  if (may_need_lock(context, options, rival.run.lock)) {
-    return rival.refusal_with_lock(start_command(options, declared));
+  const bool is_locked = may_need_lock(context, options, rival.run.lock);
+  Error error = is_locked ? rival.refusal_with_lock(start_command(options, declared))
+                          : rival.refusal(fresh_start_command(options, declared));
+  if (error.code != Code::unfinished_run) {
+    return error;
   }
-  return rival.refusal(fresh_start_command(options, declared));
+  if (!is_locked && !rival.run.lock.empty() && rival.payments.empty()) {
+    error.hint =
+        fmt::format("it has another lock, so start beside it: {}\nor look at it first: {}",
+                    fresh_start_command(options, declared), command_text("status", {rival.run.id}));
+  }
+  const std::string distinct =
+      distinct_parameters(context.store, rival.run.id, parameters_of_new_run(context, options));
+  error.message += distinct.empty() ? "" : "; that run has " + distinct;
+  return error;
 }
 
 bool has_events(Store& store, const std::string& run) {

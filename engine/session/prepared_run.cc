@@ -12,6 +12,7 @@
 #include "engine/session/loop_options.h"
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
+#include "engine/step/rotated_results.h"
 
 namespace runbook {
 namespace {
@@ -161,6 +162,11 @@ bool PreparedRun::allow_corrections(Error& error) {
       names, [&](const std::string& name) { return was_used(state, parts.vault, name); });
   if (are_unused) {
     options_.may_change.insert(options_.may_change.end(), names.begin(), names.end());
+  }
+  for (const std::string& name : names) {
+    if (const std::string text = rotated_results_text(parts.session, name); !text.empty()) {
+      error.hint += "\n" + text;
+    }
   }
   return are_unused;
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <utility>
@@ -111,7 +112,8 @@ struct AttemptRunner {
   void interrupt(const Error& error) const;
   Task<AttemptEnd> run_once();
   [[noreturn]] void fail(Error error) const;
-  AttemptEnd end_by(std::exception_ptr thrown, bool timed_out) const;
+  AttemptEnd end_by(const Attempt& attempt, std::exception_ptr thrown, bool timed_out) const;
+  RawJson skip(const Attempt& attempt, const std::string& reason) const;
   void end_in_dry_run(AttemptEnd& ended) const;
   void end_cut_off(CancelReason reason) const;
   bool is_tried_again(const Error& error, bool nothing_done) const;
@@ -189,7 +191,7 @@ Task<AttemptEnd> AttemptRunner::run_once() {
   if (is_ended_by_hand(session.state(), path)) {
     ended.value = recorded_end(session, *session.state().find_step(path), spec);
   } else if (thrown) {
-    ended = end_by(thrown, deadline && deadline->passed());
+    ended = end_by(attempt, thrown, deadline && deadline->passed());
   } else {
     for (const Sequence call : dropped_calls(session.state(), path, attempt.claimed)) {
       session.journal.append(records::kDroppedCall.event(true, std::to_string(call)), path, number);
@@ -217,17 +219,31 @@ void AttemptRunner::end_in_dry_run(AttemptEnd& ended) const {
   dry_run.end_step(path, ended.error.has_value());
 }
 
-AttemptEnd AttemptRunner::end_by(std::exception_ptr thrown, bool timed_out) const {
+// "Pay unless the balance suffices" skips in its second attempt, because the first one has paid.
+RawJson AttemptRunner::skip(const Attempt& attempt, const std::string& reason) const {
+  const auto is_earlier_work = [&attempt](const CallState* call) {
+    return call->end == CallState::End::ok && !attempt.claimed.contains(call->begun);
+  };
+  const RunState& state = session.state();
+  if (std::ranges::any_of(state.calls_of(*state.find_step(path)), is_earlier_work)) {
+    session.notice(fmt::format("{}: an earlier attempt has done the work ({})", path, reason));
+    return record_result(session, path, number, nullptr);
+  }
+  RawJson none("null");
+  session.journal.append(event::StepSkipped{.reason = reason, .actor = {}, .value = none}, path,
+                         number);
+  return none;
+}
+
+AttemptEnd AttemptRunner::end_by(const Attempt& attempt, std::exception_ptr thrown,
+                                 bool timed_out) const {
   AttemptEnd ended;
   try {
     std::rethrow_exception(std::move(thrown));
   } catch (const Error& error) {
     ended.error = error;
   } catch (const Skipped& skipped) {
-    ended.value = RawJson("null");
-    session.journal.append(
-        event::StepSkipped{.reason = skipped.reason, .actor = {}, .value = *ended.value}, path,
-        number);
+    ended.value = skip(attempt, skipped.reason);
     return ended;
   } catch (const CutShort& cut) {
     ended.error = cut.error;

@@ -299,12 +299,14 @@ int tested_main(const std::vector<std::string>& arguments, const ModuleList& mod
   Link link(arguments.at(0));
   link.say({{"pid", ::getpid()}});
   const Json told = link.hear();
-  PassingClock clock(told.at("at").get<Timestamp>() +
-                     parse_duration(told.value("later", "0s")).count());
-  LinkedAnswers answers(link, clock, told);
   const std::unique_ptr<Store> store =
       open_store(told.at("state").get<std::string>(), OpenMode::create);
   RunOptions options = options_of(told, *store);
+  // A killed session has not reported the time that passed after its last call.
+  const Timestamp last_event = store->find_run(options.run).value_or(RunRow()).updated;
+  PassingClock clock(std::max(told.at("at").get<Timestamp>(), last_event) +
+                     parse_duration(told.value("later", "0s")).count());
+  LinkedAnswers answers(link, clock, told);
   options.call_answers = &answers;
   if (told.value("plan", false)) {
     link.say(planned_ending({clock, *store, modules, options}));

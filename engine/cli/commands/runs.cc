@@ -18,6 +18,7 @@
 #include "engine/cluster/schedule_history.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/waits/suspended_waits.h"
+#include "engine/session/run_parameters.h"
 #include "engine/session/run_search.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/run_cursor.h"
@@ -29,6 +30,9 @@
 namespace runbook {
 
 namespace {
+
+/// Each costs a query, so only the newest unfinished runs show their parameters.
+constexpr int kRunsWithParameters = 20;
 
 /// A run and the pid of who drives it, 0 if nobody does.
 struct RunEntry {
@@ -205,9 +209,14 @@ int runs(Context& context) {
     return 0;
   }
   bool has_runs = false;
+  int described = 0;
   visit_wanted_runs(context, *store, project, [&](const RunEntry& listed) {
     has_runs = true;
     std::string line = run_line(listed.row, listed.driver, context.clock.now(), "");
+    if (is_unfinished(listed.row) && ++described <= kRunsWithParameters) {
+      const std::string parameters = distinct_parameters(*store, listed.row.id);
+      line.insert(line.size() - 1, parameters.empty() ? "" : "  " + parameters);
+    }
     if (const std::string remark = remark_on(context.arguments, project, *store, listed);
         !remark.empty()) {
       line.insert(line.size() - 1, fmt::format("  ({})", remark));

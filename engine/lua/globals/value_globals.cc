@@ -21,6 +21,7 @@
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/step/recorded_values.h"
+#include "engine/step/rotated_results.h"
 
 namespace runbook::lua {
 namespace {
@@ -203,8 +204,11 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
   const std::string placeholder = session.vault.add(name, value);
   const std::string print = session.vault.fingerprint(value);
   const bool is_same = first == print;
-  if (is_recorded && !is_same && !globals.hooks.may_change(name)) {
-    return std::nullopt;
+  if (is_recorded && !is_same) {
+    warn_of_rotated_results(session, name);
+    if (!globals.hooks.may_change(name)) {
+      return std::nullopt;
+    }
   }
   record_rotation(session, name, print);
   if (declaration != nullptr) {

@@ -32,6 +32,7 @@ runbook_command_test("cli: debug log" node ${CMAKE_CURRENT_SOURCE_DIR}/debug_log
 runbook_command_test("cli: operator mistakes" node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
 runbook_command_test("cli: project state" node ${CMAKE_CURRENT_SOURCE_DIR}/project_state_test.mjs)
 runbook_extended_test("cli: portable_paths" node ${CMAKE_CURRENT_SOURCE_DIR}/portable_paths_test.mjs)
+runbook_command_test("cli: corrections" node ${CMAKE_CURRENT_SOURCE_DIR}/corrections_test.mjs)
 runbook_command_test("cli: plan" node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
 
 foreach(suite called_recipes conflict_answers context continue ci_job left_files moved_items new_recipe next_session nights notifications once_for profiles
