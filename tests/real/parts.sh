@@ -63,7 +63,7 @@ prove_hosted_endpoints() { node tests/modules/eth/campaign/hosted/campaign_test.
 prove_cast() { offline node --test tests/modules/eth/cast_test.mjs; }
 prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_cluster_files() { offline node --test tests/engine/cluster/project_files_test.mjs; }
-prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs; }
+prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs tests/engine/cluster/consent_test.mjs; }
 prove_submissions() { offline node --test tests/engine/cluster/submissions_test.mjs; }
 prove_continuations() { offline node --test tests/engine/cluster/continuation_test.mjs; }
 prove_ci_jobs() { offline node --test tests/engine/cluster/ci_test.mjs; }

@@ -49,7 +49,7 @@ function judgeRollback({ sessions, ending }, { startsOver }) {
 }
 
 function judge(shape, trial, reference, plan) {
-  const { onReplay } = plan;
+  const { onReplay, edition } = plan;
   const { sessions, ending } = trial;
   const isWarned = sessions.some(hasWarned);
   if (trial.isEndless) return 'FAILED: the suggested commands loop';
@@ -59,11 +59,11 @@ function judge(shape, trial, reference, plan) {
   // Once an operator has answered --reuse, a result that cannot be reused is a question in any recipe.
   const first = sessions.find(({ args, error }) => args.includes('--reuse') || error?.code === 'RB1227');
   if (!onReplay && first && !first.args.includes('--reuse')) return 'FAILED: a question in an unattended run';
-  if (sessions.some(({ conflict }) => conflict === 'rollback')) return 'FAILED: a question about a rollback in an unattended run';
+  if (!edition && sessions.some(({ conflict }) => conflict === 'rollback')) return 'FAILED: a question about a rollback without an edition';
   if (isDeepStrictEqual(ending, reference.ending)) return 'same ending';
   if (plan.takesFirst && shape !== 'random' && ending.code !== 0) return 'cancelled, as suggested';
   if (shape === 'alert') return 'FAILED: an alert changed the ending';
-  if (shape === 'rollback') return judgeRollback(trial, plan);
+  if (shape === 'rollback' && !edition) return judgeRollback(trial, plan);
   if (isWarned) return 'different, with a warning';
   if (ending.code !== 0) return 'FAILED: dead end';
   return hasHiddenChangedRead(trial) ? 'different, within the limits' : 'FAILED: silent difference';
@@ -96,18 +96,20 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
   const failed = [];
   const count = (name, amount = 1) => (totals[name] = (totals[name] ?? 0) + amount);
 
-  async function runCase(number, generated, reference) {
+  async function runCase(number, generated, reference, edition) {
     const { shape, steps } = generated;
     const random = new Random(seed, 'case', number);
-    const plan = { onReplay: number % 2 === 0 ? 'ask' : undefined, ...generatePlan(random, generated, reference.reached) };
+    const onReplay = edition || number % 2 === 0 ? 'ask' : undefined;
+    const plan = { edition, onReplay, rollsBack: shape === 'rollback', ...generatePlan(random, generated, reference.reached) };
     // A `fail` that no call has caused looks like the effect of a reused result, for which the advice is conditional.
     const hasCauses = plan.faults.every(({ at }) => !at.startsWith('point'));
     plan.takesFirst = random.below(3) === 0 && hasCauses && !plan.startsOver;
     const isShared = random.below(100) < POSTGRES_PERCENT;
-    const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}`);
+    const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}-${edition ?? 1}`);
     const verdict = judge(shape, trial, reference, plan);
 
-    count(`${shape}, on_replay ${plan.onReplay ?? 'not set'}: ${verdict}`);
+    const policy = edition ? `edition ${edition}` : `on_replay ${onReplay ?? 'not set'}`;
+    count(`${shape}, ${policy}: ${verdict}`);
     count(`cases on ${isShared ? 'PostgreSQL' : 'SQLite'}`);
     count('cases that take the first suggestion', Number(plan.takesFirst));
     count('cases with retry', Number(plan.retry !== 'none'));
@@ -133,7 +135,9 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
       const { steps } = generated;
       const reference = await runInNewProject(steps, { faults: [], isReference: true });
       assert.equal(reference.ending.code, 0, `the uninterrupted run failed:\n${steps}\n${reference.sessions[0].report}`);
-      for (const number of numbers.filter((other) => recipeOf(other) === recipe)) await runCase(number, generated, reference);
+      for (const number of numbers.filter((other) => recipeOf(other) === recipe)) {
+        for (const edition of [undefined, 2]) await runCase(number, generated, reference, edition);
+      }
     }
   }
 

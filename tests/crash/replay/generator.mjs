@@ -126,8 +126,9 @@ export function generateRecipe(shapes, ...seed) {
 }
 
 /** The whole recipe. The reference run passes its gates without stopping. */
-export function recipeText(steps, { onReplay, retry = 'none', isReference = false }) {
-  const first = isReference ? 'local function gate() end' : header(onReplay);
+export function recipeText(steps, { onReplay, edition, retry = 'none', isReference = false }) {
+  const declaration = edition ? `recipe { edition = ${edition} }` : header(onReplay);
+  const first = isReference ? 'local function gate() end' : declaration;
   return `${first}\n${PRELUDE}\nlocal v, results, options = 'v', {}, { ${RETRY_OPTIONS[retry]} }\n${steps}\n${ENDING}\n`;
 }
 

@@ -29,9 +29,9 @@ function takeInjected(project, pending, { events }) {
   });
 }
 
-/** Follows the first suggestion, whatever it is. Returns the flags of the next resume, or null after `cancel`. */
-async function takeFirstSuggestion(project, { report }) {
-  const [command, run, ...flags] = suggestions(report)[0].trim().split(' ');
+/** Follows the first suggestion that matches. Returns the flags of the next resume, or null after `cancel`. */
+async function takeFirstSuggestion(project, { report }, pattern = /./) {
+  const [command, run, ...flags] = suggestions(report).find((line) => pattern.test(line)).trim().split(' ');
   if (command === 'resume') return flags;
   await project.exits(0, command, run, ...flags, ...(command === 'rewind' ? ['--yes'] : []));
   return command === 'cancel' ? null : [];
@@ -39,6 +39,8 @@ async function takeFirstSuggestion(project, { report }) {
 
 /** The operator's reaction to a session's end: the flags of the next resume, or null if nothing can help. */
 async function react(project, plan, ended, wasInjected) {
+  // Only the operator knows whether the reaction to a failure was a rollback.
+  if (ended.conflict === 'rollback') return takeFirstSuggestion(project, ended, plan.rollsBack ? /^rewind|--rerun/ : /--reuse/);
   if (plan.takesFirst && (ended.conflict || [1, 12].includes(ended.code))) return takeFirstSuggestion(project, ended);
   if (ended.conflict) {
     const answer = plan.failsCheck ? /runbook resume \S+ ([^#\n]*--(?:repeat|new) \S+)/ : /runbook resume \S+ ([^#\n]*--reuse \S+)/;
