@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { manualPages, read } from './pages.mjs';
 
-const GENERATED = ['docs/commands.md', 'docs/exit-codes.md', 'docs/language.md', 'docs/modules.md'];
+const GENERATED = ['docs/commands.md', 'docs/exit-codes.md', 'docs/language.md', 'docs/modules.md', 'docs/stops.md'];
 
 function assertAtMost(limit, paths, advice) {
   const words = paths.reduce((sum, path) => sum + read(path).match(/\S+/g).length, 0);
@@ -18,6 +18,10 @@ test('the path from installation to a resumed recipe has at most 3,000 words', (
 test('the written pages of the manual have at most 55,000 words', () => {
   const written = manualPages().filter((path) => !GENERATED.includes(path));
   assertAtMost(55_000, written, 'remove repetition, and link to the reference');
+});
+
+test('the rules of resuming have at most 1,200 words', () => {
+  assertAtMost(1200, ['docs/resume-rules.md'], 'move details to the page of their error');
 });
 
 test('engine/DESIGN.md has at most 6,000 words', () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { commands, commandsReference, errorsReference, exitCodes, modulesReference } from './declared.mjs';
+import { commands, commandsReference, errorsReference, exitCodes, modulesReference, stopsReference } from './declared.mjs';
 import { languageReference } from './language.mjs';
 import { markdownFiles, parse, read, updating, write } from './pages.mjs';
 
@@ -12,6 +12,7 @@ const GENERATED = {
   'docs/language.md': languageReference,
   'docs/modules.md': modulesReference,
   'docs/exit-codes.md': errorsReference,
+  'docs/stops.md': stopsReference,
 };
 
 for (const [path, generate] of Object.entries(GENERATED)) {
@@ -19,7 +20,7 @@ for (const [path, generate] of Object.entries(GENERATED)) {
     const [introduction, current] = read(path).split(MARKER);
     assert.notEqual(current, undefined, `${path} has lost its marker`);
     const expected = generate();
-    assert.ok(expected.split('\n').length > 30, 'the declarations were not parsed');
+    assert.ok(expected.split('\n').length > 15, 'the declarations were not parsed');
     if (updating) write(path, introduction + MARKER + expected);
     else assert.ok(current === expected, `${path} is stale: run UPDATE_DOCS=1 node tests/docs/reference_test.mjs`);
   });

@@ -21,6 +21,7 @@ const PASSWORD = 'only-ci-knows-this';
 
 // The file NAME.fails makes a step fail, and NAME.hangs holds it.
 const RECIPE = `local process = require 'process'
+recipe { edition = 2 }
 local function system(name, script)
   return step(name, function()
     local checks = 'at=$SYSTEM/' .. name .. '; touch $at.started; while [ -e $at.hangs ]; do sleep 0.1; done; [ ! -e $at.fails ] && '
@@ -218,10 +219,40 @@ for (const [name, review] of [['rejected or unanswered', () => false], ['cancell
   });
 }
 
+test('a rejection runs on_fail once', async (t) => {
+  const shop = new Shop(t);
+  const handler = "on_fail(function() require('process').sh 'echo canary >>$SYSTEM/removed' end)\n";
+  await shop.push({ review: () => false }, { 'deploy.lua': RECIPE.replace('local image', `${handler}$&`) });
+  await shop.expectStates('cancelled');
+  assert.deepEqual(shop.system.lines('removed'), ['canary']);
+});
+
+test('a rejection starts no later step, even if the recipe catches it', async (t) => {
+  const shop = new Shop(t);
+  await shop.push({ review: () => false }, { 'deploy.lua': RECIPE.replace('gate(', 'pcall(gate, ') });
+  await shop.expectStates('cancelled');
+  assert.ok(!shop.system.exists('migrate.started'));
+});
+
+test('an approved release whose resume is rejected is not cancelled', async (t) => {
+  const shop = new Shop(t);
+  const recipe = RECIPE.replace('edition = 2', "$&, params = { token = param.secret { file = '" + shop.system.path('token') + "' } }")
+    .replace('recipe {', 'local p = $&').replace('local image', "step('log in', function() process.run { 'true', stdin = p.token } end)\n$&");
+  shop.system.write('token', 'first-job');
+  const review = () => {
+    shop.system.write('token', 'second-job');
+    return true;
+  };
+  const run = await shop.push({ review }, { 'deploy.lua': recipe });
+  assert.match(run.jobs.release.log, /may_change = true/);
+  await shop.unblock(run, 'release', /--may-change token/);
+  await shop.expectDeployed(await run.start());
+});
+
 test('without reviewers and cleanup, an unanswered gate is red until the printed approval', async (t) => {
   const shop = new Shop(t);
   shop.github.workflow = { ...workflow, jobs: { ...workflow.jobs, cleanup: { ...workflow.jobs.cleanup, if: 'false' } } };
-  const run = await shop.push({}, { [SCRIPT]: FILES[SCRIPT].replace(' --approve "$GATE"', '') });
+  const run = await shop.push({}, { [SCRIPT]: FILES[SCRIPT].replace(/ --approve "\$GATE"|^.*runbook approve.*\n/gm, '') });
   await shop.expectDeployed();
   await shop.unblock(run, 'release', /^runbook approve/);
   await shop.expectDeployed(await run.start());

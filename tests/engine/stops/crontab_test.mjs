@@ -1,0 +1,68 @@
+// Executes the crontab entries of docs/cron-and-ci.md in edition 2, after a command has paid and then failed.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { read } from '../../docs/pages.mjs';
+import { runbook } from '../../support/paths.mjs';
+import { NightlyProject } from '../cli/nightly_project.mjs';
+
+const entries = read('docs/cron-and-ci.md').matchAll(/^\S+ \S+ \* \* \* (.*)$/gm);
+const [NIGHTLY, RESUME, ONCE_FOR] = [...entries].map(([, entry]) => entry.replaceAll('\\%', '%').replace(/cd \S+/, 'cd .'));
+
+const RECIPE = `local p = recipe { edition = 2, params = { day = param.string { default = 'release' } } }
+step('pay', function() require('process').sh('echo ' .. p.day .. ' >>paid; test -e online') end)`;
+
+/** Returns a project in which every run has the profile that notifies. */
+function site(t) {
+  const project = new NightlyProject(t);
+  for (const name of ['nightly.lua', 'release.lua']) project.write(name, RECIPE);
+  project.install('runbook', `if [ "$1" = run ]; then set -- "$@" --profile prod; fi; exec '${runbook}' "$@"`);
+  return project;
+}
+
+async function tick(project, entry, day, expected) {
+  project.install('date', `echo ${day}`);
+  const { code, output } = await project.start('sh', '-c', entry).ended;
+  assert.equal(code, expected, output);
+  project.write('online', '');
+}
+
+test('the nightly entry gives up a failed night, and runs the next one', async (t) => {
+  const project = site(t);
+  await tick(project, NIGHTLY, 'monday', 1);
+  await tick(project, NIGHTLY, 'monday', 12);
+  await tick(project, NIGHTLY, 'tuesday', 0);
+  assert.deepEqual(project.lines('paid'), ['monday', 'tuesday']);
+  project.expect('failed', 'blocked', 'succeeded');
+});
+
+test('without --cancel-on-failure, every blocked night notifies', async (t) => {
+  const project = site(t);
+  const entry = NIGHTLY.replace(' --cancel-on-failure', '');
+  await tick(project, entry, 'monday', 1);
+  await tick(project, entry, 'tuesday', 12);
+  await tick(project, entry, 'wednesday', 12);
+  const { next } = project.expect('failed', 'blocked', 'blocked').at(-1);
+  await project.sh(next.find((command) => command.includes('call-done')));
+  await tick(project, entry, 'thursday', 0);
+  assert.deepEqual(project.lines('paid'), ['monday', 'thursday']);
+});
+
+test('the entries for a suspended wait do not repeat a failed command', async (t) => {
+  const project = site(t);
+  await tick(project, ONCE_FOR, 'monday', 1);
+  await tick(project, ONCE_FOR, 'monday', 12);
+  const [{ run }] = project.expect('failed', 'failed');
+  await tick(project, RESUME.replaceAll('RUN', run), 'monday', 0);
+  assert.deepEqual(project.lines('paid'), ['release']);
+});
+
+test('a start that another commit blocks notifies', async (t) => {
+  const project = site(t);
+  const commit = () => project.sh('git init -q; git -c user.name=a -c user.email=a@b commit -q --allow-empty -m change');
+  await commit();
+  await tick(project, ONCE_FOR, 'monday', 1);
+  await commit();
+  await tick(project, ONCE_FOR, 'monday', 12);
+  assert.match(project.expect('failed', 'blocked').at(-1).next.join(), /--accept-changes/);
+});
