@@ -56,15 +56,9 @@ if(RUNBOOK_SANITIZE STREQUAL "thread")
   target_sources(runbook PRIVATE tests/support/thread_sanitizer.cc)
   target_link_options(runbook PRIVATE LINKER:--wrap=clone,--wrap=pthread_mutex_clocklock)
 elseif(NOT RUNBOOK_SANITIZE)
-  # It starts sooner, and on machines that have an older one.
-  target_link_options(runbook PRIVATE -static-libstdc++ -static-libgcc)
-  # A start reads fewer pages. Packed relocations need binutils 2.38 and glibc 2.36.
-  include(CheckCSourceRuns)
-  set(CMAKE_REQUIRED_LINK_OPTIONS LINKER:-z,pack-relative-relocs,--fatal-warnings)
-  check_c_source_runs("int n, *p = &n; int main(void) { return *p; }" RUNBOOK_PACKS_RELOCATIONS)
-  unset(CMAKE_REQUIRED_LINK_OPTIONS)
-  target_link_options(runbook PRIVATE LINKER:--gc-sections
-    $<$<BOOL:${RUNBOOK_PACKS_RELOCATIONS}>:LINKER:-z,pack-relative-relocs>)
+  # It starts sooner, and on machines with an older libstdc++. A static libgcc or packed relocations would need a glibc
+  # later than 2.34.
+  target_link_options(runbook PRIVATE -static-libstdc++ LINKER:--gc-sections)
 endif()
 add_subdirectory(examples/demo)
 add_subdirectory(engine/packages)

@@ -101,7 +101,7 @@ jobs:
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    container: debian:12 # the packages require the glibc version that they are built with
+    container: debian:12 # a later release would need a later glibc
     steps:
       - name: Install Git
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
@@ -113,19 +113,32 @@ jobs:
           sh examples/setup.sh build packages
           cmake -S . -B build -G Ninja -DRUNBOOK_UNITY=ON
           cmake --build build --target runbook
-      - name: Check that the tag matches the version
-        run: |
-          version=$(build/runbook version)
-          if [ "$GITHUB_REF_NAME" != "v${version#runbook }" ]; then
-            echo "::error::The tag is $GITHUB_REF_NAME, but the program is $version."
-            exit 1
-          fi
       - name: Build the packages
-        run: cpack --config build/CPackConfig.cmake -B build/packages
+        run: sh engine/packages/release.sh package "$GITHUB_REF_NAME" packages
       - uses: actions/upload-artifact@v4
         with:
-          name: runbook-${{ github.ref_name }}
-          path: |
-            build/packages/*.deb
-            build/packages/*.tar.gz
+          name: packages
+          path: packages
           if-no-files-found: error
+
+  release:
+    needs: [packages, campaign]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    steps:
+      - *checkout
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages
+          path: packages
+      - name: Install and run the packages
+        run: sh engine/packages/release.sh verify "$GITHUB_REF_NAME" packages "ghcr.io/${GITHUB_REPOSITORY,,}" ubuntu:22.04 rockylinux:9 debian:13
+      - name: Publish the packages and the image
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          sh engine/packages/release.sh publish "$GITHUB_REF_NAME" packages "ghcr.io/${GITHUB_REPOSITORY,,}" "github:$GITHUB_REPOSITORY"

@@ -32,6 +32,18 @@ endforeach()
 install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION ${documents} RENAME copyright)
 install(FILES Dockerfile DESTINATION ${documents})
 
+# The skill for coding agents is a page of the manual with a header.
+set(essentials ${CMAKE_SOURCE_DIR}/docs/essentials.md)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${essentials})
+file(READ ${essentials} skill)
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/SKILL.md "---
+name: runbook
+description: Write, run and resume runbook recipes. Use it to convert a shell script or checklist to a recipe, or when a run has stopped.
+---
+
+${skill}")
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/SKILL.md DESTINATION ${CMAKE_INSTALL_DATADIR}/runbook/skills/runbook)
+
 # What is linked into the program is copied with it, and so are its terms. Debian has them here.
 file(STRINGS ${boost_INCLUDE}/boost/version.hpp boost_version REGEX "^#define BOOST_LIB_VERSION ")
 string(REGEX REPLACE ".*\"([0-9]+)_([0-9]+).*" "\\1.\\2" boost_version "${boost_version}")

@@ -10,7 +10,7 @@ add_executable(mock-chainlink-node chainlink/stand_in_main.cc)
 target_link_libraries(mock-chainlink-node PRIVATE chainlink_stand_in)
 runbook_compile(mock-chainlink-node cold)
 if(NOT RUNBOOK_SANITIZE)
-  target_link_options(mock-chainlink-node PRIVATE -static-libstdc++ -static-libgcc LINKER:--gc-sections)
+  target_link_options(mock-chainlink-node PRIVATE -static-libstdc++ LINKER:--gc-sections)
 endif()
 add_dependencies(runbook mock-chainlink-node)
 

@@ -2,7 +2,7 @@
 # Tests the packages with the commands of docs/getting-started.md: installs the program, fails and resumes the first recipe,
 # checks all installed recipes, provisions a cluster, and runs the demos. The .deb and the tarball are each tested in a
 # minimal Debian 12; the git variant builds with this machine's tools. Needs root.
-#   sh tests/real/packages.sh [deb|tarball|git|container]…
+#   sh tests/real/packages.sh [deb|tarball|glibc|git|container]…
 set -eu
 
 if [ -z "${RUNBOOK_WORK:-}" ]; then
@@ -18,14 +18,17 @@ cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 page=$top/docs/getting-started.md
 packages=$work/packages
 projects=$work/projects  # every root has it, at the same place
-mkdir "$packages" "$projects"
-[ $# -gt 0 ] || set -- deb tarball git container
+tag=v$("$top/build/runbook" version 2>/dev/null | cut -d ' ' -f 2)
+mkdir "$projects"
+[ $# -gt 0 ] || set -- deb tarball glibc git container
 
 note() { printf '== %s\n' "$*"; }
 fail() {
   printf '!! %s\n' "$*" >&2
   exit 1
 }
+
+release() { sh "$top/engine/packages/release.sh" "$@"; }
 
 # snippet LANGUAGE: the first code block of the page.
 snippet() { awk -v begin="\`\`\`$1" '$0 == begin { inside = 1; next } /^```$/ && inside { exit } inside' "$page"; }
@@ -132,12 +135,35 @@ prove_tarball() {
   prove_demos
 }
 
+prove_glibc() { RUNBOOK_PACKAGES=$packages node "$top/tests/engine/packages/tarball_test.mjs"; }
+
 # Not optimised, the build takes half the time.
 prove_git() {
   cd "$work"
   sh -c "$(install_line git | sed "s|URL|file://$top|") $work/usr -DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O0"
   first_recipe env PATH="$work/usr/bin:$PATH"
   prove "$work/usr/bin/runbook" "$work/usr"
+}
+
+# Publishes to a directory, and to a registry in the Docker daemon's network. Pulls the image as `runbook`.
+publish_locally() {
+  nsenter --net --target "$(cat "$work/d/pid")" sh "$top/tests/real/registry.sh" "$work/r" &
+  registry=$!
+  trap 'kill "$registry" "$server" || :; wait' EXIT
+  until [ -e "$work/r/ready" ]; do
+    kill -0 "$registry"
+    sleep 0.2
+  done
+  image=$(cat "$work/r/address")/runbook
+  set -- publish "$tag" "$packages" "$image" "$work/releases"
+  if release "$@" 2>/dev/null; then fail 'untested packages are published'; fi
+  release verify "$tag" "$packages" "$image" debian:12
+  release "$@"
+  if release "$@" 2>/dev/null; then fail 'a release is replaced'; fi
+  (cd "$work/releases/$tag" && sha256sum --check SHA256SUMS)
+  docker rmi --no-prune "$image:${tag#v}" >/dev/null
+  docker pull -q "$image:${tag#v}"
+  docker tag "$image:${tag#v}" runbook
 }
 
 # The first container is killed in the middle of a step, and a second one goes on. Without the internet: what the package
@@ -152,7 +178,7 @@ prove_container() {
   until [ -e "$work/d/ready" ]; do kill -0 "$server" && sleep 0.5; done
   export PATH="$cache/bin:$PATH" DOCKER_HOST="unix://$work/d/socket" DOCKER_CONFIG="$work/d/config"
   tar -C "$root" -c . | docker import - debian:12 >/dev/null
-  docker build -q -t runbook -f "$top/engine/packages/Dockerfile" "$packages"
+  publish_locally
   cat >long.lua <<'LUA'
 local process = require 'process'
 local function say(word, more)
@@ -177,7 +203,8 @@ LUA
     fail 'the user of cluster jobs cannot use libpq'
 }
 
-cpack --config "$top/build/CPackConfig.cmake" -B "$packages" >/dev/null
+if release package v0.0.1 "$packages" 2>/dev/null; then fail 'a tag of another version is packaged'; fi
+release package "$tag" "$packages"
 for name in "$@"; do
   note "$name"
   "prove_$name"

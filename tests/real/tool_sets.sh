@@ -23,7 +23,7 @@ members_of() {
     peers) echo hardhat postgres pyinfra ssh ;;
     linters) echo actionlint clang eslint lua_language_server shellcheck ;;
     nomad_cluster) echo cgroup_v1 docker nomad postgres terraform ;;
-    packages) echo debian docker ;;
+    packages) echo debian docker glibc234 registry ;;
     pods) echo cgroup_v1 containerd control_plane kubelet postgres ;;
     releases) echo control_plane kwok helm helm3 ;;
     secrets) echo age sops ;;

@@ -64,7 +64,9 @@ bool run_tools_script(const DemoRun& run, const char* action, const DemoTool& to
   }
   std::string hint;
   if (!has_node) {
-    hint = "install Node.js and npm (Debian: sudo apt-get install nodejs npm)\n";
+    hint =
+        "install Node.js and npm (Debian: sudo apt-get install nodejs npm; RHEL: sudo dnf install "
+        "nodejs npm)\n";
   }
   hint += fmt::format("download the missing tools into your cache: runbook demo {} --install\n",
                       run.name);

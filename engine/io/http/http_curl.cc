@@ -11,7 +11,7 @@ namespace runbook {
 namespace {
 
 constexpr const char* kLibrary = "libcurl.so.4";
-constexpr unsigned kOldest = 0x075500;  // 7.85.0: CURLOPT_PROTOCOLS_STR
+constexpr unsigned kOldest = 0x074C00;  // 7.76.0, as in RHEL 9
 
 [[noreturn]] void unavailable(const std::string& why) {
   Error error(Code::http_unavailable, "HTTP needs libcurl: " + why);
@@ -60,7 +60,7 @@ CurlApi open_api() {
   find(library, "curl_url_get", api.url_get);
   const curl_version_info_data* version = api.version_info(CURLVERSION_NOW);
   if (version->version_num < kOldest) {
-    unavailable(std::string("version 7.85 or newer is required, found ") + version->version);
+    unavailable(std::string("version 7.76 or newer is required, found ") + version->version);
   }
   if (api.global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
     unavailable("the library could not be initialized");

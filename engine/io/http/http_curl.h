@@ -34,7 +34,7 @@ struct CurlApi {
 };
 
 /// Returns libcurl, which the first call loads. Throws Error(http_unavailable) if it is missing, or
-/// older than 7.85. For the loop's thread.
+/// older than 7.76. For the loop's thread.
 const CurlApi& curl_api();
 
 }  // namespace runbook

@@ -20,6 +20,9 @@ constexpr std::size_t kUsualHeaders = 8;
 // From this size on curl would first ask "Expect: 100-continue" and wait a second for the answer.
 constexpr std::size_t kExpectThreshold = std::size_t{64} << 10;
 
+// CURLOPT_PROTOCOLS, which libcurl before 7.85 needs, and later headers deprecate.
+constexpr auto kProtocolMask = static_cast<CURLoption>(CURLOPTTYPE_LONG + 181);
+
 bool is_token(std::string_view text) {
   const auto is_token_byte = [](char c) {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
@@ -72,7 +75,9 @@ HttpTransfer::~HttpTransfer() {
 
 void HttpTransfer::set_constants() {
   set(CURLOPT_NOSIGNAL, 1L);
-  set(CURLOPT_PROTOCOLS_STR, "http,https");
+  if (api_.easy_setopt(easy_, CURLOPT_PROTOCOLS_STR, "http,https") != CURLE_OK) {
+    set(kProtocolMask, long{CURLPROTO_HTTP | CURLPROTO_HTTPS});
+  }
   set(CURLOPT_USERAGENT, "runbook");
   set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
   set(CURLOPT_ERRORBUFFER, &error_text_[0]);
@@ -81,8 +86,11 @@ void HttpTransfer::set_constants() {
   set(CURLOPT_HEADERDATA, static_cast<void*>(this));
   set(CURLOPT_WRITEFUNCTION, &HttpTransfer::on_body);
   set(CURLOPT_WRITEDATA, static_cast<void*>(this));
-  set(CURLOPT_PREREQFUNCTION, &HttpTransfer::before_request);
-  set(CURLOPT_PREREQDATA, static_cast<void*>(this));
+  counts_attempts_ =
+      api_.easy_setopt(easy_, CURLOPT_PREREQFUNCTION, &HttpTransfer::before_request) == CURLE_OK;
+  if (counts_attempts_) {
+    set(CURLOPT_PREREQDATA, static_cast<void*>(this));
+  }
   set(CURLOPT_OPENSOCKETFUNCTION, &HttpSockets::open);
   set(CURLOPT_OPENSOCKETDATA, static_cast<void*>(&sockets_));
   set(CURLOPT_CLOSESOCKETFUNCTION, &HttpSockets::close);
@@ -110,6 +118,11 @@ void HttpTransfer::prepare(const HttpRequest& request, std::chrono::milliseconds
   attempts_ = 0;
   sent_before_ = 0;
   may_resend_ = request.may_resend || request.method == "GET" || request.method == "HEAD";
+  if (!counts_attempts_) {  // libcurl resends a request only if its connection was reused
+    set(CURLOPT_FRESH_CONNECT, may_resend_ ? 0L : 1L);
+    set(CURLOPT_FORBID_REUSE, may_resend_ ? 0L : 1L);
+    worn_ = true;  // it may have counted such a resend
+  }
   resend_refused_ = false;
   too_large_ = false;
   has_sink_ = request.sink != nullptr;
@@ -296,38 +309,6 @@ void HttpTransfer::unpause() {
   }
 }
 
-// Called each time a connection (TLS and proxy included) is ready and the request is about to be
-// written. A second time means that a kept connection was closed before an answer, and that curl is
-// sending the request once more: it does so whatever the method is. We let it only where nothing
-// can have been received, or where a second time does no harm.
-int HttpTransfer::before_request(void* self, char*, char*, int, int) {
-  HttpTransfer& transfer = *static_cast<HttpTransfer*>(self);
-  if (transfer.attempts_ > 0) {
-    transfer.worn_ = true;  // curl counts such retries over the life of the handle, up to five
-    if (transfer.was_sent() && !transfer.may_resend_) {
-      transfer.resend_refused_ = true;
-      return CURL_PREREQFUNC_ABORT;
-    }
-  }
-  ++transfer.attempts_;
-  transfer.api_.easy_getinfo(transfer.easy_, CURLINFO_REQUEST_SIZE, &transfer.sent_before_);
-  return CURL_PREREQFUNC_OK;
-}
-
-/// Whether a byte of the request can have reached the server.
-bool HttpTransfer::was_sent() const {
-  if (attempts_ == 0) {
-    return false;
-  }
-  // A failing SSL_write may have sent whole records of a long request, and curl counts none.
-  if (origin_.is_tls() || attempts_ > 1) {
-    return true;
-  }
-  long sent = 0;
-  api_.easy_getinfo(easy_, CURLINFO_REQUEST_SIZE, &sent);
-  return sent > sent_before_;
-}
-
 Code HttpTransfer::code_of_failure() const {
   if (too_large_) {
     return Code::http_too_large;
@@ -365,7 +346,7 @@ std::string HttpTransfer::reason_of_failure(const HttpRequest& request) const {
            "been received, so it was not sent again";
   }
   if (result == CURLE_OPERATION_TIMEDOUT) {
-    return attempts_ == 0
+    return !has_connected()
                ? "no connection within " +
                      format_duration(std::min(
                          std::max(request.connect_timeout, std::chrono::milliseconds(1)), timeout_))

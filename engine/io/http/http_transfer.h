@@ -70,6 +70,7 @@ class HttpTransfer {
   void set_method(const HttpRequest& request);
   void set_limits(const HttpRequest& request);
   void set_headers(const HttpRequest& request);
+  bool has_connected() const;
   bool was_sent() const;
   Code code_of_failure() const;
   std::string reason_of_failure(const HttpRequest& request) const;
@@ -105,7 +106,8 @@ class HttpTransfer {
   bool may_resend_ = false;
   bool resend_refused_ = false;
   bool too_large_ = false;
-  bool worn_ = false;  ///< holds options or counters that only a reset clears
+  bool worn_ = false;             ///< holds options or counters that only a reset clears
+  bool counts_attempts_ = false;  ///< libcurl calls before_request(), as it does from 7.80 on
 };
 
 }  // namespace runbook

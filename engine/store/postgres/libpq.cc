@@ -14,7 +14,9 @@ namespace {
   refuse(
       Code::store_unreachable,
       std::string("a PostgreSQL store needs libpq: ") + (reason != nullptr ? reason : "not found"),
-      "install it; on Debian and Ubuntu: sudo apt install libpq5", Json{{"cause", "library"}});
+      "install it; on Debian and Ubuntu: sudo apt install libpq5; on RHEL and Fedora: sudo dnf "
+      "install libpq",
+      Json{{"cause", "library"}});
 }
 
 template <typename Function>

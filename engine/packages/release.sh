@@ -1,0 +1,103 @@
+#!/bin/sh
+# The stages of a release. README.md describes them.
+#   sh engine/packages/release.sh package TAG DIRECTORY
+#   sh engine/packages/release.sh verify TAG DIRECTORY IMAGE [BASE_IMAGE]…
+#   sh engine/packages/release.sh publish TAG DIRECTORY IMAGE DESTINATION
+set -eu
+
+here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
+build=$here/../../build
+oldest_glibc=2.34
+
+fail() {
+  printf 'error: %s\n' "$*" >&2
+  exit 1
+}
+
+usage() {
+  sed -n 's/^#   /usage: /p' "$0" >&2
+  exit 2
+}
+
+# Fails if a program in the directory needs a later glibc. A name such as GLIBC_ABI_DT_RELR sorts after all numbers.
+check_glibc() {
+  programs=$(find "$1" -type f -perm -u+x -exec sh -c 'readelf -h "$1" >/dev/null 2>&1' sh {} \; -print)
+  [ -n "$programs" ] || fail 'readelf finds no program in the packages'
+  while IFS= read -r program; do
+    needed=$({ echo "$oldest_glibc" && readelf -V "$program" | sed -n 's/.*Name: GLIBC_\([^ ]*\).*/\1/p'; } | sort -V | tail -n 1)
+    [ "$needed" = "$oldest_glibc" ] || fail "${program##*/} needs GLIBC_$needed, which glibc $oldest_glibc lacks. Build on Debian 12."
+  done <<EOF
+$programs
+EOF
+}
+
+package() {
+  built=$("$build/runbook" version 2>/dev/null)
+  [ "$built" = "runbook $version" ] || fail "the tag is $tag, but the program is $built"
+  scratch=$(mktemp -d)
+  trap 'rm -rf "$scratch"' EXIT
+  cpack --config "$build/CPackConfig.cmake" -B "$scratch" >/dev/null
+  check_glibc "$scratch/_CPack_Packages"
+  mkdir "$directory"
+  mv "$scratch"/*.deb "$scratch"/*.tar.gz "$directory"
+  cd "$directory"
+  sha256sum -- *.deb *.tar.gz >SHA256SUMS
+}
+
+enter_packages() {
+  cd "$directory"
+  sha256sum --check --quiet SHA256SUMS
+  grep -qF " runbook_${version}_" SHA256SUMS || fail "$directory does not contain version $version"
+}
+
+# smoke_test IMAGE INSTALL_COMMAND
+smoke_test() {
+  docker run --rm -i --network none -v "$PWD:/packages:ro" --entrypoint sh "$1" -ec "$2; sh -s $version" <"$here/smoke_test.sh"
+}
+
+# The image gets its name only after every test has passed, so that `publish` cannot push an untested one.
+verify() {
+  image=$1:$version
+  shift
+  enter_packages
+  candidate=$(docker build -q -f "$here/Dockerfile" .)
+  smoke_test "$candidate" true
+  for base in "$@"; do
+    smoke_test "$base" 'tar -xzf /packages/*.tar.gz -C /usr/local --strip-components=1'
+  done
+  docker tag "$candidate" "$image"
+}
+
+is_published() {
+  case $1 in
+    github:*) gh release view "$tag" --repo "${1#github:}" >/dev/null 2>&1 ;;
+    /*) [ -e "$1/$tag" ] ;;
+    *) fail "the destination must be github:OWNER/REPOSITORY or an absolute path, not $1" ;;
+  esac
+}
+
+# The files come last, so a failed attempt can be repeated.
+publish() {
+  image=$1:$version
+  enter_packages
+  if is_published "$2"; then fail "$tag is already published"; fi
+  docker push -q "$image"
+  case $2 in
+    github:*) gh release create "$tag" --repo "${2#github:}" --verify-tag --notes "Container image: $image" ./*.deb ./*.tar.gz SHA256SUMS ;;
+    *)
+      mkdir -p "$2/$tag.partial"
+      cp ./*.deb ./*.tar.gz SHA256SUMS "$2/$tag.partial"
+      mv "$2/$tag.partial" "$2/$tag"
+      ;;
+  esac
+}
+
+[ $# -ge 3 ] || usage
+stage=$1 tag=$2 version=${2#v} directory=$3
+shift 3
+case $stage:$# in
+  package:0) package ;;
+  verify:[1-9]) verify "$@" ;;
+  publish:2) publish "$@" ;;
+  *) usage ;;
+esac
