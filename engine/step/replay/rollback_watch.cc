@@ -144,6 +144,10 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
     return;
   }
   std::vector<Rollback> found = module_rollbacks(state, attempt.path, causes.front()->end.sequence);
+  // A reused failure leads to the reaction that the operator has already called harmless.
+  if (found.empty() && causes.back()->is_skipped && attempt.replay->conflicts.denies_rollback()) {
+    return;
+  }
   for (auto cause = causes.rbegin(); cause != causes.rend() && found.empty(); ++cause) {
     const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, **cause);
     if (reaction.ends_with_effect || !outcome.rethrown.empty()) {
