@@ -20,6 +20,7 @@ local CHECKS = {
   require 'check.texts',
   require 'check.results',
   require 'check.string_results',
+  require 'check.shell_state',
   probes,
   require 'check.replay.conflicts',
 }

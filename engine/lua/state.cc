@@ -197,6 +197,7 @@ State::Inside::~Inside() {
 }
 
 void State::compile(lua_State* L, std::string_view source, const std::string& chunk_name) {
+  const std::string_view whole_file = source;
   if (source.starts_with("#")) {  // a shell's first line; its newline stays, so lines keep numbers
     source.remove_prefix(std::min(source.find('\n'), source.size()));
   }
@@ -209,10 +210,10 @@ void State::compile(lua_State* L, std::string_view source, const std::string& ch
     }
     const LuaPlace place = place_in(text);
     Json detail = nullptr;
-    std::string hint;
+    std::string hint = conversion_hint(chunk_name, whole_file);
     if (place.line > 0) {
       detail = {{"file", sources_->full_name(place.file)}, {"line", place.line}};
-      hint = newer_syntax_hint(source, place.line);
+      hint = hint.empty() ? std::string(newer_syntax_hint(source, place.line)) : hint;
     }
     throw Error(Code::recipe_syntax, full_text(text), std::move(hint), std::move(detail))
         .with_effect(EffectDone::none);

@@ -62,4 +62,19 @@ std::string_view newer_syntax_hint(std::string_view source, int line) {
   return {};
 }
 
+std::string conversion_hint(std::string_view name, std::string_view source) {
+  const std::string first_line = std::string(source.substr(0, source.find_first_of("\r\n"))) + ' ';
+  const bool is_shell =
+      name.ends_with(".sh") || name.ends_with(".bash") ||
+      (first_line.starts_with("#!") && first_line.find("sh ") != std::string::npos);
+  if (!is_shell && !name.ends_with(".md") && !name.ends_with(".markdown")) {
+    return {};
+  }
+  return std::string(
+             is_shell
+                 ? "a shell script is not a recipe, but a recipe can run its functions as steps"
+                 : "a Markdown file is not a recipe, but its items can become manual steps") +
+         ". See docs/from-shell.md, or run: runbook explain shell";
+}
+
 }  // namespace runbook::lua

@@ -45,6 +45,10 @@ function commandsOf(block) {
     if (block.language === 'sh') assert.equal(spawnSync('sh', ['-n'], { env: environment(), input: block.lines.join('\n') }).status, 0);
     return [];
   }
+  if (block.language === 'bash') {
+    const [, file] = /^# (\S+\.sh)$/m.exec(block.lines.join('\n'));
+    return [{ text: `printf '%s\\n' ${quoted(block.lines.join('\n'))} > ${file}`, line: block.start, exit: 0, shown: [] }];
+  }
   assert.match(block.language, /^(sh|console)$/, `line ${block.start}: this block needs a "not run" comment`);
   return shellCommands(block);
 }

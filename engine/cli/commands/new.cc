@@ -17,6 +17,7 @@
 #include "engine/cli/reference/definition_files.h"
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/state_folder.h"
+#include "engine/lua/syntax_hints.h"
 #include "engine/recipe/project.h"
 #include "engine/store/store_files.h"
 
@@ -143,6 +144,19 @@ std::string hidden_recipe_note(const Project& project, const fs::path& recipe) {
   }
 }
 
+/// Returns a note if the recipe is named after a shell script or a checklist, as with `new
+/// deploy.sh`, or `new deploy` beside that file.
+std::string conversion_note(fs::path recipe) {
+  const std::string stem = recipe.replace_extension().string();
+  std::string hint = lua::conversion_hint(stem);
+  for (const char* extension : {".sh", ".md"}) {
+    if (hint.empty() && is_path_taken(stem + extension)) {
+      hint = lua::conversion_hint(extension);
+    }
+  }
+  return hint.empty() ? "" : "note: nothing was converted: " + hint + "\n";
+}
+
 /// Returns the directory of `file`, canonical, and creates it if needed.
 fs::path make_directory_for(const fs::path& file) {
   std::error_code failed;
@@ -214,7 +228,7 @@ int create_recipe(Context& context) {
     }
   }
   Project project = project_of(context.arguments);
-  std::string notes = hidden_recipe_note(project, recipe);
+  std::string notes = hidden_recipe_note(project, recipe) + conversion_note(recipe);
   const fs::path directory = make_directory_for(recipe);
   if (project.root != project.root.root_path() && !lies_below(directory, project.root)) {
     project = find_project(directory, "", "");

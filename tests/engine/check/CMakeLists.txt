@@ -7,3 +7,4 @@ runbook_extended_test("check: misspellings of recipes are found"
 runbook_command_test("check: called recipes" node ${CMAKE_CURRENT_SOURCE_DIR}/called_recipes_test.mjs)
 runbook_command_test("check: resumed steps" node ${CMAKE_CURRENT_SOURCE_DIR}/replay_test.mjs)
 runbook_command_test("check: string results" node ${CMAKE_CURRENT_SOURCE_DIR}/string_results_test.mjs)
+runbook_command_test("check: shell scripts" node ${CMAKE_CURRENT_SOURCE_DIR}/shell_scripts_test.mjs)

@@ -38,7 +38,7 @@ async function withServer(t, name, steps) {
   root.write(`tmp/${name}`, `local fs, http, process = require 'fs', require 'http', require 'process'
     recipe { edition = 2 }
     local url = 'https://127.0.0.1:${server.address().port}'
-    local function at(path) return { url .. path, ca = '/ca.pem' } end
+    local function at(path) return { url .. path, ca_file = '/ca.pem' } end
     ${steps}`);
   return paths;
 }

@@ -1,0 +1,77 @@
+-- Warns about a script that ends in `cd` or `export`. Each call has its own shell, so later calls are not affected.
+
+local declared = require 'check.declared'
+
+local SHELLS = { ['process.sh'] = true, ['ssh.sh'] = true }
+local OPTIONS = { cd = 'cwd', pushd = 'cwd', export = 'env' }
+
+--- Returns the text of an expression, with X for each computed part.
+--- @param tree table
+--- @return string
+local function text_of(tree)
+  if tree.tag == 'String' then
+    return tree[1]
+  elseif tree.tag == 'Op' and tree[1] == 'concat' then
+    return text_of(tree[2]) .. text_of(tree[3])
+  elseif tree.tag == 'Paren' or tree.tag == 'Invoke' and tree[2][1] == 'format' then
+    return text_of(tree[1])
+  end
+  return 'X'
+end
+
+--- @param argument? table
+--- @return table? expression
+local function script_in(argument)
+  if not argument or argument.tag ~= 'Table' then
+    return argument
+  end
+  for _, entry in ipairs(argument) do
+    if entry.tag ~= 'Pair' then
+      return entry
+    elseif entry[1][1] == 'script' then
+      return entry[2]
+    end
+  end
+  return nil
+end
+
+--- Returns the name and the first argument of a script's last command, apart from a final `|| exit`.
+--- @param script string
+--- @return string?
+--- @return string?
+local function last_command(script)
+  local code = ('\n' .. script):gsub('\\.', ' '):gsub('\n%s*#[^\n]*', '')
+  code = code:gsub('(["\']).-%1', 'X'):gsub('%s#[^\n]*', ''):gsub('%b()', 'X'):gsub('||%s*exit[ %d]*', '')
+  local last = ''
+  for command in code:gmatch '[^\n;&|]+' do
+    last = command:find '%S' and command or last
+  end
+  return last:match '(%S+)%s*(%S*)'
+end
+
+--- @param program Program
+--- @param call table
+local function check_script(program, call)
+  local script = script_in(call.trees[call.tree.tag == 'Invoke' and 2 or 1])
+  if not script then
+    return
+  end
+  local name, argument = last_command(text_of(script))
+  local is_harmless = argument == '-' or argument == '..' or argument == '-p' -- it returns, or only prints
+  if OPTIONS[name] and not is_harmless then
+    program:warn(call.file, script, ('this script ends in %s, which has no effect on later calls'):format(name),
+      ('Each call starts a new shell. Pass the option %s to the calls that need it.'):format(OPTIONS[name]))
+  end
+end
+
+return {
+  --- @param program Program
+  check = function(program)
+    for _, call in ipairs(program.calls) do
+      local type = not call.is_inner and declared.called(call)
+      if type and SHELLS[declared.primitive(program.vocabulary, type)] then
+        check_script(program, call)
+      end
+    end
+  end,
+}

@@ -1,0 +1,48 @@
+// The messages for users who come from a shell script.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project } from '../../support/project.mjs';
+
+const CALLS = [
+  ["sh 'cd staging'", 'cwd'],
+  ["sh { 'mkdir -p a && cd a || exit 1', idempotent = true }", 'cwd'],
+  ["sh('cd ' .. env 'SITE')", 'cwd'],
+  ["sh(('cd %s'):format 'a')", 'cwd'],
+  ["sh { script = [[\n  export TAG=$(git describe | tr a b) # the tag\n  # that's all\n]] }", 'env'],
+  ["require('ssh').host('web'):sh 'cd /srv;'", 'cwd'],
+  ["sh 'cd staging && rm -f *.tmp'", null],
+  ["sh 'cd a; make; cd ..'", null],
+  ["sh '(make; cd a)'", null],
+  ['sh [[echo "done; cd a"]]', null],
+  ['sh [[docker \\\n  export web]]', null],
+  ["sh('cd a && ' .. env 'COMMAND')", null],
+  ['sh [[cat >>.profile <<EOF\nexport A=1\nEOF]]', null],
+];
+
+for (const [call, option] of CALLS) {
+  test(`check ${option ? 'warns of' : 'accepts'} ${JSON.stringify(call)}`, async (t) => {
+    const project = new Project(t);
+    project.write('r.lua', `local sh = require('process').sh\nstep('s', function() ${call} end)\n`);
+    const output = await project.exits(0, 'check', 'r.lua');
+    assert.equal(/Pass the option (\w+)/.exec(output)?.[1] ?? null, option, output);
+  });
+}
+
+const FILES = { 'deploy.sh': 'ls -l | wc', 'deploy': '#!/usr/bin/env bash\r\nset -eu\r\n', 'DEPLOY.md': '# Deploy\n\n- [ ] Back up' };
+
+for (const [name, text] of Object.entries(FILES)) {
+  test(`run ${name} points to the guide`, async (t) => {
+    const project = new Project(t);
+    project.write(name, text);
+    assert.match(await project.exits(3, 'run', name), /RB0202[^]*is not a recipe.*from-shell\.md/);
+  });
+}
+
+test('new points to the guide only if the name is that of a script', async (t) => {
+  const project = new Project(t);
+  project.write('deploy.sh', 'true');
+  for (const name of ['deploy.sh', 'deploy', 'notes.md']) assert.match(await project.exits(0, 'new', name), /note: .*from-shell\.md/);
+  assert.doesNotMatch(await project.exits(0, 'new', 'other'), /note:/);
+  assert.match(await project.exits(0, 'explain', 'shell'), /Manual: docs\/from-shell\.md/);
+});
