@@ -32,7 +32,7 @@ for (const [main, called, code] of [[2, 1, 12], [1, 2, 0]]) {
 
 test('a retry does not ask again about an alert that follows a reused failure', async (t) => {
   const project = new StopProject(t);
-  project.recipe(`step('s', { retry = { attempts = 3, base = '1ms' } }, function()
+  project.recipe(`step('s', { retry = { attempts = 3, initial = '1ms' } }, function()
     effect 'pay'
     if not pcall(process.sh, 'false') then fs.write('logs', 'collected') fail { 'unhealthy', transient = true } end
   end)`);
