@@ -1,4 +1,5 @@
 runbook_library(runbook_files HOT
   SOURCES file_state.cc
   COLD_SOURCES directory_watch.cc edit_scanner.cc file_saver.cc file_version.cc saved_edits.cc tracked_files.cc
+    copy_retention.cc edit_restoration.cc edit_tracker.cc git_refs.cc missing_work.cc new_paths.cc
   LINK runbook_journal)

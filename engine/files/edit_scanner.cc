@@ -3,7 +3,6 @@
 #include <sys/stat.h>
 
 #include <cstddef>
-#include <cstdlib>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -21,36 +20,6 @@ constexpr std::size_t kMostUnwatchedFiles = 200;
 constexpr std::size_t kMostOutputFiles = 1'000;
 /// Build outputs must not use up the space that the run has for edits of tracked files.
 constexpr std::size_t kMostNewFileBytes = std::size_t{8} << 20U;
-
-/// Returns zeros for a missing file.
-struct stat link_status(const fs::path& root, const std::string& name) {
-  struct stat status {};
-  if (::lstat((root.native() + "/" + name).c_str(), &status) != 0) {
-    return {};
-  }
-  return status;
-}
-
-/// Returns nullopt if the file is so new that another change could leave its timestamps equal.
-std::optional<std::array<std::int64_t, 4>> change_stamp(const struct stat& status) {
-  const std::int64_t changed = status.st_ctim.tv_sec * 1'000'000'000 + status.st_ctim.tv_nsec;
-  const std::int64_t granularity = status.st_ctim.tv_nsec == 0 ? 2000 : kTimestampGranularityMs;
-  if (std::abs(SystemClock().now() - changed / 1'000'000) < granularity) {
-    return std::nullopt;
-  }
-  return {{static_cast<std::int64_t>(status.st_ino), status.st_size, status.st_mode, changed}};
-}
-
-std::set<std::string> directories_of(const TrackedFiles& files) {
-  std::set<std::string> directories{""};
-  for (const auto& file : files) {
-    std::string_view directory = parent_path(file.first);
-    while (directories.emplace(directory).second) {
-      directory = parent_path(directory);
-    }
-  }
-  return directories;
-}
 
 int count_missing_parents(const fs::path& root, std::string_view name) {
   int count = 0;
@@ -212,11 +181,9 @@ void EditScanner::limit_new_file(const std::string& name, FileSnapshot& file) {
 }
 
 void EditScanner::check(const std::string& name, Known& known, std::vector<FileEdit>& edits) {
-  const std::optional<Stamp> stamp = change_stamp(link_status(root_, name));
-  if (stamp && stamp == known.stamp) {
+  if (!update_stamp(known.stamp, link_status(root_, name))) {
     return;
   }
-  known.stamp = stamp;
   FileSnapshot present = read_snapshot(root_ / name);
   if (present.version != known.version) {
     known.version = present.version;

@@ -2,7 +2,6 @@
 // Finds the project files that have changed since the previous scan. It reads the disk, so use it
 // on the blocking pool, from one thread at a time.
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -12,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/files/change_stamp.h"
 #include "engine/files/directory_watch.h"
 #include "engine/files/file_version.h"
 #include "engine/files/saved_edits.h"
@@ -39,11 +39,9 @@ class EditScanner {
   bool add_new_files(const std::vector<std::string>& names);
 
  private:
-  /// Changes whenever the file does.
-  using Stamp = std::array<std::int64_t, 4>;
   struct Known {
     FileVersion origin{}, version{};
-    std::optional<Stamp> stamp{};  ///< not set if the next scan has to read the file
+    std::optional<ChangeStamp> stamp{};  ///< not set if the next scan has to read the file
   };
 
   void add_tracked(const std::string& name, const std::string& id);

@@ -1,7 +1,6 @@
 #include "engine/files/saved_edits.h"
 
 #include <optional>
-#include <string_view>
 #include <utility>
 
 #include "engine/base/error.h"
@@ -11,12 +10,15 @@
 namespace runbook {
 namespace {
 
-constexpr std::string_view kEditSetPrefix = "files/edits-";
 constexpr std::uint64_t kMostEditBytes = std::uint64_t{32} << 20;
 constexpr std::size_t kMostSupersededSets = 100;
 
 std::uint64_t saved_bytes(const FileEdit& edit) {
   return edit.result.content ? edit.result.content->size() : 0;
+}
+
+std::string edit_set_name(std::uint32_t number) {
+  return std::string(kEditSetPrefix) + std::to_string(number);
 }
 
 Json encode_bytes(const std::string& bytes) {
@@ -90,12 +92,22 @@ EditHistory::Choice EditHistory::latest_of(const std::set<std::uint32_t>& number
   return {};
 }
 
-SavedEdits::SavedEdits(std::filesystem::path run_folder) : run_folder_(std::move(run_folder)) {
-  std::map<std::uint32_t, std::vector<FileEdit>> stored;
+SavedEdits::SavedEdits(std::filesystem::path run_folder, const StoredEditSets& stored)
+    : run_folder_(std::move(run_folder)) {
+  std::map<std::uint32_t, std::vector<FileEdit>> sets;
   for (const std::string& file : glob_files(run_folder_, std::string(kEditSetPrefix) + "*[0-9]")) {
-    stored.insert(decode_edits(read_file(run_folder_ / file)));
+    sets.insert(decode_edits(read_file(run_folder_ / file)));
   }
-  for (auto& [number, edits] : stored) {
+  for (const auto& [name, bytes] : stored) {
+    // A temporary file of an interrupted write may have been uploaded.
+    if (name.find_first_not_of("0123456789", kEditSetPrefix.size()) != std::string::npos) {
+      continue;
+    }
+    if (const auto [set, is_new] = sets.insert(decode_edits(bytes)); is_new) {
+      remote_.insert(set->first);
+    }
+  }
+  for (auto& [number, edits] : sets) {
     insert(number, std::move(edits));
   }
 }
@@ -115,15 +127,7 @@ void SavedEdits::add(std::uint32_t number, std::vector<FileEdit> edits) {
     edit.previous = latest_.contains(edit.name) ? latest_.at(edit.name) : 0;
   }
   EditSet& set = insert(number, std::move(edits));
-  std::vector<std::uint32_t> discarded;
-  while (superseded_.size() > (bytes_ > kMostEditBytes ? 0 : kMostSupersededSets)) {
-    discarded.push_back(superseded_.front());
-    superseded_.pop_front();
-    for (const FileEdit& edit : sets_.at(discarded.back()).edits) {
-      bytes_ -= saved_bytes(edit);
-    }
-    sets_.erase(discarded.back());
-  }
+  const std::vector<std::uint32_t> discarded = discard_superseded();
   for (FileEdit& edit : set.edits) {
     if (bytes_ > kMostEditBytes && saved_bytes(edit) > 0) {
       bytes_ -= saved_bytes(edit);
@@ -135,6 +139,49 @@ void SavedEdits::add(std::uint32_t number, std::vector<FileEdit> edits) {
   for (const std::uint32_t old : discarded) {
     std::filesystem::remove(path_of(old));
   }
+}
+
+std::vector<std::uint32_t> SavedEdits::discard_superseded() {
+  std::vector<std::uint32_t> discarded;
+  while (superseded_.size() > (bytes_ > kMostEditBytes ? 0 : kMostSupersededSets)) {
+    discarded.push_back(superseded_.front());
+    superseded_.pop_front();
+    for (const FileEdit& edit : sets_.at(discarded.back()).edits) {
+      bytes_ -= saved_bytes(edit);
+    }
+    sets_.erase(discarded.back());
+  }
+  return discarded;
+}
+
+std::map<std::string, std::optional<std::string>> SavedEdits::delete_contents(
+    const std::set<const FileEdit*>& edits) {
+  std::map<std::string, std::optional<std::string>> remote_changes;
+  for (auto& [number, set] : sets_) {
+    const std::uint64_t bytes_before = bytes_;
+    for (FileEdit& edit : set.edits) {
+      if (edits.contains(&edit) && saved_bytes(edit) > 0) {
+        bytes_ -= saved_bytes(edit);
+        edit.result.content.reset();
+      }
+    }
+    if (bytes_ == bytes_before) {
+      continue;
+    }
+    if (remote_.contains(number)) {
+      remote_changes[edit_set_name(number)] = encode_edits(number, set.edits);
+    } else {
+      write_file_atomically(path_of(number), encode_edits(number, set.edits));
+    }
+  }
+  for (const std::uint32_t number : discard_superseded()) {
+    if (remote_.contains(number)) {
+      remote_changes[edit_set_name(number)] = std::nullopt;
+    } else {
+      std::filesystem::remove(path_of(number));
+    }
+  }
+  return remote_changes;
 }
 
 SavedEdits::EditSet& SavedEdits::insert(std::uint32_t number, std::vector<FileEdit> edits) {
@@ -151,7 +198,7 @@ SavedEdits::EditSet& SavedEdits::insert(std::uint32_t number, std::vector<FileEd
 }
 
 std::filesystem::path SavedEdits::path_of(std::uint32_t number) const {
-  return run_folder_ / (std::string(kEditSetPrefix) + std::to_string(number));
+  return run_folder_ / edit_set_name(number);
 }
 
 }  // namespace runbook

@@ -8,6 +8,7 @@
 #include <deque>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -37,10 +38,16 @@ struct EditHistory {
   Choice latest_of(const std::set<std::uint32_t>& numbers) const;
 };
 
+/// The contents of a shared store's files with the prefix kEditSetPrefix, by name.
+using StoredEditSets = std::map<std::string, std::string>;
+
 class SavedEdits {
  public:
-  /// Reads the run's sets. Throws Error(file_unreadable | journal_corrupt).
-  explicit SavedEdits(std::filesystem::path run_folder);
+  /// Has no sets, and cannot store any.
+  SavedEdits() = default;
+  /// Reads the run's sets. Those of other machines are only in `stored`, and are never written to
+  /// the run's directory. Throws Error(file_unreadable | journal_corrupt).
+  SavedEdits(std::filesystem::path run_folder, const StoredEditSets& stored);
 
   /// Returns the highest number of a set; 0 if there is none.
   std::uint32_t last() const { return sets_.empty() ? 0 : sets_.rbegin()->first; }
@@ -50,6 +57,10 @@ class SavedEdits {
   /// all been edited again, and then omits contents. Throws Error(file_unwritable), after which
   /// this object must not be used. REQUIRES: number > last().
   void add(std::uint32_t number, std::vector<FileEdit> edits);
+  /// Deletes the contents of these edits, and the sets beyond the run's limits. Invalidates the
+  /// histories. Returns the argument for SharedStore::write_stored_files(). Throws as add() does.
+  std::map<std::string, std::optional<std::string>> delete_contents(
+      const std::set<const FileEdit*>& edits);
 
  private:
   struct EditSet {
@@ -58,12 +69,14 @@ class SavedEdits {
   };
 
   EditSet& insert(std::uint32_t number, std::vector<FileEdit> edits);
+  std::vector<std::uint32_t> discard_superseded();
   std::filesystem::path path_of(std::uint32_t number) const;
 
   std::filesystem::path run_folder_;
   std::map<std::uint32_t, EditSet> sets_;
   std::map<std::string, std::uint32_t> latest_;  ///< by file name
   std::deque<std::uint32_t> superseded_;         ///< the sets without a current edit
+  std::set<std::uint32_t> remote_;               ///< the sets that are not in the directory
   std::uint64_t bytes_ = 0;
 };
 

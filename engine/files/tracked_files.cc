@@ -1,54 +1,31 @@
 #include "engine/files/tracked_files.h"
 
-#include <chrono>
 #include <cstddef>
 #include <sstream>
 #include <system_error>
 #include <utility>
 
-#include "engine/base/clock.h"
 #include "engine/base/error.h"
 #include "engine/base/file.h"
+#include "engine/base/path.h"
 #include "engine/base/shown_text.h"
-#include "engine/io/loop.h"
-#include "engine/io/process/process.h"
+#include "engine/io/process/git_query.h"
 
 namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
 
-Task<void> await_git_listing(Processes& processes, fs::path directory,
-                             std::vector<std::string> options, ProcessResult& result) {
-  ProcessSpec command;
-  command.argv = {"git", "-c", "core.fsmonitor=", "ls-files", "-z"};
-  command.argv.insert(command.argv.end(), options.begin(), options.end());
-  command.argv.emplace_back(":/");
-  command.cwd = std::move(directory);
-  command.env = {{"LC_ALL", "C"}};
-  command.unset = {"GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE",
-                   "GIT_LITERAL_PATHSPECS"};
-  command.timeout = std::chrono::seconds(30);
-  command.grace = std::chrono::milliseconds(20);
-  result = co_await processes.run(std::move(command), nullptr);
-}
-
 /// Returns the output of `git ls-files` for the whole checkout. Each entry ends with NUL. It is
 /// empty if git is not installed, or if `.git` only marks the project's root.
 std::string git_listing(const fs::path& directory, std::vector<std::string> options) {
-  SystemClock clock;
-  Loop loop(clock);
-  Processes processes(loop, nullptr, {});
-  ProcessResult result;
-  loop.spawn(await_git_listing(processes, directory, std::move(options), result));
-  try {
-    loop.run();
-  } catch (const Error& error) {
-    if (error.code != Code::program_not_found) {
-      throw;
-    }
+  options.insert(options.begin(), {"ls-files", "-z"});
+  options.emplace_back(":/");
+  std::optional<ProcessResult> listing = run_git(directory, options);
+  if (!listing) {
     return {};
   }
+  ProcessResult& result = *listing;
   if (result.err.find("not a git repository (or any") != std::string::npos) {
     return {};
   }
@@ -120,6 +97,17 @@ std::vector<std::string> list_present_files(const fs::path& root, bool is_job) {
     }
   }
   return names;
+}
+
+std::set<std::string> directories_of(const TrackedFiles& files) {
+  std::set<std::string> directories{""};
+  for (const auto& file : files) {
+    std::string_view directory = parent_path(file.first);
+    while (directories.emplace(directory).second) {
+      directory = parent_path(directory);
+    }
+  }
+  return directories;
 }
 
 TrackedFiles list_installed_files(const fs::path& root) {

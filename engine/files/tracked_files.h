@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ std::filesystem::path git_work_tree(std::filesystem::path directory);
 /// Lists the whole checkout, with its submodules. Returns no files outside a checkout, or without
 /// git. Throws Error if git fails. Thread-safe.
 TrackedFiles list_tracked_files(const std::filesystem::path& root);
+/// Returns the directories that contain these files at any depth, and "" for the root.
+std::set<std::string> directories_of(const TrackedFiles& files);
 /// Reads kInstalledNamesFile. Throws as read_file() does.
 TrackedFiles list_installed_files(const std::filesystem::path& root);
 /// Lists the checkout without the files that Git ignores, or a job's directory without the usual

@@ -17,7 +17,7 @@ runbook_library(runbook_lua HOT
     globals/step_globals.cc
   COLD_SOURCES session_end.cc calls/kept_fingerprints.cc calls/kept_secrets.cc calls/recorded_intents.cc
     calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/resumed_secrets.cc
-    calls/planned_calls.cc calls/edit_recorder.cc
+    calls/planned_calls.cc calls/file_recorder_checkout.cc
     globals/question_globals.cc globals/run_globals.cc globals/note_options.cc
     globals/secret_sources.cc globals/handle_globals.cc globals/handle_numbers.cc globals/situation.cc globals/targets.cc
     globals/value_globals.cc globals/rollout_globals.cc globals/child_globals.cc calls/child_recipe.cc calls/lua_previews.cc

@@ -53,6 +53,30 @@ class Lexer {
     if (first != '(' && first != ',') {
       return std::nullopt;
     }
+    return expression();
+  }
+
+  /// The texts of the field `name` in the table that is the next argument. REQUIRES: argument() has
+  /// just returned.
+  std::optional<NamePlace> field_of_next_argument(std::string_view name) {
+    if (!is_next(',')) {
+      return std::nullopt;
+    }
+    ++at_;
+    while (is_next('{') || is_next(',')) {
+      const std::string_view field = next_word();
+      if (!is_next('=')) {
+        break;
+      }
+      if (NamePlace value = expression(); field == name) {
+        return value;
+      }
+    }
+    return std::nullopt;
+  }
+
+  /// The texts in the expression that follows the present character.
+  NamePlace expression() {
     ++at_;
     NamePlace place;
     bool has_more = false;
@@ -103,6 +127,12 @@ class Lexer {
   }
 
  private:
+  /// Skips white space, and returns whether this character follows.
+  bool is_next(char c) {
+    at_ = std::min(source_.find_first_not_of(" \t\r\n", at_), source_.size());
+    return source_.substr(at_).starts_with(c);
+  }
+
   /// REQUIRES: a quote stands here.
   std::string quoted_text() {
     const std::size_t begin = at_ + 1;
@@ -207,6 +237,23 @@ std::vector<RequiredModule> find_recipe_calls(std::string_view source) {
     }
   }
   return calls;
+}
+
+std::vector<SecretVariable> find_secret_variables(std::string_view source) {
+  std::vector<SecretVariable> secrets;
+  Lexer lexer(source);
+  for (auto word = lexer.next_word(); !word.empty(); word = lexer.next_word()) {
+    if (word != "secret") {
+      continue;
+    }
+    Lexer call = lexer;
+    const std::optional<NamePlace> name = call.argument();
+    const std::optional<NamePlace> variable = call.field_of_next_argument("env");
+    if (name && name->is_whole && variable && variable->is_whole) {
+      secrets.push_back({name->texts.front(), variable->texts.front()});
+    }
+  }
+  return secrets;
 }
 
 bool assigns_name(std::string_view source, std::string_view name) {

@@ -31,6 +31,14 @@ std::vector<RequiredModule> find_required(std::string_view source);
 /// is a single string literal. REQUIRES: the source compiles.
 std::vector<RequiredModule> find_recipe_calls(std::string_view source);
 
+/// secret('name', { env = 'VARIABLE' }), with both as string literals.
+struct SecretVariable {
+  std::string name, variable;
+};
+
+/// Returns them in order, also those inside functions.
+std::vector<SecretVariable> find_secret_variables(std::string_view source);
+
 /// Returns whether the source has `name = …`, as an option in a table does. REQUIRES: it compiles.
 bool assigns_name(std::string_view source, std::string_view name);
 

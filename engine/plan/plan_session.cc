@@ -117,7 +117,7 @@ Task<void> plan_and_clean_up(RunOptions& options, PreparedRun& run, const Stops&
 
 /// A dry run shows what this working directory would do, so it only notes a rejection.
 void note_directory_change(const RunContext& context, const RunOptions& options, PreparedRun& run,
-                           Plan& plan) {
+                           SharedStore* shared, Plan& plan) {
   if (!run.opened.resumed) {
     return;
   }
@@ -126,9 +126,8 @@ void note_directory_change(const RunContext& context, const RunOptions& options,
         "This plans a resume on this machine, as with --here. A resume on the cluster uses the "
         "job's files and environment instead.");
   }
-  DirectoryChange change(context.modules, options, run);
-  for (const auto check : {&DirectoryChange::check_sources, &DirectoryChange::restore_files,
-                           &DirectoryChange::check_files}) {
+  DirectoryChange change(context, options, run, shared);
+  for (const auto check : {&DirectoryChange::check_sources, &DirectoryChange::check_files}) {
     try {
       (change.*check)();
     } catch (const Error& error) {
@@ -149,9 +148,9 @@ void note_directory_change(const RunContext& context, const RunOptions& options,
 }  // namespace
 
 void run_plan_session(const RunContext& context, RunOptions& options, PreparedRun& run,
-                      Plan& plan) {
+                      SharedStore* shared, Plan& plan) {
   EngineParts& parts = run.parts;
-  note_directory_change(context, options, run, plan);
+  note_directory_change(context, options, run, shared, plan);
   OperatorDialog dialog(parts, context.reporter);
   const PendingQuestions questions(dialog, options);
   TargetConfirmation targets(dialog, run.globals);

@@ -131,7 +131,7 @@ void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& p
   for (const std::vector<std::string>& notices : {run.inputs.path_notices, run.inputs.notices}) {
     plan.notes.insert(plan.notes.end(), notices.begin(), notices.end());
   }
-  run_plan_session(context, options, run, plan);
+  run_plan_session(context, options, run, request.store.shared(), plan);
 }
 
 /// Lists the steps of the last successful run that an incomplete plan did not get to.

@@ -118,10 +118,9 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   if (is_first && options.submission == 0) {  // a job ignores those flags
     reject_self_approval_flags(state, options);
   }
-  DirectoryChange change(context.modules, options, *run);
+  DirectoryChange change(context, options, *run, context.store.shared());
   change.check_sources();  // first: another version may declare other parameters
   run->take_inputs();
-  change.restore_files();
   change.check_files();
   const std::vector<ContextDifference> differences =
       establish_context(*run, options, !previous.has_begun);

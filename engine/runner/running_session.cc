@@ -20,6 +20,7 @@
 #include "engine/session/conflict_report.h"
 #include "engine/session/context/capture.h"
 #include "engine/session/endings.h"
+#include "engine/session/location/closing.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/omitted_work.h"
 #include "engine/session/session_record.h"
@@ -357,6 +358,7 @@ Task<void> RunningSession::end() {
   co_await parts_.host.of_session<lua::FileRecorder>().refresh(parts_.session, parts_.host);
   co_await tell_new_results();
   co_await remove_unneeded_traces(parts_.session);
+  co_await close_run_files(parts_, options_, report.phase, change_.files.restored());
   co_await record_git_at_end(*run_, options_, report.phase, *stops_);
   record_end(parts_, report);
   co_await parts_.journal.durable();

@@ -11,6 +11,7 @@
 #include "engine/lua/source.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/run_services.h"
+#include "engine/session/secret_retention.h"
 #include "engine/session/session_record.h"
 #include "engine/step/rotated_results.h"
 
@@ -59,15 +60,15 @@ void check_asked_fields(const Json& fields) {
   }
 }
 
-/// Only a replay shows whether a recipe registers a finally handler, and a replay needs the
-/// parameters. Any mention of the word therefore counts.
+}  // namespace
+
+// Only a replay shows whether a recipe registers a finally handler, and a replay needs the
+// parameters. Any mention of the word therefore counts.
 bool cancel_needs_recipe(const OpenedRun& run, const RunState& state) {
   return !state.open_calls.empty() || std::ranges::any_of(run.recorded, [](const auto& source) {
     return source.second.find("finally") != std::string::npos;
   });
 }
-
-}  // namespace
 
 PreparedRun::PreparedRun(const RunContext& context, RunOptions& options, OpenedRun run)
     : opened(std::move(run)),
@@ -123,6 +124,7 @@ lua::LoaderHost PreparedRun::loader_host(const RunOptions& options) {
   };
   host.hides_null_fields = hides_null_fields(parts.journal.state());
   host.loaded = [this](const std::string& path, const std::string& content) {
+    mask_secret_variables(parts, content);
     // An undo records its sources only when it begins, because it may still be rejected.
     if (!parts.session.settings.collect_undos && record_source(parts, path, content)) {
       changed_files.push_back(path);

@@ -12,6 +12,9 @@
 
 namespace runbook {
 
+/// Returns whether a cancel may run a finally handler or a probe.
+bool cancel_needs_recipe(const OpenedRun& run, const RunState& state);
+
 class PreparedRun {
  public:
   /// Takes the run over. Throws Error if its journal cannot be read. `options` must outlive it.

@@ -71,6 +71,7 @@ struct RunOptions {
   bool accept_files = false;    ///< --accept-files (directory_change.h)
   bool accept_changes = false;  ///< --accept-changes
   bool host_gone = false;       ///< --host-gone (takeover.h)
+  bool restore_files = false;   ///< --restore-files (output_check.h)
   Sequence seen = 0;            ///< --if-head
 
   std::vector<std::string> approve;  ///< --approve STEP

@@ -45,6 +45,8 @@ std::span<const SessionOption> session_option_table() {
       {"--accept-files", &RunOptions::accept_files, "accept_files", if_rejected, kOneSession, "",
        "in another working directory, continue although files that earlier steps left are "
        "different"},
+      {"--restore-files", &RunOptions::restore_files, "", if_rejected, kOneSession, "",
+       "restore the run's saved edits in this checkout; edition 2 and CI jobs do so by default"},
       {"--accept-changes", &RunOptions::accept_changes, "accept_changes", if_rejected, kLasting, "",
        "continue although the run belongs to another commit, a later run has succeeded, or the "
        "recipe differs from that in the previous working directory"},

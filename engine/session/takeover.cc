@@ -10,9 +10,11 @@
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
+#include "engine/base/file.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/lost_work.h"
 #include "engine/session/repeated_command.h"
+#include "engine/store/saved_files.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -67,6 +69,15 @@ std::string takeover_notice(const EngineParts& parts, const RunOptions& options,
                      host_gone_command(options, parts.run_id));
 }
 
+/// A job updates the copies of earlier jobs in the run's directory. No other session needs them.
+void fetch_saved_files(SharedStore& store, const RunOptions& options, const std::string& run) {
+  const std::filesystem::path folder = options.state_folder / "runs" / run;
+  for (const auto& [name, content] : store.read_stored_files(run, kSavedFilePrefix)) {
+    make_private_directory((folder / name).parent_path());
+    write_new_file(folder / name, content);
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& options,
@@ -82,6 +93,9 @@ std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& opt
   std::vector<std::string> missing;
   try {
     missing = shared->fetch_files(run);
+    if (options.submission != 0) {
+      fetch_saved_files(*shared, options, run);
+    }
   } catch (Error& error) {
     if (error.code == Code::state_key_missing && options.purpose == Purpose::cancel) {
       error.hint += "\nor, if the key is lost, skip the run's finally steps: " +

@@ -5,6 +5,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/kept_options.h"
 #include "engine/journal/next_session.h"
+#include "engine/journal/records/closing_notes.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/other_commit.h"
@@ -88,6 +89,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
       ended->state == RunPhase::undone) {
     failure_ += open_request_lines(state, run_);
   }
+  failure_.insert(0, output_.state_option.put_into(closing_note_lines(state)));
   const auto commits = recorded_other_commit(state);
   if (commits && ended->state == RunPhase::ok) {
     failure_ += "warning: " + commits->text() + ".\n";

@@ -18,6 +18,7 @@
 #include "modules/helm/first_install.h"
 #include "modules/helm/flags.h"
 #include "modules/helm/record.h"
+#include "modules/masks.h"
 
 namespace runbook::devspace {
 
@@ -133,9 +134,10 @@ Task<bool> needs_reinstall(Call& call, helm::Revision release) {
 }
 
 void reject_masked_variables(const Call& call) {
-  reject_masks(call.options(), "",
-               "devspace.list_vars and devspace.print redact credentials. Pass only the variables "
-               "that change, and use secret() for credentials");
+  reject_option_masks(
+      call, call.options(), "",
+      "devspace.list_vars and devspace.print redact credentials. Pass only the variables "
+      "that change, and use secret() for credentials");
 }
 
 Task<Preview> preview_deploy(Call& call) {

@@ -12,6 +12,7 @@
 #include "modules/helm/flags.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/workload.h"
+#include "modules/masks.h"
 
 namespace runbook::helm {
 
@@ -205,11 +206,12 @@ void reject_masked_values(Call& call) {
   constexpr std::string_view kHint =
       "helm.status redacts credentials. Pass only the values that change, and set reuse_values = "
       "true";
-  reject_masks(call.options().value("values", Json()), "values", kHint);
+  reject_option_masks(call, call.options().value("values", Json()), "values", kHint);
   for (const std::string& file : call.options().value("value_files", std::vector<std::string>())) {
     std::error_code missing;  // helm reports that, and also accepts URLs
     if (std::filesystem::is_regular_file(call.host().root / file, missing)) {
-      reject_masks_in_text(read_file(call.host().root / file), file, kHint);
+      const std::string text = read_file(call.host().root / file);
+      reject_file_masks(call, file, [&] { reject_masks_in_text(text, file, kHint); });
     }
   }
 }

@@ -9,6 +9,7 @@
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/workload.h"
+#include "modules/masks.h"
 
 namespace runbook::kubectl {
 
@@ -50,7 +51,7 @@ std::string value_of(const std::string& key, const Json& value) {
 
 /// "tier=front", or "tier-" for false.
 std::vector<std::string> marks_of(const Call& call, const char* option) {
-  reject_masks(call.options().at(option), option, kMaskHint);
+  reject_option_masks(call, call.options().at(option), option, kMaskHint);
   std::vector<std::string> marks;
   for (const auto& [key, value] : call.options().at(option).items()) {
     refuse_option_like(option, key);

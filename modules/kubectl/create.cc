@@ -10,6 +10,7 @@
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/secret_update.h"
+#include "modules/masks.h"
 
 namespace runbook::kubectl {
 
@@ -46,7 +47,7 @@ Json secret_object(const Call& call) {
 
 // The cluster merges it: the other way of applying keeps a copy of the data in an annotation.
 tool::Command secret_command(Call& call) {
-  reject_masks(call.options(), "", kMaskHint);
+  reject_option_masks(call, call.options(), "", kMaskHint);
   tool::Command command = command_of(call, {.name = "apply", .words = {"apply", "--server-side"}});
   if (call.flag("force_conflicts")) {
     command.arguments.emplace_back("--force-conflicts");

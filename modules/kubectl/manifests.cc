@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 
 #include "engine/base/secrets/credential_fields.h"
 #include "engine/base/text_file.h"
@@ -11,6 +12,7 @@
 #include "modules/kubectl/kustomize.h"
 #include "modules/kubectl/redaction.h"
 #include "modules/kubectl/workload.h"
+#include "modules/masks.h"
 
 namespace runbook::kubectl {
 
@@ -66,9 +68,9 @@ void reject_masked_manifest(const Call& call, const std::string& text, const std
                        call.flag("server_side") ? nullptr : ignore_last_applied);
 }
 
-/// Rejects what kubectl would accept with a wrong result: kustomize patches, masks, and text that
-/// is not UTF-8.
-void check_file(Call& call, const fs::path& file, bool is_written) {
+/// Rejects what kubectl would accept with a wrong result: kustomize patches, and text that is not
+/// UTF-8. Adds a text with masks to `masked`, by the name of its file.
+void check_file(Call& call, const fs::path& file, std::map<std::string, std::string>& masked) {
   const fs::path& root = call.host().root;
   const fs::path name = file.lexically_proximate(root);
   if (is_kustomization(file)) {
@@ -85,12 +87,22 @@ void check_file(Call& call, const fs::path& file, bool is_written) {
       throw;
     }
   }
-  if (is_written) {
-    reject_masked_manifest(call, text, name.string());
+  if (contains_mask(text)) {
+    masked.emplace(name, std::move(text));
+  }
+}
+
+void reject_masked_files(Call& call, const std::map<std::string, std::string>& masked) {
+  for (const auto& file : masked) {
+    reject_file_masks(call, file.first,
+                      [&] { reject_masked_manifest(call, file.second, file.first); });
   }
 }
 
 void check_input(const Call& call, const std::string& input) {
+  if (call.flag(kLiteralMasks)) {
+    return;
+  }
   if (!call.has("objects")) {
     reject_masked_manifest(call, input, call.text_or("file", "text"));
     return;
@@ -135,13 +147,14 @@ Task<void> add_manifests(Call& call, tool::Command& command) {
   const bool is_written =
       command.name != "delete" && command.name != "diff" && command.name != "get";
   std::string source = "-";
+  std::map<std::string, std::string> masked;
   if (uses_kustomize(call)) {
     command.input = co_await build_kustomization(call);
   } else if (call.has("file")) {
-    std::function<void()> check = [&call, is_written] {
+    std::function<void()> check = [&call, &masked] {
       const fs::path& root = call.host().root;
       for (const fs::path& file : files_at(root / call.text("file"), call.flag("recursive"))) {
-        check_file(call, file, is_written);
+        check_file(call, file, masked);
       }
     };
     co_await call.host().loop.blocking(std::move(check));
@@ -152,6 +165,7 @@ Task<void> add_manifests(Call& call, tool::Command& command) {
     command.input = call.has("text") ? call.text("text") : list_of(call.options().at("objects"));
   }
   if (is_written) {
+    reject_masked_files(call, masked);
     check_input(call, command.input);
   }
   command.arguments.push_back("--filename=" + source);

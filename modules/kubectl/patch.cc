@@ -17,6 +17,7 @@
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/workload.h"
+#include "modules/masks.h"
 
 namespace runbook::kubectl {
 
@@ -39,7 +40,7 @@ Json patch_of(const Call& call) {
         "patch: must be a list of operations for a JSON patch, and a table of fields otherwise",
         "type = \"json\" takes { { op = \"add\", path = \"/metadata/labels/a\", value = \"b\" } }");
   }
-  reject_masks(patch, "patch", kMaskHint);
+  reject_option_masks(call, patch, "patch", kMaskHint);
   return patch;
 }
 

@@ -51,7 +51,7 @@ std::string checked_body(const Call& call) {
   if (body.contains("Job")) {
     drop_submission_fields(body.at("Job"));
   }
-  if (effect_of_method(call.options()) != Effect::read) {
+  if (effect_of_method(call.options()) != Effect::read && !call.flag(kLiteralMasks)) {
     reject_masked_job(body, "json");
   }
   return dump_request_json(body);

@@ -204,7 +204,7 @@ Task<void> note_registration(Call& call, const Agent& agent, const JobFile& file
 
 Task<Json> begin_run_job(Call& call, Agent& agent) {
   const JobFile file = co_await read_job(call, agent);
-  reject_masked_job(file.job, "job");
+  reject_masked_source(call, file.job);
   Json versions;
   const Plan plan = co_await plan_with_versions(agent, file, versions);
   co_await note_registration(call, agent, file, plan, versions);
@@ -264,7 +264,7 @@ Task<Json> run_job(Call& call) {
 Task<Preview> preview_run_job(Call& call) {
   Agent agent(call);
   const JobFile file = co_await read_job(call, agent);
-  reject_masked_job(file.job, "job");
+  reject_masked_source(call, file.job);
   Json versions;
   const Plan plan = co_await plan_with_versions(agent, file, versions);
   if (call.integer_or("check_index", plan.index) != plan.index) {

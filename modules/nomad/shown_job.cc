@@ -12,6 +12,7 @@
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/session_masking.h"
 #include "engine/base/shown_text.h"
+#include "modules/masks.h"
 #include "modules/nomad/fields.h"
 
 namespace runbook::nomad {
@@ -148,6 +149,17 @@ void reject_masked_job(const Json& job, const std::string& name) {
   reject_masks(job, name,
                "nomad.job redacts credentials and templates. To edit a live job, read it with "
                "cluster:run(\"GET\", \"/v1/job/ID\").value");
+}
+
+void reject_masked_source(Call& call, const Json& job) {
+  const auto reject = [&job] { reject_masked_job(job, "job"); };
+  const bool are_options_literal =
+      call.flag(kLiteralMasks) || masked_fields(call.options(), "").empty();
+  if (!are_options_literal || call.has("var_files")) {
+    reject();
+  } else if (call.has("file")) {
+    reject_file_masks(call, call.text("file"), reject);
+  }
 }
 
 std::vector<std::string> differences(const Json& diff) {

@@ -5,6 +5,7 @@
 
 #include "engine/base/json.h"
 #include "engine/base/secrets/mask.h"
+#include "engine/lua/module.h"
 
 namespace runbook::nomad {
 
@@ -20,6 +21,8 @@ void drop_submission_fields(Json& job);
 
 /// Throws Error(mask_in_input) if a job or request body, called `name`, has redacted values.
 void reject_masked_job(const Json& job, const std::string& name);
+/// Does the same for the job of run_job, unless the masks are literal text.
+void reject_masked_source(Call& call, const Json& job);
 
 /// Returns the differences that a plan has under "Diff", one line each: "~ group g, task t,
 /// Env[PORT]: 80 -> 81". Empty if the job stays as it is.

@@ -33,7 +33,7 @@ const WRITES = {
 
 for (const [field, call] of Object.entries(WRITES)) {
   test(`a run and its plan reject the mask in ${field}`, async (t) => {
-    const project = projectFor(t, inStep(`require('process').run { 'true' }; ${call}`));
+    const project = projectFor(t, inStep(`require('process').run { 'true' }; require('fs').read 'saved.yaml'; ${call}`));
     project.write('saved.yaml', 'db: {password: (redacted)}\n');
     for (const command of ['plan', 'run']) {
       const output = await project.exits(1, command, 'r.lua');
@@ -48,6 +48,30 @@ test('comments and descriptions in a manifest may mention the mask', async (t) =
   project.write('app.yaml', '# shown as (redacted)\nspec: {description: It is (redacted) in logs}\n');
   assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
   assert.match(project.read('commands'), /apply --filename=app.yaml/);
+});
+
+for (const [source, call] of Object.entries({
+  'a committed manifest': `k:apply 'app.yaml'`,
+  'the text of a committed file': `k:apply { text = require('fs').read 'app.yaml' }`,
+  'the recipe': `k:apply { objects = { { data = { replacement = '(redacted)' } } } }`,
+})) {
+  test(`the mask in ${source} is applied with a warning`, async (t) => {
+    const project = projectFor(t, inStep(call));
+    project.write('app.yaml', 'data: {replacement: (redacted)}\n');
+    await project.sh('git init -q; git add app.yaml; git -c user.name=a -c user.email=a@b commit -qm one');
+    assert.doesNotMatch(await project.exits(0, 'plan', 'r.lua'), /literal_masks/);
+    assert.match(await project.exits(0, 'run', 'r.lua'), /warning: .*RB1323/);
+    project.write('app.yaml', 'data: {password: (redacted)}\n');
+    await project.exits(call.includes('app.yaml') ? 1 : 0, 'run', 'r.lua');
+  });
+}
+
+test('a mask that an earlier session has read is rejected', async (t) => {
+  const project = projectFor(t, `${CLUSTER} local live = step('read', function() return k:get 'configmap/app' end)
+    gate 'go' step('write', function() k:apply { objects = { live } } end)`);
+  project.write('live.json', JSON.stringify({ kind: 'ConfigMap', metadata: { name: 'app' }, data: { password: 'correct-horse' } }));
+  await project.exits(10, 'run', 'r.lua');
+  assert.match(await project.exits(1, 'resume', '--approve', 'go'), /RB1323/);
 });
 
 test('a file and stdin receive the mask with a warning', async (t) => {

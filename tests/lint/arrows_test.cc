@@ -176,6 +176,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/passed_command.h",
                                      "modules/streams.h",
                                      "modules/hcl.h",
+                                     "modules/masks.h",
                                      "modules/interruption.h",
                                      "engine/store/shared_store.h",
                                      "engine/step/masked_diff.h",

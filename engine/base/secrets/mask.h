@@ -11,6 +11,9 @@
 namespace runbook {
 
 inline constexpr std::string_view kRedacted = "(redacted)";
+/// The engine adds this switch to a call's options if the masks in them cannot stand for a
+/// credential. The call then does not reject them.
+inline constexpr const char* kLiteralMasks = "literal_masks";
 
 /// Returns whether the text contains the mask, also in base64 or percent encoding.
 bool contains_mask(std::string_view text);

@@ -149,6 +149,18 @@ void SecretFile::save() {
   unsaved_.clear();
 }
 
+void SecretFile::erase(const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    values_.erase(name);
+    unsaved_.erase(name);
+  }
+  if (!names.empty() && !path_.empty()) {
+    can_append_ = false;
+    log_.reset();
+    write_secret_file(path_, values_);
+  }
+}
+
 void SecretFile::append_unsaved() {
   const std::string path = secret_log_path(path_);
   if (!log_.valid()) {

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "engine/base/file.h"
 
@@ -31,6 +32,8 @@ class SecretFile {
   void set(const std::string& name, const std::string& value);
   /// Makes all values durable. Throws Error(file_unwritable); the next call tries again.
   void save();
+  /// Removes these values durably. Throws Error(file_unwritable).
+  void erase(const std::vector<std::string>& names);
 
  private:
   void append_unsaved();

@@ -69,7 +69,7 @@ If set to \fBdebug\fR, runbook logs commands, HTTP requests, probes and journal 
 A file to append the debug log to, instead of stderr.
 .TP
 .B CI
-If set, runbook never prompts for input.
+If set, runbook never prompts for input, and saves and restores the project files that steps change.
 .TP
 .B GITHUB_ACTIONS
 If set, output is formatted for GitHub Actions, and step output cannot issue workflow commands.

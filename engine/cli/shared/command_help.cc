@@ -30,8 +30,8 @@ std::vector<OptionTopic> option_topics() {
            {"--on", "--detach", "--here", "--update", "--schedule", "--schedule-name",
             "--schedule-wait", "--time-zone", "--print"}},
           {"Confirmations (an error names the one that you need)",
-           {"--same", "--new", "--accept-new", "--accept-changes", "--accept-files", "--paths",
-            "--host-gone", "--allow-unknown-step"}}};
+           {"--same", "--new", "--accept-new", "--accept-changes", "--accept-files",
+            "--restore-files", "--paths", "--host-gone", "--allow-unknown-step"}}};
 }
 
 std::string parameter_help_lines(const CommandParameter& parameter) {

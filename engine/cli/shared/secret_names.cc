@@ -4,6 +4,7 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/operator/typed_secrets.h"
+#include "engine/session/secret_retention.h"
 
 namespace runbook {
 
@@ -14,6 +15,9 @@ std::shared_ptr<Redactor> secret_name_redactor(const Project& project, const std
   declare_recorded_secrets(vault, state);
   for (const auto& [name, value] : read_secret_file(run_folder(project, run) / "secrets.json")) {
     vault.declare(name);
+  }
+  for (const auto& unstored : kUnstoredSecret.all(state)) {
+    vault.declare(unstored.first);
   }
   return redactor;
 }

@@ -150,7 +150,7 @@ std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> ow
   own = with_session_parameters(
       std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
                        "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks",
-                       "--accept-files", "--host-gone", "--reuse", "--repeat"});
+                       "--accept-files", "--restore-files", "--host-gone", "--reuse", "--repeat"});
   own.insert(own.end(), {kMayChangeParameter, kOnParameter, kHereParameter, kDetachParameter});
   return own;
 }

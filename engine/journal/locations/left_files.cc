@@ -6,12 +6,15 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/failed_command.h"
 
 namespace runbook {
 namespace {
 
 // Released versions would count a new function as progress.
 constexpr records::ScopedRecord<Json> kEdits{"later sources", "edits "};
+constexpr records::ScopedRecord<Json> kGitRefs{"later sources", "refs "};
+constexpr records::ScopedRecord<bool> kUnsavedPath{"later sources", "unsaved "};
 
 bool is_forgotten_by(const std::vector<std::string>& rerun, std::string_view step) {
   return std::ranges::any_of(rerun, [&](const std::string& top) { return is_under(step, top); });
@@ -43,13 +46,48 @@ bool are_edits_kept(const RunState& state, const std::string& path, const Json& 
   }
   const auto call = state.call_index.find(record.value("call", Sequence{0}));
   if (record.contains("idempotent") ||
-      (call != state.call_index.end() && state.calls[call->second].end != CallState::End::failed)) {
+      (call != state.call_index.end() &&
+       as_marked(state, state.calls[call->second]).end != CallState::End::failed)) {
     return true;
   }
   // A later session may have finished the step in a directory without these edits.
   const StepState* step = state.find_step(path);
   return step != nullptr && record.at("session") == step->session &&
          !body_runs_again(state, path, rerun);
+}
+
+/// A later attempt in the same directory finds the commit of a failed command, and makes no other.
+bool are_refs_kept(const RunState& state, const std::string& path, const Json& record,
+                   const std::vector<std::string>& rerun) {
+  Json adopted = record;
+  const StepState* step = state.find_step(path);
+  const auto session = record.at("session").get<std::uint32_t>();
+  if (step != nullptr && step->session > session &&
+      state.directories.at(step->session - 1) == state.directories.at(session - 1)) {
+    adopted["session"] = step->session;
+  }
+  return are_edits_kept(state, path, adopted, rerun);
+}
+
+/// Returns whether an operator has marked a failed command of the step as done.
+bool has_call_marked_done(const RunState& state, std::string_view path) {
+  const StepState* step = state.find_step(path);
+  return step != nullptr && std::ranges::any_of(state.calls_of(*step), [&](const CallState* call) {
+           return call->end == CallState::End::failed &&
+                  as_marked(state, *call).end == CallState::End::ok;
+         });
+}
+
+/// Returns the members of a record that are_edits_kept() reads.
+Json editing_call_record(const RunState& state, std::string_view step, EditingCall call) {
+  Json record{{"session", state.sessions}};
+  const std::vector<const CallState*> open = state.open_calls_of(step);
+  if (call == EditingCall::once && !open.empty()) {
+    record["call"] = open.back()->begun;
+  } else if (call == EditingCall::idempotent) {
+    record["idempotent"] = true;
+  }
+  return record;
 }
 
 }  // namespace
@@ -82,7 +120,8 @@ std::map<std::string, LeftFile> left_files(const RunState& state,
     if (step.empty()) {
       files[file].is_probed = true;
       files[file].is_state |= writer.value.is_state;
-    } else if (!is_forgotten && (writer.value.is_once || !body_runs_again(state, step, rerun))) {
+    } else if (!is_forgotten && (writer.value.is_once || !body_runs_again(state, step, rerun) ||
+                                 has_call_marked_done(state, step))) {
       files[file].steps.emplace_back(step);
       files[file].is_state |= writer.value.is_state;
     }
@@ -96,15 +135,20 @@ std::map<std::string, LeftFile> left_files(const RunState& state,
   return files;
 }
 
+bool is_in_left_file(const std::map<std::string, LeftFile>& left, std::string_view name) {
+  for (; !name.empty(); name = parent_path(name)) {
+    const auto file = left.find(std::string(name));
+    if (file != left.end() && (!file->second.steps.empty() || file->second.is_probed)) {
+      return true;
+    }
+  }
+  return false;
+}
+
 event::ValueRecorded edits_event(const RunState& state, std::string_view step, EditingCall call,
                                  std::uint32_t first, std::uint32_t last) {
-  Json record{{"first", first}, {"last", last}, {"session", state.sessions}};
-  const std::vector<const CallState*> open = state.open_calls_of(step);
-  if (call == EditingCall::once && !open.empty()) {
-    record["call"] = open.back()->begun;
-  } else if (call == EditingCall::idempotent) {
-    record["idempotent"] = true;
-  }
+  Json record = editing_call_record(state, step, call);
+  record.update({{"first", first}, {"last", last}});
   return kEdits.event(record, std::to_string(first));
 }
 
@@ -116,10 +160,51 @@ RecordedEdits recorded_edits(const RunState& state, const std::vector<std::strin
     if (are_edits_kept(state, record.scope, record.value, rerun)) {
       for (auto number = record.value.at("first").get<std::uint32_t>(); number <= last; ++number) {
         edits.kept.insert(number);
+        edits.steps.emplace(number, record.scope);
       }
     }
   }
   return edits;
+}
+
+event::ValueRecorded refs_event(const RunState& state, std::string_view step, EditingCall call,
+                                const std::map<std::string, std::string>& refs) {
+  Json record = editing_call_record(state, step, call);
+  record["refs"] = refs;
+  return kGitRefs.event(record, std::to_string(state.last));
+}
+
+std::map<std::string, LeftRef> left_refs(const RunState& state,
+                                         const std::vector<std::string>& rerun) {
+  auto changes = kGitRefs.all(state);
+  std::ranges::sort(changes, {}, [](const auto& change) { return std::stoull(change.key); });
+  std::map<std::string, LeftRef> refs;
+  for (const auto& change : changes) {
+    if (!are_refs_kept(state, change.scope, change.value, rerun)) {
+      continue;
+    }
+    for (const auto& [name, id] : change.value.at("refs").items()) {
+      refs[name].id = id.get<std::string>();
+      refs[name].steps.push_back(change.scope);
+    }
+  }
+  return refs;
+}
+
+event::ValueRecorded unsaved_path_event(std::string_view path) {
+  return kUnsavedPath.event(true, path);
+}
+
+std::map<std::string, std::vector<std::string>> unsaved_paths(
+    const RunState& state, const std::vector<std::string>& rerun) {
+  std::map<std::string, std::vector<std::string>> paths;
+  for (const auto& path : kUnsavedPath.all(state)) {
+    if (!is_ending(path.scope) && !is_forgotten_by(rerun, path.scope) &&
+        !body_runs_again(state, path.scope, rerun)) {
+      paths[path.scope].push_back(path.key);
+    }
+  }
+  return paths;
 }
 
 }  // namespace runbook

@@ -27,6 +27,8 @@ struct LeftFile {
 /// Returns the files that a resume with these --rerun steps would not, or might not, write again.
 std::map<std::string, LeftFile> left_files(const RunState& state,
                                            const std::vector<std::string>& rerun);
+/// Such a path is compared with its latest recorded state, whichever step left that.
+bool is_in_left_file(const std::map<std::string, LeftFile>& left, std::string_view name);
 
 /// Decides whether a resume needs the edits of a call whose step has not finished.
 enum class EditingCall : std::uint8_t {
@@ -41,9 +43,28 @@ event::ValueRecorded edits_event(const RunState& state, std::string_view step, E
                                  std::uint32_t first, std::uint32_t last);
 
 struct RecordedEdits {
-  std::set<std::uint32_t> kept;  ///< the sets that a resume does not make again
-  std::uint32_t last = 0;        ///< the highest number of a set
+  std::set<std::uint32_t> kept;                     ///< the sets that a resume does not make again
+  std::uint32_t last = 0;                           ///< the highest number of a set
+  std::multimap<std::uint32_t, std::string> steps;  ///< that made each kept set
 };
 RecordedEdits recorded_edits(const RunState& state, const std::vector<std::string>& rerun);
+
+/// Returns the record that the step's present call has set these Git refs to these object IDs.
+event::ValueRecorded refs_event(const RunState& state, std::string_view step, EditingCall call,
+                                const std::map<std::string, std::string>& refs);
+
+struct LeftRef {
+  std::string id;                  ///< empty if the run has deleted the ref
+  std::vector<std::string> steps;  ///< that changed it, in their order
+};
+/// Returns the refs that a resume does not set again, by "HEAD" or their full name.
+std::map<std::string, LeftRef> left_refs(const RunState& state,
+                                         const std::vector<std::string>& rerun);
+
+/// Returns the record that a step has created a path that is neither saved nor compared.
+event::ValueRecorded unsaved_path_event(std::string_view path);
+/// Returns those paths by step, for the steps that a resume keeps.
+std::map<std::string, std::vector<std::string>> unsaved_paths(
+    const RunState& state, const std::vector<std::string>& rerun);
 
 }  // namespace runbook

@@ -108,6 +108,17 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .condition = "Another clone with this state directory has an unfinished run of the recipe. "
                   "`run --continue` always stops for this",
      .answers = "`resume RUN`, `--fresh`"},
+    {.kind = "missing_file",
+     .code = Code::files_differ,
+     .without_edition = When::always,
+     .condition = "In another working directory, a path that a finished call names is different",
+     .answers = "`--restore-files`, `--rerun`, `--accept-files`"},
+    {.kind = "missing_edit",
+     .code = Code::files_differ,
+     .condition =
+         "Another working directory lacks a commit, a tag or an edit of a tracked file that "
+         "the run has made",
+     .answers = "`--restore-files`, `--rerun`, `--accept-files`"},
     {.kind = "changed_variable",
      .code = Code::target_unconfirmed,
      .without_edition = When::at_terminal,

@@ -341,6 +341,10 @@ void Adapter::limit(Permissions permissions) {
   impl_->effects.limit(std::move(permissions));
 }
 
+void Adapter::delete_secrets(const std::vector<std::string>& names) {
+  impl_->secrets.erase(names);
+}
+
 void Adapter::keep_secret(const std::string& name, const std::string& value) {
   impl_->secrets.keep(name, value);
 }

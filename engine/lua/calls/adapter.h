@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "engine/lua/calls/permissions.h"
 #include "engine/lua/module.h"
@@ -41,6 +42,8 @@ class Adapter {
   /// Keeps a secret's value in the secret file, so that a resume has it. It is on the disk when
   /// this returns. The caller gives it to the vault. Fails as write_secret_file() does.
   void keep_secret(const std::string& name, const std::string& value);
+  /// Removes these entries from the secret file. Fails likewise.
+  void delete_secrets(const std::vector<std::string>& names);
 
  private:
   struct Impl;

@@ -7,7 +7,6 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
-#include "engine/base/secrets/secret.h"
 #include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/kept_secrets.h"
@@ -116,6 +115,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   if (session_.before_call && spec.effect != Effect::read && spec.effect != Effect::pure) {
     spec.confirm = prompts_.confirmation(scope, {primitive, options}, caller.enclosing);
   }
+  allow_literal_masks(session_, host_, primitive, options);
   Json concealed = session_.dry_run != nullptr ? options : Json();
   const auto asked = std::make_shared<Asked>(
       Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});
@@ -162,13 +162,14 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
   throw_unusable(result);
   check_stdout_file(session_, asked->options, result);
-  protect_credentials(session_, primitive, result);
+  inspect_result(session_, host_, primitive, asked->options, result);
   co_return result;
 }
 
 /// Returns the result of Function::identity in stored form, or null if it cannot be known.
 Json EffectCalls::identity_of(const Asked& asked) const {
-  LiveCall call(session_, &asked.scope, host_, asked.options, asked.scope.cancel, {}, {});
+  LiveCall call(session_, &asked.scope, host_, recipe_options(asked.options), asked.scope.cancel,
+                {}, {});
   try {
     return recordable(session_.vault, escape_keys(asked.primitive.function->identity(call)));
   } catch (const Error& error) {  // in a test or a dry run the files may not exist
@@ -318,7 +319,6 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     report_replaced_fields(session_, asked->scope.path, result, asked->options);
   }
   protect_credentials(session_, asked->primitive, result);  // before the result is journaled
-  // Data from a tool or a server has none of our tags.
   co_return function.tagged ? std::move(result) : escape_keys(std::move(result));
 }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <cstdint>
 #include <exception>
 #include <functional>
 #include <optional>
@@ -19,7 +18,6 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/lua/calls/edit_recorder.h"
 
 namespace runbook::lua {
 namespace {
@@ -88,16 +86,22 @@ bool runs_tool(const Primitive& primitive) {
   return !primitive.module->tools.empty();
 }
 
+/// Commits and tags are recorded in every real session.
+bool is_watched_call(const Session& session, const Scope& scope, const Primitive& primitive,
+                     const Host& host) {
+  return scope.mode == Mode::act && session.dry_run == nullptr && host.answers == nullptr &&
+         may_edit_files(primitive) && (!primitive.module->is_local || tracks_edits(session, host));
+}
+
 Task<Json> run_then_record_project(Session& session, const Scope& scope, const Primitive& primitive,
                                    Call& call) {
   Host& host = call.host();
   const bool is_local = primitive.module->is_local;
-  const bool saves =
-      scope.mode == Mode::act && may_edit_files(primitive) && saves_edits(session, host);
-  auto& edits = host.of_session<EditRecorder>();
-  std::uint32_t first = 0;
-  if (saves) {
-    first = co_await edits.begin_call(session, host);
+  const bool is_watched = is_watched_call(session, scope, primitive, host);
+  auto& recorder = host.of_session<FileRecorder>();
+  FileRecorder::Editor editor{.step = scope.attempt->path, .is_command = !is_local};
+  if (is_watched) {
+    co_await recorder.begin_call(session, host, editor);
   }
   Json result;
   std::exception_ptr failure;
@@ -109,12 +113,13 @@ Task<Json> run_then_record_project(Session& session, const Scope& scope, const P
   if ((host.workspace != JobWorkspace::none && !is_local) || (runs_tool(primitive) && !failure)) {
     co_await call.record_file(host.root);
   }
-  if (saves) {
-    EditingCall kind = failure || is_local ? EditingCall::repeated : EditingCall::idempotent;
+  if (is_watched) {
+    editor.has_failed = failure != nullptr;
+    editor.kind = failure || is_local ? EditingCall::repeated : EditingCall::idempotent;
     if (!call.intents().empty()) {
-      kind = EditingCall::once;
+      editor.kind = EditingCall::once;
     }
-    co_await edits.end_call(session, scope.attempt->path, first, kind);
+    co_await recorder.end_call(session, host, editor);
   }
   if (failure) {
     std::rethrow_exception(failure);
@@ -127,9 +132,8 @@ Task<Json> run_then_record_project(Session& session, const Scope& scope, const P
 Task<Json> run_and_record_files(Session& session, const Scope& scope, const Primitive& primitive,
                                 Call& call) {
   const Function& function = *primitive.function;
-  const bool saves_files =
-      call.host().workspace != JobWorkspace::none || saves_edits(session, call.host());
-  const bool is_recorded = saves_files || runs_tool(primitive);
+  const bool is_recorded = call.host().workspace != JobWorkspace::none || runs_tool(primitive) ||
+                           is_watched_call(session, scope, primitive, call.host());
   if (!is_recorded || declared_effect(function, call.options()) == Effect::read) {
     return function.run(call);
   }
@@ -176,15 +180,28 @@ Task<void> FileRecorder::record(Session& session, Host& host, std::filesystem::p
   }
   if (!file->empty()) {
     record_file_writer(session, *file, writer);
-    host.of_session<EditRecorder>().add_output(host, *file);
+    add_output(session, host, *file);
   }
   for (const std::string& other : changed) {
     record_file_writer(session, other, {.step = writer.step, .is_once = writer.is_once});
   }
 }
 
+Task<void> FileRecorder::record_all(Session& session, Host& host, std::set<std::string> files,
+                                    Writer writer) {
+  load(session.state(), host);
+  std::erase_if(files, [&](const std::string& name) { return session.vault.is_masked_in(name); });
+  std::vector<std::string> names(files.begin(), files.end());
+  const std::string none;
+  co_await update(session, host, std::move(names), none, false);
+  for (const std::string& file : files) {
+    record_file_writer(session, file, writer);
+  }
+}
+
 Task<void> FileRecorder::refresh(Session& session, Host& host) {
   load(session.state(), host);
+  record_unsaved_paths(session, host);
   if (!are_files_unverified(session.state())) {
     std::vector<std::string> files = related_to({});
     const std::string none;

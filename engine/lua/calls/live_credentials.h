@@ -9,6 +9,18 @@ namespace runbook::lua {
 /// Registers the credentials in the result if the primitive `returns_configuration`.
 void protect_credentials(Session& session, const Primitive& primitive, const Json& result);
 
+/// Calls protect_credentials() for a result that the recipe receives, and notes whether it has a
+/// mask from anywhere but a committed file.
+void inspect_result(Session& session, Host& host, const Primitive& primitive, const Json& options,
+                    const Json& result);
+
+/// Adds kLiteralMasks to the options of a call that rejects masks, if it has some although the
+/// recipe has received none.
+void allow_literal_masks(const Session& session, Host& host, const Primitive& primitive,
+                         Json& options);
+/// Returns the options without that switch, which is not a part of the call's identity.
+Json recipe_options(Json options);
+
 /// Warns if a call with a side effect receives the mask "(redacted)". That is not an error,
 /// because a report may contain it. Modules that write configuration reject it themselves.
 void warn_of_masks(Session& session, const Scope& scope, const Primitive& primitive,

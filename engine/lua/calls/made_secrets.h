@@ -35,6 +35,8 @@ class MadeSecrets {
   /// this returns. The caller gives it to the vault. Fails as write_secret_file() does, and throws
   /// Error(state_key_missing) in a shared store without a key.
   void keep(const std::string& name, const std::string& value);
+  /// Removes these entries from the file. The vault keeps them.
+  void erase(const std::vector<std::string>& names) { file_.erase(names); }
   /// Makes secrets of what the option `keep` of a call, if it has one, names in the call's result:
   /// by names, as kept_secrets() says, or by a list of JSON pointers. The texts that a list finds
   /// become placeholders in `result`, and the output they were decoded from is emptied. If `keep`

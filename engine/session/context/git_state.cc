@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <fstream>
 #include <map>
 #include <sstream>
 #include <string>
@@ -19,6 +18,7 @@
 #include "engine/base/log.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
+#include "engine/files/git_refs.h"
 #include "engine/files/tracked_files.h"
 #include "engine/io/process/process.h"
 #include "engine/session/context/terraform_inputs.h"
@@ -30,56 +30,6 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kMostModifiedNames = 5;
 constexpr std::size_t kMostModifiedBytes = std::size_t{64} << 20U;
-
-/// Returns an empty string if the file cannot be read.
-std::string git_file_line(const fs::path& file) {
-  std::string line;
-  if (std::error_code absent; fs::is_regular_file(file, absent)) {
-    std::ifstream stream(file);
-    std::getline(stream, line);
-  }
-  return line;
-}
-
-/// Returns the first "COMMIT NAME" line that starts after `offset`; empty at the end of the file.
-std::string packed_ref_after(std::ifstream& stream, std::streamoff offset) {
-  std::string line;
-  stream.clear();
-  std::getline(stream.seekg(offset), line);
-  while (std::getline(stream, line)) {
-    if (!line.starts_with('^')) {
-      return line;
-    }
-  }
-  return {};
-}
-
-/// Uses a binary search, because the file can have many megabytes. Git sorts it after a header.
-std::string find_packed_ref(const fs::path& file, const std::string& name) {
-  std::ifstream stream(file, std::ios::ate);
-  std::streamoff low = 0;
-  std::streamoff high = stream.tellg();
-  while (low < high) {
-    const std::streamoff middle = low + (high - low) / 2;
-    const std::string line = packed_ref_after(stream, middle);
-    const std::size_t space = line.find(' ');
-    const int order = space == std::string::npos ? 1 : line.substr(space + 1).compare(name);
-    if (order == 0) {
-      return line.substr(0, space);
-    }
-    if (order < 0) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return {};
-}
-
-std::string commit_or_empty(const std::string& text) {
-  const bool has_length = text.size() == 40 || text.size() == 64;
-  return has_length && std::ranges::all_of(text, is_hex_digit) ? text : "";
-}
 
 struct GitStatus {
   std::string commit;
@@ -212,24 +162,7 @@ Task<void> await_git_state(Loop& loop, fs::path root, GitState& git) {
 }  // namespace
 
 GitState read_git_head(const fs::path& root) {
-  constexpr std::string_view kLink = "gitdir: ";
-  constexpr std::string_view kSymbolic = "ref: ";
-  const fs::path tree = git_work_tree(root);
-  if (tree.empty()) {
-    return {};
-  }
-  const std::string link = git_file_line(tree / ".git");  // in a worktree or a submodule
-  const fs::path own = tree / (link.starts_with(kLink) ? link.substr(kLink.size()) : ".git");
-  const fs::path common = own / git_file_line(own / "commondir");
-  std::string target = git_file_line(own / "HEAD");
-  for (int depth = 0; depth < 5 && target.starts_with(kSymbolic); ++depth) {
-    const std::string name = target.substr(kSymbolic.size());
-    target = git_file_line(common / name);
-    if (target.empty()) {
-      target = find_packed_ref(common / "packed-refs", name);
-    }
-  }
-  return {.commit = commit_or_empty(target)};
+  return {.commit = GitRefs(root).resolve("HEAD")};
 }
 
 Task<GitState> inspect_git(Loop& loop, fs::path root, std::chrono::milliseconds limit,

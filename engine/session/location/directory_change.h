@@ -7,8 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/locations/left_files.h"
-#include "engine/session/location/edit_restoration.h"
+#include "engine/session/location/output_check.h"
 #include "engine/session/prepared_run.h"
 
 namespace runbook {
@@ -23,37 +22,33 @@ std::map<std::string, std::string> source_differences(
 
 class DirectoryChange {
  public:
-  /// All arguments must outlive it. REQUIRES: the session is not recorded yet.
-  DirectoryChange(const ModuleList& modules, const RunOptions& options, PreparedRun& run);
+  /// All arguments must outlive it. `shared` has the run's saved edits, and is null for a local
+  /// store. REQUIRES: the session is not recorded yet.
+  DirectoryChange(const RunContext& context, const RunOptions& options, PreparedRun& run,
+                  SharedStore* shared);
 
   /// Throws Error(sources_differ), unless --accept-changes is given. A cancel and an undo pass,
   /// because they execute the recorded sources.
   void check_sources();
-  /// In a CI or cluster job, restores the run's edits of project files. A dry run only notes them.
-  /// Throws Error(file_unwritable).
-  void restore_files();
-  /// Throws Error(files_differ), unless --accept-files is given or the session is a cancel.
+  /// See OutputCheck::check().
   void check_files();
   /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: both
   /// checks have passed, and the start of the session is recorded.
   void record();
 
+  OutputCheck files;
   std::vector<std::string> notices;   ///< from the checks
   std::vector<std::string> warnings;  ///< likewise, for every output format
 
  private:
   std::string command(const std::string& flags) const;
-  [[noreturn]] void refuse_files(const std::map<std::string, LeftFile>& left,
-                                 const std::string& list) const;
 
   const RunOptions& options_;
   PreparedRun& run_;
   const RunState& state_;
   bool has_moved_ = false;
-  std::optional<EditRestoration> edits_;
   std::string origin_;  ///< "host:/root" of the previous session
   std::optional<std::map<std::string, std::string>> sources_;  ///< of reachable_sources()
-  std::map<std::string, Json> differing_;                      ///< files, with their states here
 };
 
 }  // namespace runbook

@@ -12,6 +12,7 @@
 #include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
 #include "engine/store/postgres/run_directory.h"
+#include "engine/store/saved_files.h"
 
 namespace runbook::postgres {
 namespace {
@@ -147,14 +148,30 @@ std::map<std::string, std::string> RunFiles::read_all(Connection& connection,
   return contents;
 }
 
-std::vector<std::string> RunFiles::download(Connection& connection, std::uint64_t current_token,
-                                            bool restores) {
+bool RunFiles::Stored::stays_in_database(std::string_view name) const {
+  return !is_local && kind == FileKind::regular &&
+         (name.starts_with(kEditSetPrefix) || name.starts_with(kSavedFilePrefix));
+}
+
+void RunFiles::require_key(const std::string& name, const Stored& file) const {
+  if (file.is_encrypted && keys_.empty()) {
+    keys_.reject({}, fmt::format("the file {} of run {}", one_line(name), run_));
+  }
+}
+
+void RunFiles::remove_outdated(std::uint64_t current_token) const {
   for (auto entry = stored_.rbegin(); entry != stored_.rend(); ++entry) {  // content first
     const auto& [name, file] = *entry;
-    if (file.kind == FileKind::removed && file.token > current_token) {
+    if ((file.kind == FileKind::removed || file.stays_in_database(name)) &&
+        file.token > current_token) {
       remove_local(folder_ / name);
     }
   }
+}
+
+std::vector<std::string> RunFiles::download(Connection& connection, std::uint64_t current_token,
+                                            bool restores) {
+  remove_outdated(current_token);
   std::vector<std::string> missing;
   for (const auto& [name, file] : stored_) {
     const bool is_newer = file.token > current_token;
@@ -165,10 +182,10 @@ std::vector<std::string> RunFiles::download(Connection& connection, std::uint64_
       continue;
     }
     std::error_code absent;
-    if (!is_newer && (!restores || fs::exists(fs::symlink_status(folder_ / name, absent)))) {
-      if (file.is_encrypted && keys_.empty()) {
-        keys_.reject({}, fmt::format("the file {} of run {}", one_line(name), run_));
-      }
+    const bool is_current =
+        !is_newer && (!restores || fs::exists(fs::symlink_status(folder_ / name, absent)));
+    if (is_current || file.stays_in_database(name)) {
+      require_key(name, file);
       continue;
     }
     const std::string content = read_stored(connection, name, file);
@@ -244,12 +261,14 @@ void RunFiles::collect_once(Changes& changes) {
   const std::map<std::string, ListedFile> listing = list_run_files(folder_, oversized_);
   for (const auto& [name, listed] : listing) {
     collect_file(changes, name, listed);
+    stored_[name].is_local = true;
   }
   for (const auto& [name, stored] : stored_) {
     // An oversized entry that is missing here may still exist on its host.
     if (has_content(stored.kind) || stored.kind == FileKind::directory) {
       // A session never removes secrets.json, which may hold the only copy of a credential.
-      if (!listing.contains(name) && name != "secrets.json" && has_marker(folder_)) {
+      if (!listing.contains(name) && name != "secrets.json" && !stored.stays_in_database(name) &&
+          has_marker(folder_)) {
         collect_file(changes, name, {.kind = FileKind::removed});
         has_removal_ = true;
       }

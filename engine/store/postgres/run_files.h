@@ -2,7 +2,8 @@
 // Keeps a run's local directory and its copy in the database equal. Step logs: run_logs.h.
 //
 // These entries travel: secrets.json, secrets.json.log, files/, until_end/, attempts/ and
-// devspace-purge-*. All but a few marker files are encrypted.
+// devspace-purge-*. All but a few marker files are encrypted. Copies of project files are uploaded,
+// but not downloaded: a session that needs them reads them into memory.
 
 #include <cstdint>
 #include <filesystem>
@@ -58,10 +59,16 @@ class RunFiles {
     std::uint64_t size = 0;
     std::string digest{};
     bool is_encrypted = false;
-    FileStamp stamp{};  ///< of the local file when it was last read
+    FileStamp stamp{};      ///< of the local file when it was last read
+    bool is_local = false;  ///< collect() has found it in the directory
+
+    bool stays_in_database(std::string_view name) const;
   };
   std::string read_stored(Connection& connection, const std::string& name,
                           const Stored& file) const;
+  /// Throws Error(state_key_missing) if the file is encrypted and there is no key.
+  void require_key(const std::string& name, const Stored& file) const;
+  void remove_outdated(std::uint64_t current_token) const;
   void collect_file(Changes& changes, const std::string& name, const ListedFile& listed);
   void collect_once(Changes& changes);
 

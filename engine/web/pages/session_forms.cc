@@ -6,7 +6,9 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/session_context.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
@@ -38,6 +40,16 @@ Html clause_notices(const RunView& run, const std::vector<std::string>& clauses)
     notices += html(R"(<p class="notice sentence">{}.</p>)", {run.text.line(clause)});
   }
   return notices;
+}
+
+Html restoration_field(const RunState& state) {
+  if (recorded_edits(state, {}).kept.empty()) {
+    return {};
+  }
+  if (recorded_edition(state) >= 2) {
+    return html("<p>The resume restores the run's saved edits in the server's checkout.</p>");
+  }
+  return checkbox_field("restore-files", "Restore the run's saved edits in the server's checkout");
 }
 
 Html secret_fields(const ResumeNeeds& needs) {
@@ -104,13 +116,17 @@ Html resume_choices(const RunView& run, const ResumeNeeds& needs) {
         checkbox_field("accept-changes",
                        "Run the server's version of the recipe, under the approvals already given");
   }
+  if (needs.is_elsewhere && !runs_on_cluster(run.state)) {
+    fields += restoration_field(run.state);
+  }
   const bool has_job_rejected_files =
       runs_on_cluster(run.state) &&
       string_field(run.state.submission->error, "code") == code_text(Code::files_differ);
   if (needs.is_elsewhere || has_job_rejected_files) {
-    fields += checkbox_field("accept-files",
-                             "Continue even if files that earlier steps left are missing or "
-                             "different. Otherwise the resume lists them and stops.");
+    fields += checkbox_field(
+        "accept-files",
+        "Continue even if files, commits or tags that earlier steps left are missing or "
+        "different. Otherwise the resume lists them and stops.");
   }
   return fields;
 }

@@ -40,5 +40,7 @@ foreach(suite called_recipes conflict_answers context continue ci_job left_files
   runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 runbook_command_test("cli: saved_edits" node ${CMAKE_CURRENT_SOURCE_DIR}/saved_edits_test.mjs)
+runbook_command_test("cli: missing_work" node ${CMAKE_CURRENT_SOURCE_DIR}/missing_work_test.mjs)
+runbook_command_test("cli: stored_secrets" node ${CMAKE_CURRENT_SOURCE_DIR}/stored_secrets_test.mjs)
 runbook_sampled_test("cli: suspended_waits" node ${CMAKE_CURRENT_SOURCE_DIR}/suspended_waits_test.mjs)
 runbook_command_test("cli: shells" node ${CMAKE_CURRENT_SOURCE_DIR}/shells_test.mjs)

@@ -40,7 +40,7 @@ test('a checkout outside CI is not changed', async (t) => {
   const ci = await CiJobs.create(t, GATED);
   await ci.job(10, 'run', 'r.lua');
   ci.env.CI = 'false';
-  assert.match(await ci.job(0, ...APPROVE), new RegExp(`${LACKS} app.yaml: only CI and cluster jobs`));
+  assert.match(await ci.job(0, ...APPROVE), new RegExp(`${LACKS} app.yaml: the run has a copy`));
   assert.equal(await ci.sh('git -C work status --porcelain'), '');
 });
 
@@ -125,7 +125,7 @@ test('missing copies get a warning', async (t) => {
   const ci = await CiJobs.create(t, GATED);
   await ci.job(10, 'run', 'r.lua');
   await ci.sh('rm store/runs/*/files/edits-1');
-  assert.match(await ci.job(10, 'resume'), /warning: steps have edited project files, but the copies are missing/);
+  assert.match(await ci.job(10, 'resume'), /warning: .* edits of project files: the copies are missing/);
 });
 
 test('the content is private, and not in the journal', async (t) => {

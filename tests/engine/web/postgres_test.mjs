@@ -82,6 +82,22 @@ test('runs of a colleague', async (t) => {
     await server.shows(run, /Succeeded/);
   });
 
+  await t.test('are not resumed without their edits, which the dialog offers to restore', async (t) => {
+    const [ci, host] = checkouts('edits', t);
+    const recipe = "step('edit', function() sh 'echo shop:2 >app.yaml' end) step('apply', function() sh 'test -e up && cp app.yaml live' end)";
+    writeJob(ci, recipe);
+    await ci.sh('git init -q; echo shop:1 >app.yaml; git add app.yaml job.lua; git -c user.name=a -c user.email=a@b commit -qm one');
+    await host.sh(`git clone -q ${ci.root} .; touch up`);
+    const run = await startJob(ci, 1, recipe);
+    const server = await serve(host);
+    const { html, fields } = await server.form(run, 'resume');
+    assert.match(html, /name="restore-files".*name="accept-files"/);
+    assert.match((await server.submit(fields)).error, /RB1225[^]*edits of app.yaml/);
+    await server.act(run, 'resume', '', { 'restore-files': 'on' });
+    await server.shows(run, /Succeeded/);
+    assert.equal(host.read('live'), 'shop:2\n');
+  });
+
   await t.test('are resumed at once if the operator confirms that their host is gone', async (t) => {
     const [laptop, host] = checkouts('gone', t);
     Object.assign(laptop.env, { RUNBOOK_LEASE_DURATION: '3s', RUNBOOK_LEASE_OUTAGE: '10m' });

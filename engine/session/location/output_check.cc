@@ -1,0 +1,284 @@
+#include "engine/session/location/output_check.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+#include "engine/base/ci_variable.h"
+#include "engine/base/shown_text.h"
+#include "engine/files/file_state.h"
+#include "engine/io/terminal/signals.h"
+#include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/store/shared_store.h"
+
+namespace runbook {
+namespace {
+
+constexpr const char* kMissingEdit = "missing_edit";
+constexpr const char* kMissingFile = "missing_file";
+
+/// After a cancel that continued with other files, that is not the latest directory.
+std::string origin_of_files(const RunState& state, bool has_moved) {
+  const auto other = std::find_if(state.starts.rbegin(), state.starts.rend(),
+                                  [&state](Sequence start) { return was_elsewhere(state, start); });
+  return directory_text(state, has_moved || other == state.starts.rend() ? state.last : *other);
+}
+
+bool has_changed_checkout(const RunState& state) {
+  return !recorded_edits(state, {}).kept.empty() || !left_refs(state, {}).empty();
+}
+
+Task<void> await_choice(Loop& loop, RunReporter& reporter, Prompt prompt, CancelPtr cancel,
+                        std::optional<std::string>& choice) {
+  choice = co_await reporter.ask(loop, std::move(prompt), std::move(cancel));
+  loop.stop();
+}
+
+/// Asks before the session's own loop runs. A signal leaves the question open.
+std::optional<std::string> ask_before_session(RunReporter& reporter, Prompt prompt) {
+  SystemClock clock;
+  Loop loop(clock);
+  const CancelPtr cancel = Cancel::root();
+  const Signals signals(loop, [&cancel](StopLevel /*level*/, int /*signal*/) {
+    cancel->request(CancelReason::stop);
+  });
+  std::optional<std::string> choice;
+  loop.spawn(await_choice(loop, reporter, std::move(prompt), cancel, choice));
+  loop.run();
+  return choice;
+}
+
+}  // namespace
+
+OutputCheck::OutputCheck(const RunOptions& options, PreparedRun& run, RunReporter& reporter)
+    : options_(options),
+      run_(run),
+      reporter_(reporter),
+      state_(run.parts.journal.state()),
+      is_accepted_(options.accept_files),
+      edits_(options.root, options.submission != 0) {}
+
+void OutputCheck::load(SharedStore* shared, bool has_moved) {
+  has_moved_ = has_moved || are_files_unverified(state_);
+  if (has_moved_) {
+    found_.origin = origin_of_files(state_, has_moved);
+    named_ = left_files(state_, options_.rerun);
+  }
+  if (options_.force) {
+    return;
+  }
+  const bool uses_files =
+      options_.purpose != Purpose::cancel || cancel_needs_recipe(run_.opened, state_);
+  const bool is_job = options_.submission != 0;
+  is_compared_ = has_moved_ && uses_files;
+  // A CI runner may reset a checkout without replacing it.
+  may_restore_ = options_.restore_files || is_job || is_ci_variable_set() ||
+                 (is_compared_ && run_.parts.session.settings.stops.edition >= 2);
+  if (is_compared_ || may_restore_) {
+    load_edits(shared);
+  }
+  if (!is_compared_) {
+    return;
+  }
+  if (!is_job) {  // a job has no repository
+    std::ranges::move(missing_refs(options_.root, state_, options_.rerun),
+                      std::back_inserter(unrestorable_));
+  }
+  std::ranges::move(missing_paths(options_.root, state_, options_.rerun),
+                    std::back_inserter(unrestorable_));
+  if (const auto warning = unknown_edits_warning(state_, is_job); warning && may_restore_) {
+    edits_.warnings.push_back(*warning);
+  }
+}
+
+void OutputCheck::load_edits(SharedStore* shared) {
+  const RecordedEdits recorded = recorded_edits(state_, options_.rerun);
+  if (recorded.last == 0) {
+    return;
+  }
+  const std::string& run = run_.opened.id;
+  const bool lacks_key = shared != nullptr && shared->keys().empty();  // a dry run needs none
+  StoredEditSets stored;
+  if (shared != nullptr && !lacks_key) {
+    stored = shared->read_stored_files(run, kEditSetPrefix);
+  }
+  MissingWork lost{.subject = "the run's edits of project files",
+                   .reason = lacks_key ? "the team key is not set" : "the copies are missing"};
+  std::uint32_t last_read = 0;
+  try {
+    const SavedEdits saved(options_.state_folder / "runs" / run, stored);
+    edits_.compare_all(state_, saved, options_.rerun);
+    last_read = saved.last();
+  } catch (const Error& error) {
+    lost.reason = error.message;
+  }
+  for (auto set = recorded.steps.upper_bound(last_read); set != recorded.steps.end(); ++set) {
+    add_distinct_steps(lost.steps, {set->second});
+  }
+  if (!lost.steps.empty()) {
+    unrestorable_.push_back(std::move(lost));
+  }
+}
+
+// A stop precedes the restoration, because --rerun and `git pull` need the unedited files.
+void OutputCheck::check(std::vector<std::string>& notices, std::vector<std::string>& warnings) {
+  compare();
+  if (stops() && found_.can_restore && options_.dry_run == nullptr &&
+      reporter_.observer.can_ask()) {
+    ask_to_restore();
+  }
+  if (!stops() && may_restore_) {
+    restore(notices);
+  }
+  if (stops()) {
+    throw output_error(options_, state_, run_.opened.id, found_);
+  }
+  report(notices, warnings);
+}
+
+void OutputCheck::compare() {
+  found_.files.clear();
+  partial_.clear();
+  for (const auto& [file, writers] : named_) {
+    if (!restores(file)) {
+      compare_named_file(file, writers);
+    }
+  }
+  if (has_moved_) {
+    found_.missing = missing_edits(edits_.missing, may_restore_);
+    std::ranges::copy(unrestorable_, std::back_inserter(found_.missing));
+  }
+  // Restoring is an answer only if it leaves nothing else to decide.
+  const auto is_restorable = [this](const DifferentFile& file) {
+    return edits_.restores(file.name);
+  };
+  found_.can_restore =
+      !may_restore_ && std::ranges::all_of(found_.files, is_restorable) &&
+      std::ranges::none_of(unrestorable_, &MissingWork::needs_decision) &&
+      std::ranges::none_of(missing_edits(edits_.missing, true), &MissingWork::needs_decision);
+}
+
+void OutputCheck::compare_named_file(const std::string& file, const LeftFile& writers) {
+  const Json* recorded = records::kFileState.find(state_, file);
+  if (recorded == nullptr) {
+    return;
+  }
+  const FileState here = read_file_state(run_.parts.host.root / file);
+  if (writers.steps.empty() && !writers.is_probed && here.type == "absent") {
+    return;  // the command creates it again
+  }
+  const SecretVault& vault = run_.parts.vault;
+  if (!matches_file_record(here, *recorded, vault)) {
+    found_.files.push_back(
+        {.name = file,
+         .writers = writers,
+         .here = file_record(here, recorded->contains("hash") ? nullptr : &vault),
+         .is_absent = here.type == "absent",
+         .was_absent = string_field(*recorded, "type") == "absent"});
+  } else if (here.is_partial) {
+    partial_.push_back(file);
+  }
+}
+
+bool OutputCheck::stops() const {
+  if (is_accepted_ || options_.purpose == Purpose::cancel) {
+    return false;
+  }
+  const StopContext& context = run_.parts.session.settings.stops;
+  return (!found_.files.empty() && must_stop(kMissingFile, context)) ||
+         (std::ranges::any_of(found_.missing, &MissingWork::needs_decision) &&
+          must_stop(kMissingEdit, context));
+}
+
+void OutputCheck::ask_to_restore() {
+  Prompt prompt;
+  prompt.lines = {plain_text(
+      fmt::format("The run last ran in {}. This working directory lacks its edits of {}.",
+                  found_.origin, file_list(edits_.names(), ", ")))};
+  prompt.choices = {{'r', "[r]estore", "apply the edits to this checkout, and continue"},
+                    {'c', "[c]ontinue", "use the files as they are here"},
+                    {'x', "e[x]it", "change nothing"}};
+  const std::optional<std::string> choice = ask_before_session(reporter_, std::move(prompt));
+  is_accepted_ = choice == "c";
+  may_restore_ = choice == "r";
+  if (may_restore_) {
+    compare();
+  }
+}
+
+void OutputCheck::restore(std::vector<std::string>& notices) {
+  const std::string list = plain_text(file_list(edits_.names(), ", "));
+  if (list.empty()) {
+    return;
+  }
+  if (options_.dry_run != nullptr) {
+    notices.push_back(fmt::format(
+        "A resume first restores the run's edits of {}. This plan reads the files without them.",
+        list));
+    return;
+  }
+  edits_.restore();
+  restored_ = edits_.names();
+  run_.parts.session.notice("restored the run's edits of " + list);
+  for (const auto& [file, writers] : named_) {
+    if (restores(file)) {
+      compare_named_file(file, writers);
+    }
+  }
+}
+
+void OutputCheck::report(std::vector<std::string>& notices,
+                         std::vector<std::string>& warnings) const {
+  if (has_moved_) {
+    std::ranges::copy(edits_.warnings, std::back_inserter(warnings));
+  }
+  for (const MissingWork& work : found_.missing) {
+    warnings.push_back("this working directory lacks " + work.text());
+  }
+  if (!found_.files.empty()) {
+    notices.push_back(fmt::format("{} files that differ from those that the run left in {}: {}",
+                                  is_accepted_ ? "accepting" : "warning: cancelling with",
+                                  found_.origin, file_list(found_.file_lines(), "; ")));
+  }
+  if (!partial_.empty()) {
+    notices.push_back(
+        fmt::format("warning: these paths are too large to compare in full with those in {}: {}",
+                    found_.origin, file_list(partial_, ", ")));
+  }
+}
+
+void OutputCheck::record() {
+  Journal& journal = run_.parts.journal;
+  // A cancel never stops, so a later undo in this directory has to compare again.
+  const bool may_lack_edits = options_.purpose == Purpose::cancel && has_moved_ &&
+                              has_changed_checkout(state_) &&
+                              (!is_compared_ || !found_.missing.empty());
+  const bool is_unverified = (!found_.files.empty() || may_lack_edits) && !is_accepted_;
+  if (is_unverified != are_files_unverified(state_)) {
+    journal.append(records::kFilesUnverified.event(is_unverified));
+  }
+  if (!is_unverified) {
+    for (const DifferentFile& file : found_.files) {
+      journal.append(records::kFileState.event(file.here, file.name));
+    }
+  }
+  for (const MissingWork& work : found_.missing) {
+    if (options_.purpose == Purpose::cancel || work.kind == MissingWork::Kind::other_file ||
+        (is_accepted_ && work.needs_decision())) {
+      continue;
+    }
+    const std::string subject = plain_text(run_.parts.redactor.redact(work.subject));
+    const records::Warning warning{.kind = work.needs_decision() ? kMissingEdit : "missing_path",
+                                   .call = {},
+                                   .text = "a later session's checkout lacked " + subject};
+    // A step can have several of these warnings, and a --rerun of it removes them.
+    journal.append(records::kReplayWarning.event(warning, warning.kind + " " + subject),
+                   work.steps.empty() ? "" : work.steps.back());
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,60 @@
+#pragma once
+// Gives a working directory the files that the run has saved, and decides about the files, commits
+// and tags that it still lacks.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "engine/files/edit_restoration.h"
+#include "engine/files/missing_work.h"
+#include "engine/session/location/output_error.h"
+#include "engine/session/prepared_run.h"
+
+namespace runbook {
+
+class OutputCheck {
+ public:
+  /// All arguments must outlive it.
+  OutputCheck(const RunOptions& options, PreparedRun& run, RunReporter& reporter);
+
+  /// Compares the saved edits, and changes nothing. REQUIRES: the session has appended no event,
+  /// because this uses the store on the calling thread.
+  void load(SharedStore* shared, bool has_moved);
+  /// Returns whether check() writes or deletes this path, or one below it.
+  bool restores(const std::string& path) const { return may_restore_ && edits_.restores(path); }
+  /// Restores the edits; a dry run only notes them. May ask at the terminal. Throws
+  /// Error(files_differ | file_unwritable).
+  void check(std::vector<std::string>& notices, std::vector<std::string>& warnings);
+  /// Records the accepted files and the warnings. REQUIRES: the session's start is recorded.
+  void record();
+
+  /// Returns the names of the files that check() has restored.
+  const std::vector<std::string>& restored() const { return restored_; }
+
+ private:
+  void load_edits(SharedStore* shared);
+  void compare();
+  void compare_named_file(const std::string& file, const LeftFile& writers);
+  bool stops() const;
+  void ask_to_restore();
+  void restore(std::vector<std::string>& notices);
+  void report(std::vector<std::string>& notices, std::vector<std::string>& warnings) const;
+
+  const RunOptions& options_;
+  PreparedRun& run_;
+  RunReporter& reporter_;
+  const RunState& state_;
+  bool has_moved_ = false;
+  bool is_compared_ = false;  ///< it has moved, and the session may use its files
+  bool may_restore_ = false;
+  bool is_accepted_;
+  EditRestoration edits_;
+  std::vector<MissingWork> unrestorable_;  ///< other than the edits in `edits_`
+  std::map<std::string, LeftFile> named_;  ///< the files to compare with their hashes
+  OutputDifferences found_;
+  std::vector<std::string> partial_;  ///< too large to compare in full
+  std::vector<std::string> restored_;
+};
+
+}  // namespace runbook

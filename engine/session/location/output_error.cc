@@ -1,0 +1,135 @@
+#include "engine/session/location/output_error.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/ci_variable.h"
+#include "engine/base/command_text.h"
+#include "engine/base/shown_text.h"
+#include "engine/journal/submission.h"
+#include "engine/session/repeated_command.h"
+
+namespace runbook {
+namespace {
+
+std::string_view file_difference(const DifferentFile& file) {
+  if (file.is_absent) {
+    return "is missing";
+  }
+  return file.was_absent ? "exists here, but not there" : "is different";
+}
+
+/// Says how to get the run's work into this directory.
+std::string transfer_advice(const RunOptions& options, const RunState& state,
+                            const std::string& run, const OutputDifferences& found) {
+  if (found.can_restore) {
+    return "restore the run's copies in this checkout (recommended): " +
+           repeated_command(options, run, "--restore-files");
+  }
+  std::string remedy = "copy the files from " + found.origin;
+  std::string next = repeated_command(options, run, {});
+  if (std::ranges::count(found.missing, MissingWork::Kind::ref, &MissingWork::kind) > 0) {
+    remedy = "fetch the run's commits and tags, and check out its last commit";
+  } else if (options.submission != 0) {
+    remedy = "put the run's versions into your checkout, add them to Git or include:";
+    next = command_text("resume", {run}, "--update");
+  } else if (found.files.empty()) {
+    remedy = "give the files the content that the run left";
+  } else if (is_job_session(state.session)) {
+    remedy = "download the files with " + command_text("files", {run}, "--download");
+    next = repeated_command(options, run, "--here");
+  } else if (is_ci_variable_set()) {
+    remedy = "pass the files from the previous job to this one, for example as an artifact";
+  }
+  std::vector<std::string> removed;  // by the run, so there is nothing to copy
+  for (const DifferentFile& file : found.files) {
+    if (file.was_absent) {
+      removed.push_back(shell_word(file.name));
+    }
+  }
+  if (!removed.empty()) {
+    const bool is_all = removed.size() == found.files.size() && found.missing.empty();
+    remedy = fmt::format("delete {} from your checkout{}", file_list(removed, ", "),
+                         is_all ? "" : " and " + remedy);
+  }
+  return fmt::format("{}, then: {}", remedy, next);
+}
+
+/// Returns nothing if a few steps cannot repeat all of the work.
+std::string rerun_advice(const RunOptions& options, const std::string& run,
+                         const OutputDifferences& found) {
+  constexpr std::size_t kMostReruns = 10;
+  std::vector<std::string> steps;
+  std::vector<std::string> stale;  // a command would be skipped because they exist
+  for (const DifferentFile& file : found.files) {
+    if (file.writers.is_probed || steps.size() > kMostReruns) {
+      return {};
+    }
+    if (file.writers.is_created && !file.is_absent) {
+      stale.push_back(shell_word(file.name));
+    }
+    add_distinct_steps(steps, file.writers.steps);
+  }
+  for (const MissingWork& work : found.missing) {
+    if (work.steps.empty()) {
+      return {};
+    }
+    add_distinct_steps(steps, work.steps);
+  }
+  if (options.purpose != Purpose::run || steps.size() > kMostReruns) {
+    return {};
+  }
+  for (std::string& step : steps) {
+    step = "--rerun " + shell_word(step);
+  }
+  return fmt::format(
+      "\nor {}run only these steps again, which repeats all their once calls, including "
+      "payments: {}",
+      stale.empty() ? "" : "remove " + file_list(stale, ", ") + " here and ",
+      repeated_command(options, run, fmt::format("{}", fmt::join(steps, " "))));
+}
+
+}  // namespace
+
+std::vector<std::string> OutputDifferences::file_lines() const {
+  std::vector<std::string> lines;
+  lines.reserve(files.size());
+  for (const DifferentFile& file : files) {
+    lines.push_back(
+        fmt::format("{} {}{}", file.name, file_difference(file), writers_text(file.writers.steps)));
+  }
+  return lines;
+}
+
+Error output_error(const RunOptions& options, const RunState& state, const std::string& run,
+                   OutputDifferences found) {
+  std::vector<std::string> lines = found.file_lines();
+  Json detail{{"files", Json::object()}, {"origin", found.origin}};
+  for (const DifferentFile& file : found.files) {
+    detail["files"][file.name] = file.writers.steps;
+  }
+  std::erase_if(found.missing, [](const MissingWork& work) { return !work.needs_decision(); });
+  for (const MissingWork& work : found.missing) {
+    lines.push_back("this checkout lacks " + work.text());
+    detail["missing"].push_back({{"text", plain_text(work.subject)}, {"steps", work.steps}});
+  }
+  const std::string_view caveat =
+      state.session_open
+          ? "\nThe last session was killed, so its latest changes to the files may not be recorded."
+          : "";
+  const std::string hint = transfer_advice(options, state, run, found) +
+                           rerun_advice(options, run, found) +
+                           "\nor continue with the files as they are here: " +
+                           repeated_command(options, run, "--accept-files");
+  return Error(Code::files_differ,
+               fmt::format("run {} left files in {} that are different in this working "
+                           "directory:\n  {}{}",
+                           run, found.origin, file_list(lines, "\n  "), caveat),
+               hint, std::move(detail));
+}
+
+}  // namespace runbook

@@ -1,0 +1,37 @@
+#pragma once
+// The error for a working directory that lacks the work of finished steps.
+
+#include <string>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/files/missing_work.h"
+#include "engine/journal/locations/left_files.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+/// A path that differs from its recorded hash.
+struct DifferentFile {
+  std::string name;
+  LeftFile writers;
+  Json here = Json::value_t::null;  ///< its file_record()
+  bool is_absent = false;
+  bool was_absent = false;
+};
+
+struct OutputDifferences {
+  std::string origin;  ///< "host:/root" of the directory that has the run's files
+  std::vector<DifferentFile> files;
+  std::vector<MissingWork> missing;
+  bool can_restore = false;  ///< --restore-files resolves all that needs a decision
+
+  /// Returns one line for each of `files`.
+  std::vector<std::string> file_lines() const;
+};
+
+/// Returns Error(files_differ), with at most three commands.
+Error output_error(const RunOptions& options, const RunState& state, const std::string& run,
+                   OutputDifferences found);
+
+}  // namespace runbook

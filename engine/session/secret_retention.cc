@@ -1,0 +1,126 @@
+#include "engine/session/secret_retention.h"
+
+#include <fmt/core.h>
+
+#include <cstdlib>
+#include <optional>
+#include <set>
+
+#include "engine/base/file.h"
+#include "engine/base/path.h"
+#include "engine/base/secrets/secret_forms.h"
+#include "engine/base/text_file.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/journal/records/recorded_values.h"
+#include "engine/lua/lexer.h"
+
+namespace runbook {
+namespace {
+
+/// MadeSecrets names an encoding after its secret: "token (2)".
+bool is_encoding_of(const Redactor& secrets, const std::string& name, const std::string& value) {
+  const std::vector<Redactor::Place> places = secrets.places(value);
+  return places.size() == 1 && places[0].begin == 0 && places[0].end == value.size() &&
+         name.starts_with(places[0].name + " (");
+}
+
+/// Returns the recorded data that a later session may pass to the recipe, or compare with its
+/// calls. Returns nullopt if some cannot be searched: an encrypted trace, or a large result.
+std::optional<std::string> replayable_data(const RunState& state,
+                                           const std::filesystem::path& run_folder) {
+  std::string data =
+      dump_json(state.created.parameters) + dump_json(state.targets) + dump_json(state.services);
+  std::set<std::string, std::less<>> reentered;  // the steps whose functions can run again
+  for (const StepState& step : state.steps) {
+    data += step.value.text();
+    reentered.emplace(parent_path(step.path));
+    if (!has_result(step.state)) {
+      reentered.insert(step.path);
+    }
+  }
+  for (const CallState& call : state.calls) {
+    if (reentered.contains(call.step) || call.end == CallState::End::open) {
+      data += dump_json(call.arguments) + dump_json(call.intents) + dump_json(call.error);
+      data += call.result.text();
+    }
+  }
+  for (const auto& question : state.questions) {
+    data += question.second.asked.text + dump_json(question.second.asked.shown);
+  }
+  for (const std::string& trace : glob_files(run_folder, "attempts/*")) {
+    const std::string text = read_file(run_folder / trace);
+    if (!text.starts_with('[')) {
+      return std::nullopt;
+    }
+    data += text;
+  }
+  if (data.find(R"("$blob")") != std::string::npos) {
+    return std::nullopt;
+  }
+  return data + recorded_values_text(state);
+}
+
+}  // namespace
+
+void mask_secret_variables(EngineParts& parts, std::string_view source) {
+  if (parts.host.edition < 2 || parts.host.answers != nullptr) {
+    return;
+  }
+  for (const lua::SecretVariable& secret : lua::find_secret_variables(source)) {
+    const char* text = std::getenv(secret.variable.c_str());
+    const std::string value = text == nullptr ? "" : without_line_end(text);
+    if (value.size() < kShortestSecret) {
+      continue;  // secret() reports it, if the run gets there
+    }
+    parts.redactor.add(secret.name, value);  // the first name of a value is the one that is shown
+    // The recipe may yet give the name itself to another source.
+    const std::string name = fmt::format("{} (variable {})", secret.name, secret.variable);
+    parts.vault.add(name, value);
+    if (!parts.session.settings.replay_only &&
+        !kUnstoredSecret.exists(parts.journal.state(), name)) {
+      parts.journal.append(kUnstoredSecret.event(true, name));
+    }
+  }
+}
+
+std::vector<std::string> unmasked_secret_notes(const RunState& state, const Redactor& secrets) {
+  std::vector<std::string> notes;
+  auto declared = records::kSecretSource.all(state);
+  for (auto call = state.calls.begin(); call != state.calls.end() && !declared.empty(); ++call) {
+    for (const Redactor::Place& place : secrets.places(call->result.text())) {
+      if (declared.erase(place.name) > 0) {
+        notes.push_back(fmt::format(
+            "step \"{}\" printed the secret {} before the recipe declared it, so it is stored "
+            "unredacted. Rotate it, and call secret() before that step",
+            call->step, place.name));
+      }
+    }
+  }
+  return notes;
+}
+
+void delete_unused_encodings(EngineParts& parts, const Redactor& secrets) {
+  std::vector<std::string> names;
+  for (const auto& [name, value] : read_secret_file(parts.run_folder / "secrets.json")) {
+    if (is_encoding_of(secrets, name, value)) {
+      names.push_back(name);
+    }
+  }
+  if (names.empty()) {
+    return;
+  }
+  const auto data = replayable_data(parts.journal.state(), parts.run_folder);
+  if (!data) {
+    return;
+  }
+  std::erase_if(names, [&](const std::string& name) {
+    return data->find(parts.vault.placeholder(name)) != std::string::npos ||
+           data->find(dump_json({{"$secret", name}})) != std::string::npos;
+  });
+  for (const std::string& name : names) {
+    parts.journal.append(kUnstoredSecret.event(true, name));
+  }
+  parts.adapter.delete_secrets(names);
+}
+
+}  // namespace runbook

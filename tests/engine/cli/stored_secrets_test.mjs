@@ -1,0 +1,13 @@
+// What a local store keeps of secret parameters.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { CiJobs } from './ci_jobs.mjs';
+import { SECRETS, testStoredSecrets } from './stored_secrets.mjs';
+
+testStoredSecrets(() => ({}));
+
+test('without an edition, a secret that was printed before its declaration is reported', async (t) => {
+  const ci = await CiJobs.create(t, "shell('diagnose', 'env | grep ^B=') secret('b', { env = 'B' })", { env: SECRETS });
+  assert.match(await ci.job(0, 'run', 'r.lua'), /step "diagnose" printed the secret b before the recipe declared it/);
+});

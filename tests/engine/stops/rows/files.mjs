@@ -1,0 +1,26 @@
+// The stops for work that has stayed in another working directory.
+
+/** Fails a run in the clone `first`, and copies its store to the project. */
+async function failElsewhere(project, work) {
+  project.recipe(`step('prepare', function() ${work} end)\nstep('deploy', function() verify() effect 'deploy' end)`);
+  await project.commit();
+  await project.sh(`git clone -q . first; cd first; '${project.program}' run r.lua || cp -a .runbook ..`);
+  project.write('online', '');
+}
+
+function row(work, transfer) {
+  return {
+    async prepare(project, isHarmful) {
+      await failElsewhere(project, work);
+      if (!isHarmful) await project.sh(transfer);
+      return ['resume'];
+    },
+    correct: (project) => project.sh(transfer),
+    answers: [/--rerun prepare/, /--accept-files/],
+  };
+}
+
+export default {
+  missing_file: row("fs.write('version', '2')", 'cp first/version .'),
+  missing_edit: row("process.sh 'git tag -f v2'", 'git fetch -q --tags first'),
+};
