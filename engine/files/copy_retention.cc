@@ -45,7 +45,7 @@ bool is_in_state_file(const std::map<std::string, LeftFile>& left, const std::st
 std::uint32_t last_deletion(const EditHistory& history) {
   std::uint32_t number = 0;
   for (const FileEdit* edit : history.edits) {
-    if (edit->result.version.type == SavedFile::Type::absent) {
+    if (edit->result.version.type == SavedFile::Type::absent && !edit->was_missing) {
       number = edit->number;
     }
   }

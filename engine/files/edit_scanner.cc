@@ -96,6 +96,7 @@ void EditScanner::add_edited(const std::string& name, const EditHistory& history
   if (restored != nullptr && restored->origin == known.origin) {
     known.version = restored->result.version;
   }
+  known.is_missing = present == FileVersion();
   files_[name] = known;
   polled_.insert(name);
 }
@@ -185,11 +186,13 @@ void EditScanner::check(const std::string& name, Known& known, std::vector<FileE
     return;
   }
   FileSnapshot present = read_snapshot(root_ / name);
+  known.is_missing &= present.version == FileVersion();
   if (present.version != known.version) {
     known.version = present.version;
     limit_new_file(name, present);
     has_seen_deletion_ |= present.version == FileVersion() && known.origin != FileVersion();
     edits.push_back({name, known.origin, std::move(present), count_missing_parents(root_, name)});
+    edits.back().was_missing = known.is_missing;
   }
 }
 

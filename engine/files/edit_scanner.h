@@ -42,6 +42,7 @@ class EditScanner {
   struct Known {
     FileVersion origin{}, version{};
     std::optional<ChangeStamp> stamp{};  ///< not set if the next scan has to read the file
+    bool is_missing = false;  ///< the run has edited it, but this session has not seen it
   };
 
   void add_tracked(const std::string& name, const std::string& id);

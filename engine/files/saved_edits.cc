@@ -45,7 +45,8 @@ std::string encode_edits(std::uint32_t number, const std::vector<FileEdit>& edit
                        {"origin", encode_version(edit.origin)},
                        {"version", encode_version(edit.result.version)},
                        {"removed_parents", edit.removed_parents},
-                       {"previous", edit.previous}});
+                       {"previous", edit.previous},
+                       {"was_missing", edit.was_missing}});
     if (edit.result.content) {
       entries.back()["content"] = encode_bytes(*edit.result.content);
     }
@@ -64,7 +65,8 @@ std::pair<std::uint32_t, std::vector<FileEdit>> decode_edits(const std::string& 
                        .origin = decode_version(entry.at("origin")),
                        .result = {decode_version(entry.at("version")), std::nullopt},
                        .removed_parents = entry.at("removed_parents").get<int>(),
-                       .previous = entry.at("previous").get<std::uint32_t>()});
+                       .previous = entry.at("previous").get<std::uint32_t>(),
+                       .was_missing = entry.value("was_missing", false)});
       if (entry.contains("content")) {
         edits.back().result.content = decode_bytes(entry.at("content"));
       }

@@ -24,6 +24,7 @@ struct FileEdit {
   int removed_parents = 0;     ///< the directories that were deleted together with the file
   std::uint32_t number = 0;    ///< of its set
   std::uint32_t previous = 0;  ///< the set with the previous edit of this file, or 0
+  bool was_missing = false;    ///< no call deleted it: a session continued without the file
 };
 
 /// The edits of one file that are still stored, oldest first.

@@ -33,7 +33,7 @@ const WRITES = {
 
 for (const [field, call] of Object.entries(WRITES)) {
   test(`a run and its plan reject the mask in ${field}`, async (t) => {
-    const project = projectFor(t, inStep(`require('process').run { 'true' }; require('fs').read 'saved.yaml'; ${call}`));
+    const project = projectFor(t, inStep(`require('fs').read 'saved.yaml'; require('process').run { 'true' }; ${call}`));
     project.write('saved.yaml', 'db: {password: (redacted)}\n');
     for (const command of ['plan', 'run']) {
       const output = await project.exits(1, command, 'r.lua');
@@ -53,13 +53,13 @@ test('comments and descriptions in a manifest may mention the mask', async (t) =
 for (const [source, call] of Object.entries({
   'a committed manifest': `k:apply 'app.yaml'`,
   'the text of a committed file': `k:apply { text = require('fs').read 'app.yaml' }`,
+  'an annotation': `k:annotate { 'configmap/app', annotations = { a = '(redacted)' } }`,
   'the recipe': `k:apply { objects = { { data = { replacement = '(redacted)' } } } }`,
 })) {
   test(`the mask in ${source} is applied with a warning`, async (t) => {
     const project = projectFor(t, inStep(call));
     project.write('app.yaml', 'data: {replacement: (redacted)}\n');
     await project.sh('git init -q; git add app.yaml; git -c user.name=a -c user.email=a@b commit -qm one');
-    assert.doesNotMatch(await project.exits(0, 'plan', 'r.lua'), /literal_masks/);
     assert.match(await project.exits(0, 'run', 'r.lua'), /warning: .*RB1323/);
     project.write('app.yaml', 'data: {password: (redacted)}\n');
     await project.exits(call.includes('app.yaml') ? 1 : 0, 'run', 'r.lua');

@@ -15,7 +15,7 @@ async function waitingRun(t, recipe, options) {
 }
 
 async function warningKinds(ci) {
-  return JSON.parse(await ci.here(0, 'status', '-o', 'json')).warnings.map(({ kind }) => kind);
+  return JSON.parse(await ci.here(0, 'status', '-o', 'json')).warnings?.map(({ kind }) => kind) ?? [];
 }
 
 test('edition 2 restores outside CI, but leaves a file that was reverted in the same checkout', async (t) => {

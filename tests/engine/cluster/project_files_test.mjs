@@ -177,7 +177,7 @@ describe('project files on a cluster', () => {
     alice.write('a', 'mine');
     await resume('--update', '--approve', 'go');
     await job(10, /warning: .* lacks the run's edits of a: /);
-    await expectExit(alice.runbook('resume', run, '--here'), 10, /warning: .* lacks the run's edits of b: only CI/);
+    await expectExit(alice.runbook('resume', run, '--here'), 10, /warning: .* lacks the run's edits of b: the run has a copy/);
     assert.equal(alice.read('b'), 'git');
   });
 
