@@ -225,7 +225,7 @@ describe('project files on a cluster', () => {
     assert.doesNotMatch((await job(12, /RB1225/, /keys\/large is missing/)).output, /copy the files from/);
   });
 
-  test('a rejected resume --here keeps --here, and names the files to delete', async (t) => {
+  test('a rejected resume --here keeps --here, and offers to restore a deletion', async (t) => {
     const { alice, run, job } = await submitted(t, "step('clean', function() fs.remove 'old' end) gate 'go'", { files: { old: 'git' } });
     await job(10);
     async function rejected(...patterns) {
@@ -236,9 +236,9 @@ describe('project files on a cluster', () => {
     alice.write('r.lua', `${recipe} log 'edited'`);
     await rejected(/RB1226/);
     alice.write('r.lua', recipe);
-    await rejected(/RB1225/, /delete old from your checkout, then/);
-    fs.rmSync(alice.path('old'));
-    await expectExit(alice.runbook('resume', run, '--here', '--approve', 'go'), 0);
+    await rejected(/RB1225/, /--here --restore-files/);
+    await expectExit(alice.runbook('resume', run, '--here', '--restore-files', '--approve', 'go'), 0);
+    assert.ok(!alice.exists('old'));
   });
 
   test('resume --here names the download, and continues after it', async (t) => {
