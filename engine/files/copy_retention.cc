@@ -9,16 +9,12 @@
 #include "engine/base/hash.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
-#include "engine/journal/records/record.h"
+#include "engine/journal/records/secret_records.h"
 
 namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// The key is the number of a set. The value has hashes of the names, which may be any bytes.
-constexpr records::RunRecord<std::set<std::string>> kSecretCopies{"later sources",
-                                                                  "secret copies "};
 
 std::string copy_id(const FileEdit& edit) {
   return to_hex(sha256(edit.name)).substr(0, 8);

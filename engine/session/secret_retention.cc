@@ -12,6 +12,7 @@
 #include "engine/base/text_file.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/recorded_values.h"
+#include "engine/journal/records/secret_records.h"
 #include "engine/lua/lexer.h"
 
 namespace runbook {

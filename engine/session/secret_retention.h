@@ -5,14 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/journal/records/record.h"
 #include "engine/session/engine_parts.h"
 
 namespace runbook {
-
-/// The key is the name of a secret that no other record or file names. Displays need it to replace
-/// the secret's placeholder.
-inline constexpr records::RunRecord<bool> kUnstoredSecret{"later sources", "unstored secret "};
 
 /// From edition 2, masks the variables of a source's literal secret() calls before it runs. Other
 /// recipes may use such a value as ordinary text until they declare it.

@@ -3,8 +3,8 @@
 #include <memory>
 
 #include "engine/base/secrets/secret.h"
+#include "engine/journal/records/secret_records.h"
 #include "engine/operator/typed_secrets.h"
-#include "engine/session/secret_retention.h"
 
 namespace runbook {
 
