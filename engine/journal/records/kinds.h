@@ -32,6 +32,7 @@ inline constexpr RunRecord<Json> kGitAtEnd{"later sources", "git"};
 inline constexpr RunRecord<std::string> kOpenRequest{"later sources", "request "};
 inline constexpr RunRecord<Json> kRunMemory{"later sources", "memory "};
 inline constexpr RunRecord<Json> kHandle{"later sources", "handle "};
+inline constexpr RunRecord<std::string> kKubeconfigTarget{"later sources", "kubeconfig"};
 inline constexpr RunRecord<bool> kMayChange{"may_change"};
 inline constexpr RunRecord<Json> kLocations{"locations"};
 inline constexpr RunRecord<bool> kUndoIncludesFailed{"undo", "include failed"};

@@ -1,4 +1,5 @@
 #pragma once
+// Registers the functions that run when a session fails.
 
 #include "engine/lua/globals/globals.h"
 

@@ -11,13 +11,11 @@
 #include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/shown_text.h"
-#include "engine/journal/records/record.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/session/context/variables.h"
 
 namespace runbook {
 namespace {
-
-constexpr records::RunRecord<std::string> kKubeconfigTarget{"later sources", "kubeconfig"};
 
 /// Returns nothing if a file cannot be parsed. Like kubectl, ignores files that do not exist.
 std::vector<Json> read_kubeconfigs(const std::filesystem::path& root, const std::string& list) {
@@ -75,14 +73,14 @@ std::string kubeconfig_target(const EngineParts& parts) {
 
 void record_kubeconfig_target(EngineParts& parts) {
   const std::string target = kubeconfig_target(parts);
-  if (target != kKubeconfigTarget.find(parts.journal.state()).value_or("")) {
-    parts.journal.append(kKubeconfigTarget.event(target));
+  if (target != records::kKubeconfigTarget.find(parts.journal.state()).value_or("")) {
+    parts.journal.append(records::kKubeconfigTarget.event(target));
   }
 }
 
 void compare_kubeconfig_targets(const EngineParts& parts, bool adds_difference,
                                 std::vector<ContextDifference>& differences) {
-  const std::string before = kKubeconfigTarget.find(parts.journal.state()).value_or("");
+  const std::string before = records::kKubeconfigTarget.find(parts.journal.state()).value_or("");
   const std::string now = kubeconfig_target(parts);
   if (before.empty() || now.empty()) {
     return;

@@ -65,6 +65,7 @@ test('a changed variable blocks the next value without cancelling the run, and s
 test('a run that an operator has moved to another commit continues there', async (t) => {
   const project = new StopProject(t);
   const args = await cases.other_commit.prepare(project, true);
+  assert.match(await project.exits(12, ...args), /RB1235/);
   await project.sh('mv online offline');
   await project.exits(1, 'resume');
   await project.sh('mv offline online');
