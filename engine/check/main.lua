@@ -20,7 +20,7 @@ local CHECKS = {
   require 'check.texts',
   require 'check.results',
   require 'check.string_results',
-  require 'check.shell_state',
+  require 'check.shell_scripts',
   probes,
   require 'check.replay.conflicts',
 }

@@ -29,6 +29,27 @@ for (const [call, option] of CALLS) {
   });
 }
 
+for (const [script, warns] of [["cat <<'END'\n  a\n  END", true], ['cat <<-END\n  END', true], ['cat <<-END\n\tEND', false], ['cat <<END\nEND', false]]) {
+  test(`check ${warns ? 'warns of' : 'accepts'} ${JSON.stringify(script)}`, async (t) => {
+    const project = new Project(t);
+    project.write('r.lua', `step('s', function() require('process').sh [[${script}]] end)`);
+    assert.equal((await project.exits(0, 'check', 'r.lua')).includes('does not end at END'), warns);
+  });
+}
+
+test("a script's arguments do not hide the guide", async (t) => {
+  assert.match(await new Project(t).exits(2, 'run', 'backup.sh', 'My Docs'), /from-shell\.md/);
+});
+
+test('an unset variable is explained, and marking the step names what that skips', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', "step('s', function() require('process').sh 'echo $3' end)");
+  assert.match(await project.exits(1, 'run', 'r.lua'), /set -u/);
+  assert.match(await project.exits(0, 'mark', '@last', 's', 'done', '--reason', 'checked'), /is skipped.*call-done/);
+  await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'checked');
+  assert.match(await project.exits(0, 'resume'), /running +s/);
+});
+
 const FILES = { 'deploy.sh': 'ls -l | wc', 'deploy': '#!/usr/bin/env bash\r\nset -eu\r\n', 'DEPLOY.md': '# Deploy\n\n- [ ] Back up' };
 
 for (const [name, text] of Object.entries(FILES)) {

@@ -1,4 +1,4 @@
--- Warns about a script that ends in `cd` or `export`. Each call has its own shell, so later calls are not affected.
+-- Warns about the mistakes of pasting a script into steps: a final `cd` or `export`, and an indented here-document.
 
 local declared = require 'check.declared'
 
@@ -49,12 +49,31 @@ local function last_command(script)
   return last:match '(%S+)%s*(%S*)'
 end
 
+--- Returns the terminator of a here-document that Bash would not find, because it is indented.
+--- @param script string
+--- @return string?
+local function indented_terminator(script)
+  for dash, word, position in script:gmatch '[^<]<<(%-?) *["\'\\]?([%a_][%w_]*)()' do
+    local rest = script:sub(position) .. '\n'
+    local allowed = dash == '-' and '\t*' or ''
+    if not rest:find('\n' .. allowed .. word .. '\n') and rest:find('\n[ \t]*' .. word .. '[ \t]*\n') then
+      return word
+    end
+  end
+  return nil
+end
+
 --- @param program Program
 --- @param call table
 local function check_script(program, call)
   local script = script_in(call.trees[call.tree.tag == 'Invoke' and 2 or 1])
   if not script then
     return
+  end
+  local terminator = indented_terminator(text_of(script))
+  if terminator then
+    program:warn(call.file, script, ('the here-document does not end at %s'):format(terminator),
+      'Remove the spaces around that terminator. Otherwise the rest of the script becomes part of the text.')
   end
   local name, argument = last_command(text_of(script))
   local is_harmless = argument == '-' or argument == '..' or argument == '-p' -- it returns, or only prints
