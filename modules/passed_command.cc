@@ -28,7 +28,7 @@ Json decoded(const Call& call, const Output& ran, const std::string& what) {
     throw Error(Code::tool_output, fmt::format("{} is too large to read", what),
                 "reduce the output, or write it to a file with the stdout_file option");
   }
-  if (format.empty() || ran.exit != 0) {
+  if (format.empty() || !is_expected_status(call.options(), ran.exit)) {
     return nullptr;
   }
   return decode(format, ran.out, what);
@@ -37,23 +37,15 @@ Json decoded(const Call& call, const Output& ran, const std::string& what) {
 }  // namespace
 
 Function run_function(std::vector<Option> target, std::vector<Code> errors) {
-  std::vector<Option> options = {
-      {.name = "argv",
-       .type = Type::strings,
-       .required = Required::yes,
-       .help = "command-line arguments, without the program name",
-       .rest = true},
-      {"stdin", Type::bytes, Required::no, "standard input; may contain secrets"},
-      kStdinFileOption,
-      kStdoutFileOption,
-      kTimeoutOption,
-      kCheckOption,
-      kDecodeOption,
-      kReadsOption,
-      kIdempotentOption,
-      kAsOption,
-      kIntentOption,
-      kKeepOption};
+  std::vector<Option> options =
+      with_command_options({{.name = "argv",
+                             .type = Type::strings,
+                             .required = Required::yes,
+                             .help = "command-line arguments, without the program name",
+                             .rest = true},
+                            kTimeoutOption,
+                            kAsOption,
+                            kIntentOption});
   for (Option& option : target) {
     if (std::ranges::find(options, option.name, &Option::name) == options.end()) {
       options.push_back(std::move(option));
@@ -96,7 +88,7 @@ Task<Json> pass(Call& call, const Tool& tool, Command command) {
   if (is_private && call.is_dry_run()) {
     call.host().simulation->private_outputs.push_back(ran.out);
   }
-  if (ran.exit != 0 && call.flag("check")) {
+  if (is_error_status(call.options(), ran.exit)) {
     Error error =
         tool.diagnose({name, call.keeps() || is_private ? "" : ran.out, ran.err, ran.exit});
     if (error.code == Code::tool_failed && !error.detail.is_array()) {

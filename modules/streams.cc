@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -20,6 +21,26 @@ constexpr std::chrono::seconds kFileDrain{10};
 [[noreturn]] void reject_input(const std::string& path, std::string_view reason) {
   refuse(Code::stream_failed, fmt::format("cannot read stdin from {}: {}", path, reason),
          "check the path and its permissions, then runbook resume", {{"path", path}});
+}
+
+[[noreturn]] void reject_output(const std::string& path, std::string_view reason, std::string hint,
+                                EffectDone effect) {
+  throw Error(Code::stream_failed, fmt::format("cannot write stdout to {}: {}", path, reason),
+              std::move(hint), {{"path", path}})
+      .with_effect(effect);
+}
+
+/// Runs `work`, and reports an unwritable file as a failure of the stream.
+void write_output(const std::string& path, EffectDone effect, const std::function<void()>& work) {
+  try {
+    work();
+  } catch (const Error& error) {
+    if (!error.detail.contains("errno")) {
+      reject_output(path, error.message, error.hint, effect);
+    }
+    const int number = error.detail.at("errno").get<int>();
+    reject_output(path, std::generic_category().message(number), {}, effect);
+  }
 }
 
 FileDescriptor open_input(const std::string& path) {
@@ -80,7 +101,14 @@ Redirection::Redirection(Call& call) : call_(call) {
     input_ = open_input(call.text("stdin_file"));
   }
   if (call.has("stdout_file")) {
-    output_.emplace(call.text("stdout_file"));
+    const std::string path = call.text("stdout_file");
+    // A rename would ignore that the file is write-protected.
+    if (::faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) != 0 && errno != ENOENT) {
+      reject_output(path, std::generic_category().message(errno), {}, EffectDone::none);
+    }
+    write_output(path, EffectDone::none, [&] {
+      output_.emplace(link_target(path), FileReplacement::Method::rename_unnamed);
+    });
   }
   if (const std::string marker = call.text_or("start_marker", ""); !marker.empty()) {
     marker_ = marker + '\n';
@@ -101,7 +129,7 @@ Task<ProcessResult> Redirection::run(ProcessSpec spec, CancelPtr cancel) {
     };
   }
   ProcessResult result = co_await call_.host().processes.run(std::move(spec), std::move(cancel));
-  if (result.signalled && result.exit == 0) {
+  if (result.signalled && is_expected_status(call_.options(), result.exit.value_or(-1))) {
     result.exit.reset();  // a graceful exit does not show that all data was transferred
   }
   co_return result;
@@ -118,12 +146,7 @@ void Redirection::receive(std::string_view bytes) {
     bytes = std::string_view(preamble_).substr(position + marker_.size());
     marker_.clear();
   }
-  try {
-    output_->write(bytes);
-  } catch (Error& error) {
-    error.effect = effect_of_failure();
-    throw;
-  }
+  write_output(call_.text("stdout_file"), effect_of_failure(), [&] { output_->write(bytes); });
 }
 
 Task<void> Redirection::finish(const ProcessResult& result) {
@@ -131,29 +154,28 @@ Task<void> Redirection::finish(const ProcessResult& result) {
     co_return;
   }
   const std::string path = call_.text("stdout_file");
-  if (result.exit != 0) {
+  if (!is_expected_status(call_.options(), result.exit.value_or(-1))) {
     call_.log(Stream::err, fmt::format("{} was not written, because the command failed", path));
     co_return;
   }
-  try {
-    co_await commit(result);
-  } catch (Error& error) {
-    error.effect = effect_of_failure();
-    throw;
-  }
+  co_await commit(result);
   call_.log(Stream::out, fmt::format("wrote {} bytes to {}", output_->size(), path));
   co_await call_.record_file(path);
 }
 
 Task<void> Redirection::commit(const ProcessResult& result) {
+  const std::string path = call_.text("stdout_file");
+  const EffectDone effect = effect_of_failure();
   if (!result.out_drained) {
-    output_->fail("the command has exited, but a background process may still be writing",
-                  "make the command wait for that process, or redirect that process's stdout");
+    reject_output(path, "the command has exited, but a background process may still be writing",
+                  "make the command wait for that process, or redirect that process's stdout",
+                  effect);
   }
   if (!marker_.empty()) {
-    output_->fail("the command did not print its start marker", "to see its stderr: runbook logs");
+    reject_output(path, "the command did not print its start marker",
+                  "to see its stderr: runbook logs", effect);
   }
-  std::function<void()> work = [this] { output_->commit(); };
+  std::function<void()> work = [&] { write_output(path, effect, [this] { output_->commit({}); }); };
   co_await call_.host().loop.blocking(std::move(work));
 }
 

@@ -9,17 +9,11 @@
 #include <vector>
 
 #include "engine/base/file.h"
+#include "engine/base/file_replacement.h"
+#include "engine/lua/command_options.h"
 #include "engine/lua/module.h"
-#include "modules/output_file.h"
 
 namespace runbook::tool {
-
-inline const Option kStdinFileOption{
-    "stdin_file", Type::path, Required::no,
-    "a local file to use as standard input, of any size and encoding"};
-inline const Option kStdoutFileOption{
-    "stdout_file", Type::path, Required::no,
-    "a local file that receives all of stdout, if the command succeeds"};
 
 /// Returns how many bytes of each stream the call's result holds.
 std::size_t capture_limit(const Call& call);
@@ -58,7 +52,7 @@ class Redirection {
 
   Call& call_;
   FileDescriptor input_;
-  std::optional<OutputFile> output_;
+  std::optional<FileReplacement> output_;
   std::string marker_;    ///< the line of `start_marker`, until it has been seen
   std::string preamble_;  ///< the end of the output so far, while the marker is awaited
 };

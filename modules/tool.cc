@@ -240,6 +240,9 @@ Task<Output> run(Call& call, const Tool& tool, Command command) {
   if (command.cancel == nullptr) {
     command.cancel = call.cancel();
   }
+  if (call.flag("quiet")) {
+    command.logged = Logged::nothing;
+  }
   ToolLog log(call, command);
   ProcessSpec spec = spec_of(call, tool, command);
   spec.on_line = [&log, &command](Stream stream, std::string_view line) {

@@ -12,7 +12,7 @@ endforeach()
 runbook_embed(error_page_source error_page_files ${CMAKE_CURRENT_SOURCE_DIR}/errors ${pages})
 
 runbook_library(runbook_base HOT
-  SOURCES bigint.cc clock.cc duration.cc eip55.cc error.cc file.cc file_owner.cc hash.cc id.cc json.cc keccak.cc normal_form.cc
+  SOURCES bigint.cc clock.cc duration.cc eip55.cc error.cc file.cc file_replacement.cc hash.cc id.cc json.cc keccak.cc normal_form.cc
     path.cc session_masking.cc sha256_stream.cc shown_text.cc utf8.cc valid_text.cc ${error_page_source} secrets/form_index.cc
     secrets/form_search.cc secrets/pattern_set.cc secrets/redactor.cc secrets/secret.cc secrets/credential_masker.cc
     secrets/secret_forms.cc secrets/secret_name.cc secrets/unescaped_text.cc secrets/credential_fields.cc secrets/mask.cc

@@ -15,7 +15,7 @@
 #include <system_error>
 
 #include "engine/base/error.h"
-#include "engine/base/file_owner.h"
+#include "engine/base/file_replacement.h"
 #include "engine/base/id.h"
 
 namespace runbook {
@@ -54,23 +54,17 @@ void write_all(int fd, std::string_view content, const fs::path& path) {
   }
 }
 
-/// Removes the temporary file unless it was renamed away.
+/// Removes the temporary file.
 class Temporary {
  public:
   explicit Temporary(fs::path path) : path_(std::move(path)) {}
   Temporary(const Temporary&) = delete;
   Temporary& operator=(const Temporary&) = delete;
-  ~Temporary() {
-    if (!kept_) {
-      ::unlink(path_.c_str());
-    }
-  }
+  ~Temporary() { ::unlink(path_.c_str()); }
   const fs::path& path() const { return path_; }
-  void keep() { kept_ = true; }
 
  private:
   fs::path path_;
-  bool kept_ = false;
 };
 
 fs::path folder_of(const fs::path& path) {
@@ -266,17 +260,9 @@ fs::path link_target(const fs::path& path) {
 }
 
 void write_file_atomically(const fs::path& path, std::string_view content, int mode) {
-  const fs::path target = link_target(path);
-  const fs::path folder = folder_of(target);
-  Temporary temporary(temporary_name(target));
-  FileDescriptor file = create(temporary.path(), path);
-  inherit_owner(file.get(), target);
-  write_synced(file.get(), content, mode, path);
-  if (::close(file.release()) != 0 || ::rename(temporary.path().c_str(), target.c_str()) != 0) {
-    fail(Code::file_unwritable, path, "writing", errno);
-  }
-  temporary.keep();
-  sync_directory_entries(folder);
+  FileReplacement file(link_target(path), FileReplacement::Method::rename);
+  file.write(content);
+  file.commit({.forced = mode});
 }
 
 bool write_new_file(const fs::path& path, std::string_view content, int mode) {

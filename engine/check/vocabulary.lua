@@ -90,9 +90,10 @@ local function define_type(vocabulary, comment)
   if not comment.class then
     return nil
   end
-  local name, parent = comment.class:gsub('^%(exact%) ', ''):match '^([%w_.]+):? ?([%w_.]*)'
+  local name, parents = comment.class:gsub('^%(exact%) ', ''):match '^([%w_.]+):? ?(.*)'
   local class = class_named(vocabulary, name)
-  class.parent = parent ~= '' and parent or class.parent -- it may be said in two parts
+  class.parent = parents:match '^[%w_.]+' or class.parent -- it may be said in two parts
+  class.mixin = parents:match '^[%w_.]+, ?([%w_.]+)' or class.mixin
   for _, field in ipairs(comment.fields) do
     add_field(class, field)
   end
@@ -158,12 +159,19 @@ function Vocabulary:comment(lines)
   return comment
 end
 
+--- Returns the fields of a class's second parent, such as command.Options.
+local function mixin_fields(vocabulary, class)
+  local mixin = vocabulary.classes[class.mixin or '']
+  return mixin and mixin.fields or {}
+end
+
 --- A field of a class, or of what it extends.
 --- @return Field?
 function Vocabulary:field(class, name)
   while class do
-    if class.fields[name] then
-      return class.fields[name]
+    local field = class.fields[name] or mixin_fields(self, class)[name]
+    if field then
+      return field
     end
     class = class.parent and self.classes[class.parent]
   end
@@ -174,8 +182,10 @@ end
 function Vocabulary:fields(class)
   local all = {}
   while class do
-    for name, field in pairs(class.fields) do
-      all[name] = all[name] or field
+    for _, fields in ipairs { class.fields, mixin_fields(self, class) } do
+      for name, field in pairs(fields) do
+        all[name] = all[name] or field
+      end
     end
     class = class.parent and self.classes[class.parent]
   end

@@ -3,7 +3,7 @@ runbook_library(runbook_sandbox HOT
   SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc environment.cc error_value.cc lazy.cc lexer.cc library_search.cc
           loader.cc markers.cc missing_function.cc module.cc module_list.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
           sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
-          globals/global_names.cc
+          globals/global_names.cc command_options.cc
   LINK runbook_base runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
@@ -14,7 +14,7 @@ runbook_library(runbook_lua HOT
     calls/live_call.cc calls/made_secrets.cc calls/outcome.cc calls/outside.cc calls/passing.cc calls/permissions.cc
     calls/plain_fields.cc calls/plain_hint.cc calls/primitive.cc calls/secret_fields.cc calls/secret_numbers.cc
     calls/unusable.cc calls/call_description.cc calls/traced_calls.cc globals/globals.cc globals/step_arguments.cc
-    globals/step_globals.cc
+    globals/step_globals.cc calls/stale_files.cc
   COLD_SOURCES session_end.cc calls/file_saver.cc calls/kept_fingerprints.cc calls/kept_secrets.cc calls/recorded_intents.cc
     calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/resumed_secrets.cc
     calls/planned_calls.cc edits/directory_watch.cc edits/edit_recorder.cc edits/edit_scanner.cc edits/file_version.cc

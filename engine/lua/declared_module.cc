@@ -6,9 +6,9 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <sstream>
 
+#include "engine/lua/command_options.h"
 #include "engine/lua/comments.h"
 
 namespace runbook::lua {
@@ -123,6 +123,20 @@ std::string_view field_type(const Annotation& said) {
       fmt::format("{}{}{}", is_known ? one : "any", is_list ? "[]" : "", is_optional ? "?" : ""));
 }
 
+/// Adds the options of a built-in class that the function does not redefine. A body in Lua applies
+/// the defaults itself, so they are not part of a recorded call.
+void add_class_options(const OptionClass& inherited, std::vector<Option>& options) {
+  for (Option option : inherited.options) {
+    if (std::ranges::find(options, option.name, &Option::name) == options.end()) {
+      option.fallback = nullptr;
+      if (option.type == Type::bytes) {  // only a primitive in C++ takes binary strings
+        option.type = Type::string;
+      }
+      options.push_back(std::move(option));
+    }
+  }
+}
+
 /// A source, by its comments.
 class Declarations {
  public:
@@ -232,16 +246,38 @@ class Declarations {
                    fmt::format("\"Effect: {}\" must be pure, read, idempotent or once", word));
   }
 
-  /// The fields of a class, then of what it extends: a class that extends itself ends there.
-  std::vector<Annotation> fields_of(std::string type) const {
+  /// Returns the class, followed by each class that it extends.
+  std::vector<std::string> lineage_of(const std::string& type) const {
+    std::vector<std::string> lineage{type};
+    for (std::size_t next = 0; next < lineage.size(); ++next) {
+      const auto found = classes_.find(lineage[next]);
+      std::istringstream parents(found == classes_.end() ? "" : found->second.parent);
+      for (std::string parent; std::getline(parents >> std::ws, parent, ',');) {
+        if (std::ranges::count(lineage, parent) == 0) {
+          lineage.push_back(parent);
+        }
+      }
+    }
+    return lineage;
+  }
+
+  std::vector<Annotation> fields_of(const std::string& type) const {
     std::vector<Annotation> fields;
-    std::set<std::string> seen;
-    for (auto found = classes_.find(type); found != classes_.end() && seen.insert(type).second;
-         found = classes_.find(type)) {
-      fields.insert(fields.end(), found->second.fields.begin(), found->second.fields.end());
-      type = found->second.parent;
+    for (const std::string& name : lineage_of(type)) {
+      if (const auto found = classes_.find(name); found != classes_.end()) {
+        fields.insert(fields.end(), found->second.fields.begin(), found->second.fields.end());
+      }
     }
     return fields;
+  }
+
+  void add_built_in_options(const std::string& type, std::vector<Option>& options) const {
+    const std::vector<std::string> lineage = lineage_of(type);
+    for (const OptionClass& built_in : command_option_classes()) {
+      if (std::ranges::count(lineage, built_in.name) > 0) {
+        add_class_options(built_in, options);
+      }
+    }
   }
 
   /// Finds "function M.preview.put(" and "M.preview.put = ".
@@ -270,6 +306,7 @@ class Declarations {
         for (const Annotation& field : fields_of(parameter.type)) {
           function.options.push_back(option_of(full, field));
         }
+        add_built_in_options(parameter.type, function.options);
       } else {
         function.options.push_back(option_of(full, parameter));
         function.options.back().positional = true;

@@ -8,6 +8,7 @@
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
 #include "modules/fs/copy.h"
+#include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
 #include "modules/fs/preview.h"
@@ -130,7 +131,8 @@ Task<Json> write(Call& call) {
   return change_path(
       call, "path",
       [path = call.text("path"), bytes = call.flag("bytes") ? from_base64(content) : content,
-       options = files::WriteOptions{call.text_or("mode", ""), call.flag("parents")}] {
+       options = files::WriteOptions{call.text_or("mode", ""), call.flag("parents"),
+                                     call.flag("in_place")}] {
         return files::write(path, bytes, options);
       });
 }
@@ -147,11 +149,20 @@ bool remove_will_change(Call& call) {
 }
 
 Task<Json> copy(Call& call) {
-  return change_path(
-      call, "to", [from = call.text("from"), to = call.text("to"), parents = call.flag("parents")] {
-        files::copy_tree(from, to, parents);
-        return Json{{"path", to}};
-      });
+  files::TreeCopy tree(call.host().edition);
+  std::function<Json()> work = [&tree, from = call.text("from"), to = call.text("to"),
+                                parents = call.flag("parents")] {
+    tree.copy(from, to, parents);
+    return Json{{"path", to}};
+  };
+  Json result = co_await change_path(call, "to", std::move(work));
+  if (!tree.unfollowed_link().empty()) {
+    call.warn("unfollowed link",
+              "fs.copy did not follow the symbolic link " +
+                  files::project_path(tree.unfollowed_link(), call.host().root) +
+                  ", as cp would. To follow it, set edition = 2 in the recipe's header");
+  }
+  co_return result;
 }
 
 Task<Json> remove(Call& call) {

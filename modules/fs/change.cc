@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "engine/base/file.h"
+#include "engine/base/file_replacement.h"
 #include "modules/fs/look.h"
 
 namespace runbook::files {
@@ -96,7 +97,11 @@ Json write(const fs::path& path, const std::string& content, const WriteOptions&
   }
   const bool changed = !holds(path, content, mode);
   if (changed) {
-    write_file_atomically(path, content, mode);
+    using Method = FileReplacement::Method;
+    FileReplacement file(link_target(path), options.in_place ? Method::in_place : Method::rename);
+    file.write(content);
+    file.commit(
+        {.forced = options.mode.empty() ? std::nullopt : std::optional(mode), .of_new_file = mode});
   }
   return {{"path", path.string()}, {"size", content.size()}, {"changed", changed}};
 }

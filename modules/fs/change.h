@@ -13,6 +13,7 @@ namespace runbook::files {
 struct WriteOptions {
   std::string mode;  ///< "0644"; empty: that of the file it replaces, else what the umask leaves
   bool parents = false;  ///< makes missing folders
+  bool in_place = false;
 };
 /// Writes a file whole or not at all. Returns { path, size, changed }; the last is false if the
 /// file had this content and mode already. Throws Error(Code::option_invalid) if `mode` is no octal

@@ -7,10 +7,9 @@
 
 #include <cerrno>
 #include <system_error>
-#include <vector>
 
 #include "engine/base/file.h"
-#include "engine/base/file_owner.h"
+#include "engine/base/file_replacement.h"
 #include "engine/base/id.h"
 #include "modules/fs/change.h"
 #include "modules/fs/look.h"
@@ -21,58 +20,6 @@ namespace fs = std::filesystem;
 
 namespace {
 
-/// Beside its place, to be renamed: removed again unless that happened.
-class Beside {
- public:
-  explicit Beside(const fs::path& place)
-      : path_(place.parent_path() /
-              fmt::format(".{}.{}.tmp", place.filename().string(), new_uuid())) {}
-  Beside(const Beside&) = delete;
-  Beside& operator=(const Beside&) = delete;
-  ~Beside() {
-    if (!moved_) {
-      ::unlink(path_.c_str());
-    }
-  }
-  const fs::path& path() const { return path_; }
-  void move_to(const fs::path& place) {
-    if (::rename(path_.c_str(), place.c_str()) != 0) {
-      fail(Code::file_unwritable, place, "writing", errno);
-    }
-    moved_ = true;
-  }
-
- private:
-  fs::path path_;
-  bool moved_ = false;
-};
-
-void sync(const fs::path& path) {
-  const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.valid() || (::fsync(file.get()) != 0 && errno != EINVAL)) {
-    fail(Code::file_unwritable, path, "syncing", errno);
-  }
-}
-
-/// Returns false, with errno set, if reading or writing fails.
-bool copy_content(int from, int to) {
-  std::vector<char> block(std::size_t{128} << 10);
-  for (;;) {
-    const ssize_t count = ::read(from, block.data(), block.size());
-    if (count <= 0) {
-      return count == 0;
-    }
-    for (ssize_t written = 0; written < count;) {
-      const ssize_t more =
-          ::write(to, block.data() + written, static_cast<std::size_t>(count - written));
-      if (more < 0) {
-        return false;
-      }
-      written += more;
-    }
-  }
-}
-
 mode_t mode_of_copy(mode_t source, const fs::path& to) {
   struct stat old {};
   if (::stat(to.c_str(), &old) != 0 || !S_ISREG(old.st_mode)) {
@@ -81,40 +28,33 @@ mode_t mode_of_copy(mode_t source, const fs::path& to) {
   return mode_of_replacement(source, old.st_mode);
 }
 
-// The copy is private until it is complete.
+[[noreturn]] void fail_copy(const fs::path& from, const fs::path& to, int reason) {
+  fail(Code::file_unwritable, to, fmt::format("copying {} to", from.string()), reason);
+}
+
 void place_file(const fs::path& from, const fs::path& to) {
-  const auto fail_copy = [&] {
-    const int reason = errno;
-    fail(Code::file_unwritable, to, fmt::format("copying {} to", from.string()), reason);
-  };
   const FileDescriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat status {};
   if (!source.valid() || ::fstat(source.get(), &status) != 0) {
-    fail_copy();
+    fail_copy(from, to, errno);
   }
-  Beside beside(to);
-  const FileDescriptor copy(
-      ::open(beside.path().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  if (!copy.valid() || !copy_content(source.get(), copy.get())) {
-    fail_copy();
-  }
-  inherit_owner(copy.get(), to);
-  if (::fchmod(copy.get(), mode_of_copy(status.st_mode, to)) != 0 ||
-      (::fsync(copy.get()) != 0 && errno != EINVAL)) {
-    fail_copy();
-  }
-  beside.move_to(to);
-  sync(to.parent_path());
+  FileReplacement copy(to, FileReplacement::Method::rename_unnamed);
+  copy.write_file(source.get());
+  copy.commit({.forced = static_cast<int>(mode_of_copy(status.st_mode, to))});
 }
 
 void place_link(const fs::path& from, const fs::path& to) {
-  Beside beside(to);
+  const fs::path temporary = to.parent_path() / fmt::format(".runbook-{}.tmp", new_uuid());
   std::error_code failed;
-  fs::copy_symlink(from, beside.path(), failed);
+  fs::copy_symlink(from, temporary, failed);
   if (failed) {
-    fail(Code::file_unwritable, to, fmt::format("copying {} to", from.string()), failed.value());
+    fail_copy(from, to, failed.value());
   }
-  beside.move_to(to);
+  fs::rename(temporary, to, failed);
+  if (failed) {
+    ::unlink(temporary.c_str());
+    fail(Code::file_unwritable, to, "writing", failed.value());
+  }
 }
 
 void set_mode(const fs::path& path, fs::perms mode) {
@@ -125,9 +65,11 @@ void set_mode(const fs::path& path, fs::perms mode) {
   }
 }
 
+}  // namespace
+
 // An existing directory keeps its mode. A new one takes the source's before it is filled, because
 // an attempt after an interruption will find it existing.
-void place_folder(const fs::path& from, const fs::path& to) {
+void TreeCopy::place_folder(const fs::path& from, const fs::path& to) {
   std::error_code failed;
   const fs::perms mode = fs::status(from, failed).permissions();
   const bool is_new = !fs::exists(to, failed);
@@ -137,7 +79,7 @@ void place_folder(const fs::path& from, const fs::path& to) {
   }
   for (fs::directory_iterator next(from, failed), end; !failed && next != end;
        next.increment(failed)) {
-    copy_tree(next->path(), to / next->path().filename(), false);
+    place(next->path(), to / next->path().filename(), false);
   }
   if (failed) {
     fail(Code::file_unreadable, from, "listing", failed.value());
@@ -146,8 +88,6 @@ void place_folder(const fs::path& from, const fs::path& to) {
     set_mode(to, mode);
   }
 }
-
-}  // namespace
 
 mode_t mode_of_replacement(mode_t source, mode_t old) {
   const mode_t read_write = old & source & 0666U;
@@ -163,8 +103,30 @@ void refuse_copy_into_itself(const fs::path& from, const fs::path& to) {
   }
 }
 
+fs::path TreeCopy::followed(const fs::path& path) {
+  if (follows_links_) {
+    return link_target(path);
+  }
+  if (std::error_code absent; fs::is_symlink(path, absent)) {
+    unfollowed_link_ = path;
+  }
+  return path;
+}
+
+void TreeCopy::copy(const fs::path& from, const fs::path& to, bool parents) {
+  const fs::path source = followed(from);
+  if (follows_links_ && from != to) {  // a link to the source would be no copy of it
+    std::error_code unresolved;
+    const fs::path real_source = fs::canonical(source, unresolved);
+    if (!unresolved) {
+      refuse_copy_into_itself(real_source, fs::weakly_canonical(to, unresolved));
+    }
+  }
+  place(source, to, parents);
+}
+
 // What cannot be copied is refused before any folder is made.
-void copy_tree(const fs::path& from, const fs::path& to, bool parents) {
+void TreeCopy::place(const fs::path& from, const fs::path& to, bool parents) {
   std::error_code failed;
   const fs::file_type type = fs::symlink_status(from, failed).type();
   const bool is_folder = type == fs::file_type::directory;
@@ -183,7 +145,7 @@ void copy_tree(const fs::path& from, const fs::path& to, bool parents) {
   } else if (type == fs::file_type::symlink) {
     place_link(from, to);
   } else {
-    place_file(from, to);
+    place_file(from, followed(to));
   }
 }
 

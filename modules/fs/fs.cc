@@ -169,6 +169,9 @@ Function write_function() {
                   {"mode", Type::string, Required::no, "octal, such as \"0600\""},
                   {"bytes", Type::boolean, Required::no,
                    "true: treat `content` as base64 and write the decoded bytes"},
+                  {"in_place", Type::boolean, Required::no,
+                   "true: overwrite the existing file, as the shell's > does, so that a container "
+                   "that mounts it sees the change. The write is then not atomic"},
                   kParents,
                   diff_option()},
       .returns = table_with({{"path", "string"},
@@ -188,7 +191,8 @@ Function copy_function() {
       .name = "copy",
       .effect = Effect::idempotent,
       .summary =
-          "Copies a file, or a directory recursively. Symbolic links are copied as links. "
+          "Copies a file, or a directory recursively. Symbolic links inside a directory are copied "
+          "as links. From edition 2, a link that is the source or the destination is followed. "
           "Other files at the destination are kept.",
       .options = {path_option("from", "the source path"),
                   path_option("to", "the full path of the copy (not the directory to copy into)"),

@@ -92,11 +92,13 @@ class FileEdit {
         root_(host.root),
         scratch_(overlay.resolve(host.run_folder, Follow::yes).path),
         now_(now),
+        copied_links_(copy_follows_links(host.edition) ? Follow::yes : Follow::no),
         changed_(changed) {}
 
   /// Returns whether the file changes.
   bool write(const fs::path& path, Node file, const WriteOptions& options) {
     const Node old = overlay_.resolve(path, Follow::yes).node;
+    is_in_place_ = options.in_place;
     if (!options.mode.empty()) {
       file.mode = parse_mode(options.mode);
     } else {
@@ -145,8 +147,8 @@ class FileEdit {
     return true;
   }
 
-  void copy(const fs::path& from, const fs::path& to, bool parents) {
-    const Resolved source = overlay_.resolve(from, Follow::no);
+  void copy(const fs::path& from, const fs::path& to, bool parents, bool is_nested = false) {
+    const Resolved source = overlay_.resolve(from, is_nested ? Follow::no : copied_links_);
     const Node::Type type = source.node.type;
     if (type == Node::Type::absent || type == Node::Type::other) {
       const int reason = type == Node::Type::absent ? ENOENT : EINVAL;
@@ -209,7 +211,10 @@ class FileEdit {
       return;
     }
     const fs::path parent = place.path.parent_path();
-    if (!overlay_.resolve(parent, Follow::no).is_overlaid &&
+    const bool keeps_inode = node.type == Node::Type::file &&
+                             (is_in_place_ || place.node.type == Node::Type::other) &&
+                             ::faccessat(AT_FDCWD, place.path.c_str(), W_OK, AT_EACCESS) == 0;
+    if (!keeps_inode && !overlay_.resolve(parent, Follow::no).is_overlaid &&
         ::faccessat(AT_FDCWD, parent.c_str(), W_OK | X_OK, AT_EACCESS) != 0) {
       fail(Code::file_unwritable, path, doing, errno);
     }
@@ -280,7 +285,7 @@ class FileEdit {
       file.mode = static_cast<int>(
           mode_of_replacement(static_cast<mode_t>(file.mode), static_cast<mode_t>(old.mode)));
     }
-    replace_file(to, overlay_.resolve(to, Follow::no), std::move(file));
+    replace_file(to, overlay_.resolve(to, copied_links_), std::move(file));
   }
 
   void copy_link(const fs::path& to, const Node& link) {
@@ -299,7 +304,7 @@ class FileEdit {
       refuse_copy_into_itself(source.path, target);
     }
     for (const std::string& name : overlay_.list(from)) {
-      copy(from / name, to / name, false);
+      copy(from / name, to / name, /*parents=*/false, /*is_nested=*/true);
     }
   }
 
@@ -307,8 +312,10 @@ class FileEdit {
   fs::path root_;
   fs::path scratch_;
   Timestamp now_;
+  Follow copied_links_;
   std::set<fs::path>& changed_;
   bool touches_scratch_ = false;
+  bool is_in_place_ = false;
   std::vector<std::string> notes_;
   std::vector<Difference> differences_;
 };
@@ -357,7 +364,7 @@ Task<Preview> preview_write(Call& call) {
       .size = content->size(),
       .content = content,
       .is_sensitive = hides_diff(call) || (call.flag("bytes") && call.holds_secret(given))};
-  const WriteOptions options{call.text_or("mode", ""), call.flag("parents")};
+  const WriteOptions options{call.text_or("mode", ""), call.flag("parents"), call.flag("in_place")};
   return simulate(call, [path = call.text("path"), file, options](FileEdit& edit) {
     const bool changed = edit.write(path, file, options);
     return Json{{"path", path}, {"size", file.size}, {"changed", changed}};

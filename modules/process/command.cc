@@ -166,7 +166,7 @@ void judge(const Ended& ended, std::chrono::milliseconds timeout) {
                   fmt::format("{} was killed by {}", ended.name(), signal_text(*result.signal)),
                   ended);
   }
-  if (result.exit != 0 && ended.call.flag("check")) {
+  if (is_error_status(ended.call.options(), result.exit.value_or(-1))) {
     throw bad_status(ended);
   }
 }
@@ -243,8 +243,9 @@ void check_kept(const Ended& ended) {
 Json decoded(const Ended& ended) {
   const ProcessResult& result = ended.result;
   const std::string format = ended.call.text_or("decode", "");
+  const bool is_success = is_expected_status(ended.call.options(), result.exit.value_or(-1));
   const bool is_bytes = ended.call.flag("bytes");
-  if ((format.empty() && !is_bytes) || result.exit != 0) {
+  if ((format.empty() && !is_bytes) || !is_success) {
     return nullptr;
   }
   if (result.out_truncated) {

@@ -58,7 +58,7 @@ void check_command_options(Call& call) {
 
 Preview with_predicted_status(const Call& call, Preview preview) {
   preview.result = Json::object();
-  if (call.flag("check")) {
+  if (call.flag("check") && !call.has("expect")) {
     preview.result["code"] = 0;  // any other status raises an error
   }
   if (!call.has("creates") || preview.verdict == Preview::Verdict::change) {

@@ -198,7 +198,6 @@ Json quote(Call& call) {
 const Option kCwd{"cwd", Type::path, Required::no, "working directory; default: the project root"};
 const Option kEnv{"env", Type::table, Required::no,
                   "additional environment variables; false unsets a variable"};
-const Option kStdin{"stdin", Type::bytes, Required::no, "standard input; default: empty"};
 const Option kJson{"json", Type::data, Required::no,
                    "a value to send as JSON on standard input; may contain secrets"};
 const Option kTimeout{"timeout", Type::duration, Required::no,
@@ -236,9 +235,6 @@ const Option kBytes{"bytes", Type::boolean, Required::no,
 const Option kInteractive{
     "interactive", Type::boolean, Required::no,
     "true: attach the command to the terminal; its output is not captured or logged"};
-const Option kQuiet{
-    "quiet", Type::boolean, Required::no,
-    "true: omit the output from the step's log; it still appears in the result and in errors"};
 
 const Option kRemote{.name = "remote",
                      .type = Type::boolean,
@@ -263,29 +259,10 @@ const Option kChannel{"channel", Type::table, Required::no,
 
 /// Returns the options that process.run and process.sh share, between their own.
 std::vector<Option> command_options(const Option& command, const std::vector<Option>& last) {
-  return joined({command,
-                 kCwd,
-                 kEnv,
-                 kStdin,
-                 kJson,
-                 tool::kStdinFileOption,
-                 tool::kStdoutFileOption,
-                 kTimeout,
-                 kGrace,
-                 kCheckOption,
-                 kDecodeOption,
-                 kReadsOption,
-                 kIdempotentOption,
-                 kCreates,
-                 kAsOption,
-                 kIntentOption,
-                 kKeep,
-                 kPlainOption,
-                 kUnencrypted,
-                 kBytes,
-                 kQuiet,
-                 kStartMarker},
-                last);
+  std::vector<Option> options = with_command_options({command, kCwd, kEnv, kTimeout, kKeep});
+  options.insert(options.end(), {kJson, kGrace, kCreates, kAsOption, kIntentOption, kPlainOption,
+                                 kUnencrypted, kBytes, kStartMarker});
+  return joined(std::move(options), last);
 }
 
 Result output() {

@@ -114,6 +114,17 @@ return function(declared, in_lua, module_name)
     return SIGNALS[status]
   end
 
+  --- Returns those of the options that the class command.Options declares, to pass them on to process.run.
+  --- @param options table
+  --- @return table
+  function M.command_options(options)
+    local selected = {}
+    for _, name in ipairs(host.command_options()) do
+      selected[name] = options[name]
+    end
+    return selected
+  end
+
   --- What a method was given, over the options of its handle: one table, or values by position.
   --- @param options table
   --- @return table
@@ -216,6 +227,12 @@ return function(declared, in_lua, module_name)
   --- @return { recipe: string, once_for: string }
   function M.run_purpose()
     return host.run_purpose()
+  end
+
+  --- Returns a random ID of this session, and whether a later session may continue the run.
+  --- @return { id: string, may_resume: boolean }
+  function M.session()
+    return host.session()
   end
 
   --- Returns the edition with which the run started. It selects the defaults of modules.

@@ -236,29 +236,6 @@ local function failure_code(name)
   return 'RB1404'
 end
 
-local function command(name, call, given)
-  local result = filled({ code = 0, stdout = '', stderr = '', ms = 0 }, given)
-  if result.code ~= 0 and call.check ~= false then
-    local shown = command_text(name, call)
-    return failure.new(failure_code(name), ('%s exited with status %d'):format(shown, result.code),
-      { detail = { command = shown, exit = result.code, lines = { result.stderr } } })
-  end
-  local problem = call.stdout_file and redirect(name, call, result)
-  if problem then
-    return problem
-  end
-  if module_of(name) == 'process' and call.creates and not fs.exists(call.creates) then
-    fs.write(call.creates, '')
-  end
-  result.text = result.text or result.stdout:gsub('\n$', '')
-  if result.value == nil and result.code == 0 then
-    result.value = decoded(result.stdout, call.decode)
-  end
-  return result
-end
-
-local passing = { [408] = true, [429] = true, [502] = true, [503] = true, [504] = true }
-
 local function is_expected(status, expected)
   if expected == nil then
     return status >= 200 and status < 300
@@ -270,6 +247,30 @@ local function is_expected(status, expected)
   end
   return false
 end
+
+local function command(name, call, given)
+  local result = filled({ code = 0, stdout = '', stderr = '', ms = 0 }, given)
+  local is_success = is_expected(result.code, call.expect or 0)
+  if not is_success and call.check ~= false then
+    local shown = command_text(name, call)
+    return failure.new(failure_code(name), ('%s exited with status %d'):format(shown, result.code),
+      { detail = { command = shown, exit = result.code, lines = { result.stderr } } })
+  end
+  local problem = call.stdout_file and redirect(name, call, result, is_success)
+  if problem then
+    return problem
+  end
+  if module_of(name) == 'process' and call.creates and not fs.exists(call.creates) then
+    fs.write(call.creates, '')
+  end
+  result.text = result.text or result.stdout:gsub('\n$', '')
+  if result.value == nil and is_success then
+    result.value = decoded(result.stdout, call.decode)
+  end
+  return result
+end
+
+local passing = { [408] = true, [429] = true, [502] = true, [503] = true, [504] = true }
 
 local function response(call, given, name)
   local result = filled({ status = 200, headers = {}, ms = 0 }, given)

@@ -172,4 +172,17 @@ function M.stand_in(module, functions, begin)
   return stand_in
 end
 
+--- Returns whether a command's exit status counts as success.
+--- @param call { expect: integer[]? }
+--- @param status integer
+--- @return boolean
+function M.is_expected_exit(call, status)
+  for _, expected in ipairs(call.expect or {}) do
+    if expected == status then
+      return true
+    end
+  end
+  return status == 0
+end
+
 return M

@@ -6,11 +6,12 @@ local fs = require 'fs'
 --- @param name string 'process.run'
 --- @param call table
 --- @param result table
+--- @param is_success boolean
 --- @return table? failure
-return function(name, call, result)
+return function(name, call, result, is_success)
   local path, content = call.stdout_file, result.stdout
   result.stdout, result.text = '', ''
-  if result.code ~= 0 or path == '/dev/null' then
+  if not is_success or path == '/dev/null' then
     return nil
   elseif path:find(call.folder:match '^.*/', 1, true) ~= 1 then -- the parent also has the run's temporary files
     return failure.new('RB0618', ("%s would write %s, which is outside the test's directory"):format(name, path))

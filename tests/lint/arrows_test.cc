@@ -166,6 +166,7 @@ std::string second_level(const std::string& path) {
 
 bool may_module_include(const std::string& module, const std::string& included) {
   static const Folders kDeclaring = {"engine/lua/module.h",
+                                     "engine/lua/command_options.h",
                                      "engine/step/effect.h",
                                      "engine/store/store.h",
                                      "engine/service/service.h",

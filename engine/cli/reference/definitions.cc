@@ -9,6 +9,7 @@
 #include "engine/cli/reference/lua_definitions.h"
 #include "engine/cli/reference/lua_functions.h"
 #include "engine/cli/reference/primitives.h"
+#include "engine/lua/command_options.h"
 #include "engine/lua/loader.h"
 #include "engine/testing/test_module.h"
 
@@ -34,6 +35,19 @@ std::string option_class(const Primitive& primitive, const std::vector<Handle>& 
                                      option.rest ? "any" : annotated_type(option), option.help));
   }
   return text + "\n";
+}
+
+std::string command_classes() {
+  std::string text;
+  for (const OptionClass& shared : command_option_classes()) {
+    text += comment_line(fmt::format("@class {}", shared.name));
+    for (const Option& option : shared.options) {
+      text += comment_line(
+          fmt::format("@field {}? {} {}", option.name, annotated_type(option), option.help));
+    }
+    text += "\n";
+  }
+  return text;
 }
 
 std::string result_class(const Primitive& primitive) {
@@ -96,6 +110,7 @@ std::string definition(const Primitive& primitive) {
 std::string global_definitions() {
   return source_definitions(lua::stdlib_source("core/globals").value_or(""), "G", "", nullptr) +
          source_definitions(lua::stdlib_source("param").value_or(""), "M", "param.", nullptr) +
+         command_classes() +
          "--- @type param\nparam = {}\n\n--- @type bigint.make\nbigint = nil\n\n--- @alias path "
          "string relative to the project root\n--- @alias duration string such as \"30s\"\n--- "
          "@alias url string\n--- @alias secret string returned by secret()\n";

@@ -22,6 +22,7 @@
 #include "engine/lua/calls/primitive.h"
 #include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/calls/stale_files.h"
 #include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/error_value.h"
@@ -209,6 +210,8 @@ void Adapter::Impl::check_input(const Primitive& primitive, const Json& options)
     return;
   }
   check_stream_options(primitive.name, options);
+  check_expected_statuses(primitive, options);
+  StaleFiles(session, scheduler.scope(), host).check(primitive, options);
   if (!session.vault.empty()) {
     refuse_secret_paths(primitive.name, *primitive.function, options, host.root, session.vault);
   }

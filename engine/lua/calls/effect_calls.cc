@@ -161,7 +161,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   Task<Json> call = make_call(session_, scope, std::move(spec));
   Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
   throw_unusable(result);
-  check_stdout_file(session_, asked->options, result);
+  check_stdout_file(session_, scope, host_, function, asked->options, result);
   protect_credentials(session_, primitive, result);
   co_return result;
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <initializer_list>
 #include <system_error>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/base/shown_text.h"
+#include "engine/lua/calls/stale_files.h"
 
 namespace runbook::lua {
 
@@ -28,11 +30,30 @@ void check_stream_options(const std::string& primitive, const Json& options) {
   exclude("stdout_file", {"keep", "decode", "bytes", "interactive"});
 }
 
+void check_expected_statuses(const Primitive& primitive, const Json& options) {
+  if (!options.contains("expect") ||
+      std::ranges::count(primitive.function->options, "stdout_file", &Option::name) == 0) {
+    return;  // an HTTP request has other statuses
+  }
+  const Json& statuses = options.at("expect");
+  const auto is_status = [](const Json& status) {
+    return status.is_number_integer() && status >= 0 && status <= 255;
+  };
+  if (!std::all_of(statuses.begin(), statuses.end(), is_status) ||
+      std::count(statuses.begin(), statuses.end(), 0) == 0) {
+    refuse(Code::option_invalid,
+           fmt::format("{}: expect must list exit statuses, including 0", primitive.name),
+           "write expect = { 0, 1 }. To require a failure, set check = false and test result.code");
+  }
+}
+
 bool only_writes_stdout_file(const Json& options) {
   return options.contains("stdout_file") && options.value("reads", Json()) == true;
 }
 
-void check_stdout_file(Session& session, const Json& options, Json& result) {
+void check_stdout_file(Session& session, const Scope& scope, Host& host, const Function& function,
+                       const Json& options, Json& result) {
+  StaleFiles(session, scope, host).update(function, options, result);
   const std::string path = string_field(options, "stdout_file");
   if (path.empty()) {
     return;

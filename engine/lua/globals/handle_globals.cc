@@ -13,8 +13,10 @@
 
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
+#include "engine/base/id.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/records/replay_warning.h"
+#include "engine/lua/command_options.h"
 #include "engine/lua/globals/handle_sites.h"
 #include "engine/lua/values.h"
 
@@ -101,6 +103,31 @@ int host_run_purpose(Globals& globals, lua_State* L) {
   });
 }
 
+// command_options(): the names of the options of a command
+int host_command_options(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [](lua_State* state) {
+    Json names = Json::array();
+    for (const Option& option : with_command_options({})) {
+      names.push_back(option.name);
+    }
+    push(state, names);
+    return 1;
+  });
+}
+
+// session(): { id, may_resume }
+int host_session(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    const RunState& run = globals.session.state();
+    static const std::string kProcess = new_uuid();
+    const bool has_ended = run.phase == RunPhase::ok || run.phase == RunPhase::cancelled ||
+                           run.phase == RunPhase::undone;
+    push(state, Json{{"id", kProcess + "/" + std::to_string(run.sessions)},
+                     {"may_resume", globals.session.dry_run == nullptr && !has_ended}});
+    return 1;
+  });
+}
+
 // edition(): Host::edition
 int host_edition(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&globals](lua_State* state) {
@@ -138,10 +165,16 @@ int host_pause(Globals& globals, lua_State* L) {
 }  // namespace
 
 std::vector<HostFunction> handle_functions() {
-  return {{"handle_number", host_handle_number},   {"tool_variables", host_tool_variables},
-          {"tool_file", host_tool_file},           {"report_setting", host_report_setting},
-          {"run_purpose", host_run_purpose},       {"edition", host_edition},
-          {"record_warning", host_record_warning}, {"pause", host_pause}};
+  return {{"handle_number", host_handle_number},
+          {"tool_variables", host_tool_variables},
+          {"tool_file", host_tool_file},
+          {"report_setting", host_report_setting},
+          {"run_purpose", host_run_purpose},
+          {"edition", host_edition},
+          {"record_warning", host_record_warning},
+          {"pause", host_pause},
+          {"session", host_session},
+          {"command_options", host_command_options}};
 }
 
 }  // namespace runbook::lua

@@ -198,11 +198,12 @@ return function(asking, options)
       said = { stdout = said }
     end
     local result = { code = said.code or 0, stdout = said.stdout or '', stderr = said.stderr or '', ms = 0 }
-    if result.code ~= 0 and call.check ~= false then
+    local is_success = data.is_expected_exit(call, result.code)
+    if not is_success and call.check ~= false then
       data.refuse('RB3113', ('kubectl exec: in %s, %s exited with status %d'):format(
         call.object, table.concat(call.argv, ' '), result.code), nil,
         { exit = result.code, lines = decoders.lines(result.stdout .. result.stderr) })
-    elseif call.decode and result.code == 0 then
+    elseif call.decode and is_success then
       result.value = decoders[call.decode](result.stdout)
     end
     return result
