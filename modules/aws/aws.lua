@@ -45,16 +45,12 @@ function M.connect(options)
   return { id = login.Account, region = region, arn = login.Arn }
 end
 
---- @class aws.call.Options: aws.Options
+--- @class aws.call.Options: aws.Options, command.BasicOptions
 --- @field [integer] string service, command and arguments: "ec2", "describe-images", "--owners", "self"
 --- @field input? table API parameters by their AWS names, which may contain secrets: { UserName = "ada" }
---- @field reads? boolean the command is read-only, so it can be rerun at any time
---- @field idempotent? boolean the command is safe to repeat, for example because it has a client token
 --- @field missing? string[] AWS error codes that yield an empty result instead of an error, such as { "NoSuchEntity" }
 --- @field keep? any parts of the response to treat as secrets: { ["password of ada"] = "/Password" }
 --- @field binary? "raw"|"base64" encoding of binary parameters; default: raw for AWS CLI 1, base64 for AWS CLI 2
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 
 --- @class aws.Output
 --- @field value? any the decoded response; nil if the response is empty

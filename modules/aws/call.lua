@@ -62,7 +62,7 @@ function call.prepare(options)
   local service, operation = command.name_in(options)
   local prepared = handles.joined({
     input = options.input, missing = options.missing, reads = options.reads, idempotent = options.idempotent,
-    stdin_file = options.stdin_file, stdout_file = options.stdout_file,
+    stdin_file = options.stdin_file, stdout_file = options.stdout_file, quiet = options.quiet,
   }, options, binary_arguments(service, options))
   local rules = secrets.rules(service, operation, options)
   if options.keep then

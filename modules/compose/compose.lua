@@ -220,16 +220,8 @@ function M.down(options)
   end
 end
 
---- @class compose.run.Options: compose.Options
+--- @class compose.run.Options: compose.Options, command.Options
 --- @field [integer] string the command and its arguments
---- @field reads? boolean the command is read-only, so it can be repeated at any time
---- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
---- @field stdin? string standard input of the command
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
---- @field keep? any name of a secret in which to store the command's output
 
 --- @class compose.Output
 --- @field code integer exit status
@@ -260,10 +252,7 @@ function M.run(options)
     containers_of(options)
   end
   local call = joined({ remote = true }, options)
-  for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'stdin_file', 'stdout_file', 'keep' } do
-    call[word] = options[word]
-  end
-  return compose(options, call)
+  return compose(options, handles.over(call, handles.command_options(options)))
 end
 
 --- @class compose.ProjectOptions: compose.Shared

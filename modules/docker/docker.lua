@@ -48,12 +48,8 @@ local function words_of(options)
   return joined(words, count > 0 and { '--env-file', '/dev/fd/9' }, options.flags, options), env
 end
 
---- @class docker.run.Options: docker.Words
+--- @class docker.run.Options: docker.Words, command.BasicOptions
 --- @field stdin? string standard input of the command
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
---- @field reads? boolean the command is read-only, so it can be repeated at any time
---- @field idempotent? boolean the command is safe to repeat
 --- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
 
 --- @class docker.Output
@@ -92,7 +88,7 @@ function M.run(options)
       local more = joined({ 'run' }, stream_flags, call)
       return client.run(options, joined(handles.over(handles.over(call, more), {
         stdin = options.stdin, stdin_file = options.stdin_file, stdout_file = options.stdout_file,
-        env = handles.over(env, login),
+        env = handles.over(env, login), quiet = options.quiet,
       }), words))
     end)
   end
@@ -298,17 +294,9 @@ function M.preview.remove(options)
   return { changes = true, note = 'removes ' .. table.concat(existing, ', ') }
 end
 
---- @class docker.command.Options: docker.Options
+--- @class docker.command.Options: docker.Options, command.Options
 --- @field [integer] string the command and its arguments
 --- @field env? table environment variables for the docker CLI
---- @field reads? boolean the command is read-only, so it can be repeated at any time
---- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
---- @field stdin? string standard input of the command
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
---- @field keep? any name of a secret in which to store the command's output
 
 --- Runs any other docker command.
 --- Effect: once

@@ -134,16 +134,8 @@ function M.push(options)
   return { commit = look(options, 'rev-parse', '--verify', first.source .. '^{commit}') }
 end
 
---- @class git.run.Options: git.Options
+--- @class git.run.Options: git.Options, command.Options
 --- @field [integer] string git subcommand and its arguments
---- @field reads? boolean the command is read-only, so it can be rerun at any time
---- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
---- @field stdin? string data for standard input
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
---- @field keep? any store the whole output as a secret with this name
 
 --- @class git.Output
 --- @field code integer exit status

@@ -5,14 +5,13 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <system_error>
 #include <utility>
 
-#include "engine/base/file_owner.h"
+#include "engine/base/file_replacement.h"
 #include "engine/base/hash.h"
 #include "engine/base/json.h"
 #include "modules/fs/change.h"
@@ -60,27 +59,9 @@ std::filesystem::path hidden_sibling(const std::filesystem::path& path, std::str
   return path.parent_path() / fmt::format(".{}.runbook-{}", name, suffix);
 }
 
-/// With an access control list, the group bits of the mode are only a limit. Without the list they
-/// would apply to the whole group.
-void inherit_access_list(int replacement, const std::filesystem::path& path) {
-  constexpr const char* kAttribute = "system.posix_acl_access";
-  std::string list(std::size_t{64} << 10, '\0');
-  const ssize_t size = ::getxattr(path.c_str(), kAttribute, list.data(), list.size());
-  int result = -1;
-  if (size >= 0) {
-    result = ::fsetxattr(replacement, kAttribute, list.data(), static_cast<std::size_t>(size), 0);
-  } else if (errno == ENODATA) {
-    result = ::fremovexattr(replacement, kAttribute);  // the directory's default list
-  }
-  if (result != 0 && errno != ENODATA && errno != ENOTSUP) {
-    fail_writing(path, errno);
-  }
-}
-
 }  // namespace
 
 std::filesystem::path download_destination(const std::filesystem::path& path) {
-  constexpr int kMostLinks = 40;
   std::error_code failed;
   const std::filesystem::file_status status = std::filesystem::status(path, failed);
   if (!path.has_filename() ||
@@ -88,14 +69,7 @@ std::filesystem::path download_destination(const std::filesystem::path& path) {
     refuse(Code::file_unwritable, fmt::format("{} is not a regular file", path.string()),
            "set the path option to the full name of the file, not to its directory");
   }
-  std::filesystem::path target = path;
-  for (int links = 0; std::filesystem::is_symlink(target, failed); ++links) {
-    target = target.parent_path() / std::filesystem::read_symlink(target, failed);
-    if (failed || links == kMostLinks) {
-      fail_writing(path, failed ? failed.value() : ELOOP);
-    }
-  }
-  return target;
+  return link_target(path);
 }
 
 PartialFile::PartialFile(std::filesystem::path destination)
@@ -237,28 +211,6 @@ void PartialFile::append(std::string_view bytes) {
   }
 }
 
-void PartialFile::set_permissions(std::optional<int> mode) const {
-  auto bits = static_cast<mode_t>(files::without_umask(0666));
-  if (struct stat old{}; ::stat(destination_.c_str(), &old) == 0) {
-    inherit_owner(file_.get(), destination_);
-    inherit_access_list(file_.get(), destination_);
-    struct stat now {};
-    if (::fstat(file_.get(), &now) != 0) {
-      fail_writing(destination_, errno);
-    }
-    bits = old.st_mode & 07777U;
-    if (now.st_uid != old.st_uid) {
-      bits &= ~04000U;
-    }
-    if (now.st_gid != old.st_gid) {  // the new group gets no more than other users had
-      bits &= ~02070U | (bits & 07U) << 3U;
-    }
-  }
-  if (::fchmod(file_.get(), mode ? static_cast<mode_t>(*mode) : bits) != 0) {
-    fail_writing(destination_, errno);
-  }
-}
-
 void PartialFile::commit(std::optional<int> mode) {
   version_.is_resumable = false;  // after a failed fsync the data cannot be trusted
   if (::fdatasync(file_.get()) != 0) {
@@ -268,16 +220,9 @@ void PartialFile::commit(std::optional<int> mode) {
   if (::unlink(record_path_.c_str()) != 0 && errno != ENOENT) {
     fail_writing(record_path_, errno);
   }
-  set_permissions(mode);
-  if (::fsync(file_.get()) != 0 || ::rename(path_.c_str(), destination_.c_str()) != 0) {
-    fail_writing(destination_, errno);
-  }
+  replace_file(file_.get(), path_, destination_,
+               {.forced = mode, .of_new_file = files::without_umask(0666)});
   file_.reset();
-  const FileDescriptor directory(
-      ::open(destination_.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!directory.valid() || (::fsync(directory.get()) != 0 && errno != EINVAL)) {
-    fail_writing(destination_.parent_path(), errno);
-  }
 }
 
 }  // namespace runbook::http

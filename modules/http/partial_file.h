@@ -56,7 +56,6 @@ class PartialFile {
 
  private:
   void read_version(const std::string& request);
-  void set_permissions(std::optional<int> mode) const;
 
   std::filesystem::path destination_;
   std::filesystem::path path_;

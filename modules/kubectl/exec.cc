@@ -46,7 +46,7 @@ std::vector<std::string> argv_of(const Call& call) {
 /// may still exit with 0.
 void require_whole_transfer(const tool::Output& ran) {
   std::istringstream lines(ran.err);
-  for (std::string line; ran.exit == 0 && std::getline(lines, line);) {
+  for (std::string line; std::getline(lines, line);) {
     if (line.starts_with('E') && line.find(" v2.go:") != std::string::npos) {
       throw tool::with_prospect(
           Error(Code::stream_failed,
@@ -73,9 +73,6 @@ tool::Command exec_command(Call& call) {
   tool::Command command =
       command_of(call, {.name = "exec", .words = std::move(words), .lasts = true});
   tool::leave_to_recipe(call, command);
-  if (command.is_redirected) {
-    command.verify = require_whole_transfer;
-  }
   return command;
 }
 
@@ -141,11 +138,15 @@ Task<tool::Output> run_in_container(Call& call, LastLines& lines) {
       last = plain;
     }
   };
-  tool::Output ran = co_await tool::run(call, program(), std::move(command));
-  if (ran.exit != 0 && !last.ends_with(last_word_of(ran.exit))) {
-    throw way_failed(ran, last);
-  }
-  co_return ran;
+  command.verify = [&](const tool::Output& ran) {
+    if (ran.exit != 0 && !last.ends_with(last_word_of(ran.exit))) {
+      throw way_failed(ran, last);
+    }
+    if (tool::Redirection::is_requested(call) && is_expected_status(call.options(), ran.exit)) {
+      require_whole_transfer(ran);
+    }
+  };
+  co_return co_await tool::run(call, program(), std::move(command));
 }
 
 Task<Json> exec(Call& call) {
@@ -158,7 +159,7 @@ Task<Json> exec(Call& call) {
   };
   co_await once_started(call, object_of(call), std::move(attempt));
   drop_last_word(ran);
-  if (ran.exit != 0 && call.flag("check")) {
+  if (is_error_status(call.options(), ran.exit)) {
     throw command_failed(call, ran, lines->lines());
   }
   co_return tool::output_of(call, ran, "the output of the command in " + call.text("object"));
@@ -180,7 +181,7 @@ Task<Outcome> probe_exec(Call& call) {
 }
 
 std::vector<Option> exec_options() {
-  return with_namespace(
+  return with_namespace(with_command_options(
       {{.name = "argv",
         .type = Type::strings,
         .required = Required::yes,
@@ -189,18 +190,10 @@ std::vector<Option> exec_options() {
        {"object", Type::string, Required::yes,
         "\"pod/web-1\", or \"deployment/web\" to use one of its pods"},
        {"container", Type::string, Required::no, "default: the first container of the pod"},
-       {"stdin", Type::bytes, Required::no, "standard input of the command; may contain secrets"},
-       tool::kStdinFileOption,
-       tool::kStdoutFileOption,
        {"timeout", Type::duration, Required::no,
         "time after which kubectl is stopped; the command may keep running in the container"},
-       kCheckOption,
-       kDecodeOption,
-       kReadsOption,
-       kIdempotentOption,
        kAsOption,
-       kIntentOption,
-       kKeepOption});
+       kIntentOption}));
 }
 
 }  // namespace

@@ -240,15 +240,8 @@ function M.delete(options)
   minikube(options, { 'delete', idempotent = true })
 end
 
---- @class minikube.run.Options: minikube.Options
+--- @class minikube.run.Options: minikube.Options, command.Options
 --- @field [integer] string the command and its arguments
---- @field reads? boolean the command is read-only, so it can be repeated at any time
---- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
---- @field stdin? string standard input of the command
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 
 --- @class minikube.Output
 --- @field code integer exit status

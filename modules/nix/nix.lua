@@ -110,16 +110,8 @@ function M.build(attribute, options)
   return outputs.out or path
 end
 
---- @class nix.run.Options: nix.Options
+--- @class nix.run.Options: nix.Options, command.Options
 --- @field [integer] string the attribute, followed by the arguments for its program
---- @field reads? boolean the command is read-only, so it can be rerun at any time
---- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
---- @field stdin? string data for standard input
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
---- @field keep? any store the whole output as a secret with this name
 
 --- @class nix.Output
 --- @field code integer exit status
@@ -139,10 +131,7 @@ end
 --- @return nix.Output
 function M.run(options)
   local call = { installable(options, options[1] or ''), '--', remote = true, unpack(options, 2) }
-  for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'stdin_file', 'stdout_file', 'keep' } do
-    call[word] = options[word]
-  end
-  return nix(options, 'run', call)
+  return nix(options, 'run', handles.over(call, handles.command_options(options)))
 end
 
 -- What `nix develop` does before it gives one the shell. Its temporary folder goes.
