@@ -27,7 +27,7 @@ std = 'luajit'
 files['stdlib'] = { read_globals = { 'recipe_file', 'recipe_folder', 'target' } }
 files['stdlib/test'] = { read_globals = { 'bigint', 'each', 'now' } }
 files['stdlib/cluster'] = { std = 'recipe' }
-files['modules'] = { read_globals = { 'bigint', 'log', 'outcome', 'situation', 'target', 'uuid' } }
+files['modules'] = { read_globals = { 'bigint', 'log', 'outcome', 'run_id', 'situation', 'target', 'uuid' } }
 files['modules/eth/eth.lua'] = { read_globals = { 'log' } }
 files['modules/safe'] = { std = 'recipe' }
 files['modules/*/examples'] = { std = 'recipe', ignore = { '211' } } -- what an example gets, its reader uses

@@ -116,6 +116,8 @@ end
 
 -- Hints for the reasons that the host script gives when it does not start a command; true if a retry may help.
 local REJECTIONS = {
+  { 'cannot enter', 'create it, or correct the cwd option, which is relative to the home directory; then runbook '
+    .. 'resume' },
   { 'sudo refuses', 'pass the correct password, as a secret, in the sudo option; the password was tried only once' },
   { 'no sudo', 'install sudo on the host, or log in as root' },
   { 'still runs', 'wait for that process to end, or kill it on the host; then runbook resume' },
@@ -160,6 +162,19 @@ end
 --- @return number?
 function connection.status_in(report)
   return tonumber(report:match '^exit status (%d+)$')
+end
+
+--- Returns whether an exit status counts as success.
+--- @param options { expect: integer[]? }
+--- @param status? number
+--- @return boolean
+function connection.is_expected(options, status)
+  for _, expected in ipairs(options.expect or { 0 }) do
+    if expected == status then
+      return true
+    end
+  end
+  return false
 end
 
 --- Returns the error of a call that has printed these lines last.

@@ -1,92 +1,186 @@
 -- The sh scripts that write and copy files. They run on the host or on this machine, with GNU tools or busybox.
-local files = ...
+local files, handles = ...
 
--- write PATH MODE: replaces the file atomically; for a symbolic link, its target.
-files.WRITE = [[set -eu
-file=$1 mode=$2 owner=
+--- Returns the argument LINKS of PACK and PLACE: whether a link that is the source or the destination is followed.
+--- @return 'follow'|'keep'
+function files.link_rule()
+  return handles.edition() >= 2 and 'follow' or 'keep'
+end
+
+-- Defines `replace_file PATH MODE OWNER rename|in_place`, which every remote writer uses. PATH contains a slash, and
+-- the input is the new content. The file keeps its attributes, except for a MODE or OWNER that is not empty. Only GNU
+-- cp copies access control lists, and only root can give a file away. A device or mount point is written in place.
+-- A symbolic link is replaced. The private directory hides the content until it has its final mode. Requires set -e.
+-- In busybox, mkdir -m would clear an inherited setgid bit.
+files.REPLACE = [[copy_attributes() {
+  if cp -aL --attributes-only --no-preserve=timestamps "$1" "$2" 2>/dev/null; then return; fi
+  old=$(stat -L -c '%a %u:%g' "$1")
+  chown "${old#* }" "$2" 2>/dev/null || chgrp "${old#*:}" "$2" 2>/dev/null || :
+  chmod "${old% *}" "$2"
+}
+set_attributes() {
+  [ -z "$owner" ] || chown -- "$owner" "$1"
+  [ -z "$mode" ] || [ "$(stat -c %a "$1")" = "${mode#0}" ] || chmod "$mode" "$1"
+}
+is_mounted() { grep -qsF " $(readlink -f "$1") " /proc/mounts; }
+replace_file() (
+  file=${1%/} mode=$2 owner=$3
+  [ ! -d "$1" ] || { echo "${file#./} is a folder" >&2; exit 1; }
+  if [ -e "$file" ] && [ ! -L "$file" ]; then
+    [ -f "$file" ] || exec cat >"$file"
+    if [ "$4" = in_place ] || is_mounted "$file"; then set_attributes "$file"; exec cat >"$file"; fi
+  fi
+  read -r unique </proc/sys/kernel/random/uuid || unique=$$
+  work=${file%/*}/.runbook-$unique
+  trap 'rm -rf "$work"' EXIT
+  set -C
+  if [ -f "$file" ]; then
+    if [ -g "${file%/*}/" ]; then (umask 077; mkdir "$work"); else mkdir -m 700 "$work"; fi
+    new=$work/new
+    { copy_attributes "$file" "$new"; cat; } >"$new"
+  else
+    new=$work
+    [ -z "$mode" ] || umask 077
+    cat >"$new"
+  fi
+  set_attributes "$new"
+  mv -f "$new" "$file"
+  [ -e "$work" ] || trap - EXIT
+)
+]]
+
+-- write PATH MODE METHOD: replaces the file; for a symbolic link, its target.
+files.WRITE = files.REPLACE .. [[set -eu
+file=$1
 case $file in /*) ;; *) file=./$file ;; esac
-[ ! -L "$file" ] || file=$(readlink -f "$file" || echo "$file")
+[ ! -L "$file" ] || file=$(readlink -f "$file") || { echo "$1 is a broken link" >&2; exit 1; }
 umask 022
 [ -d "${file%/*}/" ] || mkdir -p "${file%/*}"
-[ ! -d "$file" ] || { echo "${1%/} is a folder" >&2; exit 1; }
-if [ -e "$file" ]; then
-  old=$(stat -c '%a %u:%g' "$file")
-  mode=${mode:-${old% *}} owner=${old#* }
+replace_file "$file" "$2" "" "$3"]]
+
+-- pack PATH LINKS: prints an archive with one top-level entry. "site/." needs its real name for that.
+files.PACK = [[path=$1 links=$2 follow=
+case $(basename -- "$path") in . | ..) links=follow ;; esac
+if [ "$links" = follow ]; then
+  if [ -d "$path" ]; then path=$(CDPATH="" cd -P -- "$path" && pwd) || exit; else follow=-h; fi
 fi
-[ -z "$mode" ] || umask 077
-read -r unique </proc/sys/kernel/random/uuid || unique=$$
-new=$file.${unique%%-*}
-trap 'rm -f "$new"' EXIT
-set -C
-cat >"$new"
-[ -z "$owner" ] || chown "$owner" "$new" 2>/dev/null || :
-[ -z "$mode" ] || chmod "$mode" "$new"
-mv -f "$new" "$file"
-trap - EXIT]]
+[ -z "$follow" ] || ls -L -- "$path" >/dev/null || exit
+tar -C "$(dirname -- "$path")" $follow -czf - -- "$(basename -- "$path")"]]
 
--- pack PATH: prints an archive with one top-level entry. "site/." needs its real name for that.
-files.PACK = [[case $(basename -- "$1") in . | ..) set -- "$(CDPATH="" cd -- "$1" && pwd)" ;; esac
-tar -C "$(dirname -- "$1")" -czf - -- "$(basename -- "$1")"]]
-
--- place STAGING TO MODE OWNER: unpacks the whole archive below STAGING, then copies it over TO.
---
--- `inherit STAGED EXISTING ...` prepares files that replace others. Each takes the owner of the existing file and the
--- read and write bits that both have, and keeps its execute bits for those who could read or execute the existing file.
--- Only root can give a file away.
--- `merge STAGED EXISTING` copies the entries of a directory. Existing directories keep their mode and owner.
-files.PLACE = [[set -eu
-new=$(mktemp -d "$1/XXXXXX") to=$2 mode=$3 owner=$4
-case $to in /*) ;; *) to=./$to ;; esac
-trap 'rm -rf -- "$new" "$to.runbook-$$" 2>/dev/null || { chmod -R u+rwx -- "$new"; rm -rf -- "$new"; }' EXIT
-inherit() {
-  attributes=$(printf '%s\0' "$@" | xargs -0 stat -L -c '%a %u:%g' --)
-  while read -r staged_mode staged_owner && read -r old_mode old_owner; do
-    [ "$owner" ] || [ "$staged_owner" = "$old_owner" ] || chown "$old_owner" "$1" 2>/dev/null || :
-    bits=$((0$staged_mode & (0$old_mode & 0777 | (0$old_mode & 0444) >> 2)))
-    [ "$mode" ] || [ "$bits" = $((0$staged_mode)) ] || chmod "$((bits >> 6))$((bits >> 3 & 7))$((bits & 7))" "$1"
-    shift 2
-  done <<END
-$attributes
-END
-}
-is_directory() { [ -d "$1" ] && [ ! -L "$1" ]; }
+-- `replaced_mode STAGED OLD` sets `bits` for a file that replaces another: the read and write bits that both have, and
+-- the staged execute bits for those who could read or execute the old file.
+-- `place_file STAGED TO` replaces one file.
+local PLACE_FILE = [[is_directory() { [ -d "$1" ] && [ ! -L "$1" ]; }
 is_file() { [ -f "$1" ] && [ ! -L "$1" ]; }
+replaced_mode() {
+  bits=$((0$1 & (0$2 & 0777 | (0$2 & 0444) >> 2)))
+  bits=${mode:-$((bits >> 6))$((bits >> 3 & 7))$((bits & 7))}
+}
+place_file() {
+  bits=$(stat -c %a "$1")
+  [ ! -f "$2" ] || replaced_mode "$bits" "$(stat -L -c %a "$2")"
+  replace_file "$2" "$bits" "$owner" rename <"$1"
+  [ ! -f "$2" ] || touch -r "$1" "$2" 2>/dev/null || [ ! -O "$2" ]
+}
+]]
+
+-- A tree needs few processes per directory, so cp overwrites its files in place, as scp does.
+--
+-- `overwrite STAGED EXISTING ...` does that for files of the directory $into. Those that cp would unlink and create
+-- again (a running program, a read-only file, or any file with busybox) go to place_file.
+-- `add STAGED ...` copies new entries. cp -p would remove the group and access control list that $into passes on.
+-- `merge STAGED EXISTING` copies the entries of a directory. Existing directories keep their mode and owner.
+local MERGE = [[copy_into() { xargs -0 -r sh -c "exec cp $1"' -- "$@" "$0"' "$into/"; }
+can_overwrite() {
+  [ "$timestamps" ] && [ $((0$bits & 07000)) = 0 ] || return
+  [ "$user" = 0 ] || { [ -O "$1" ] && [ $((0$bits & 0200)) != 0 ]; } || return
+  true 2>/dev/null >>"$1"
+}
+overwrite() {
+  modes=$(printf '%s\0' "$@" | xargs -0 stat -L -c %a --)
+  while read -r staged_mode && read -r old_mode; do
+    replaced_mode "$staged_mode" "$old_mode"
+    if can_overwrite "$2"; then
+      [ $((0$bits)) = $((0$old_mode)) ] || chmod "$bits" "$2"
+      printf '%s\0' "$1"
+    else
+      place_file "$1" "$(readlink -f "$2")"
+    fi
+    shift 2
+  done >"$new/list" <<END
+$modes
+END
+  [ -z "$owner" ] || xargs -0 -r sh -c 'for path; do printf "%s\0" "$0/${path##*/}"; done' "$into" <"$new/list" |
+    xargs -0 -r chown -- "$owner"
+  copy_into "$timestamps" <"$new/list"
+}
+passes_on() { case $(ls -dlL "$1") in ??????[sS]* | ??????????+*) ;; *) return 1 ;; esac; }
+add() {
+  if passes_on "$into"; then
+    (umask 0; printf '%s\0' "$@" | copy_into "-RPf $timestamps")
+    [ -z "$owner" ] || for path; do printf '%s\0' "$into/${path##*/}"; done | xargs -0 chown -Rh -- "$owner"
+  else
+    printf '%s\0' "$@" | copy_into -RPpf
+  fi
+}
 merge() (
   from=$1 into=$2
   set --
   for path in "$from"/* "$from"/.[!.]* "$from"/..?*; do
     if is_file "$path" && [ -f "$into/${path##*/}" ]; then set -- "$@" "$path" "$into/${path##*/}"; fi
   done
-  [ $# = 0 ] || inherit "$@"
+  [ $# = 0 ] || overwrite "$@"
   set --
   for path in "$from"/* "$from"/.[!.]* "$from"/..?*; do
     if is_directory "$path" && is_directory "$into/${path##*/}"; then
       merge "$path" "$into/${path##*/}"
+    elif is_file "$path" && [ -f "$into/${path##*/}" ]; then
+      continue
     elif [ -e "$path" ] || [ -L "$path" ]; then
       set -- "$@" "$path"
     fi
   done
-  [ $# = 0 ] || printf '%s\0' "$@" | xargs -0 sh -c 'exec cp -RPpf -- "$@" "$0"' "$into/"
+  [ $# = 0 ] || add "$@"
 )
-tar -C "$new" -xzf -
+]]
+
+-- place STAGING TO MODE OWNER LINKS: unpacks the whole archive below STAGING, then copies it over TO.
+files.PLACE = files.REPLACE .. PLACE_FILE .. MERGE .. [[set -eu
+new=$(mktemp -d "$1/XXXXXX") to=$2 mode=$3 owner=$4 links=$5 user=$(id -u) timestamps=--preserve=timestamps
+case $to in /*) ;; *) to=./$to ;; esac
+trap 'rm -rf -- "$new" "$to.runbook-$$" 2>/dev/null || { chmod -R u+rwx -- "$new"; rm -rf -- "$new"; }' EXIT
+cp --version >/dev/null 2>&1 || timestamps=
+mkdir "$new/archive"
+tar -C "$new/archive" -xzf -
 umask 022
-name=$(ls -A "$new")
-staged=$new/$name
-chown -R "$(id -u):$(id -g)" "$new"
+name=$(ls -A "$new/archive")
+staged=$new/archive/$name
+chown -R "$user:$(id -g)" "$new"
 [ -z "$owner" ] || chown -Rh -- "$owner" "$staged"
 [ -z "$mode" ] || find "$staged" -type f -exec chmod "$mode" {} +
 mkdir -p -- "$(dirname -- "$to")"
-if ! is_directory "$staged"; then
-  [ ! -d "$to" ] || to=$to/$name
-  [ ! -d "$to" ] || { echo "${to#./} is a folder" >&2; exit 1; }
-  if is_file "$staged" && [ -f "$to" ]; then inherit "$staged" "$to"; fi
+if is_directory "$staged"; then
+  if [ ! -d "$to" ] && mkdir -m "$(printf %o $((0$(stat -c %a "$staged") | 0700)))" "$to"; then
+    into=$to
+    add "$staged/."
+  else
+    [ -d "$to" ]
+    merge "$staged" "$to"
+  fi
+  exit
+fi
+[ ! -d "$to" ] || to=$to/$name
+[ ! -d "$to" ] || { echo "${to#./} is a folder" >&2; exit 1; }
+if ! is_file "$staged"; then
+  [ ! -L "$staged" ] || printf 'did not follow %s\n' "$name"
   cp -Pp -- "$staged" "$to.runbook-$$"
   mv -f -- "$to.runbook-$$" "$to"
-elif [ ! -d "$to" ] && mkdir -m "$(printf %o $((0$(stat -c %a "$staged") | 0700)))" "$to"; then
-  cp -RPpf -- "$staged/." "$to/"
+elif [ -L "$to" ] && [ "$links" = follow ]; then
+  target=$(readlink -f "$to") || { echo "${to#./} is a broken link" >&2; exit 1; }
+  place_file "$staged" "$target"
 else
-  [ -d "$to" ]
-  merge "$staged" "$to"
+  [ ! -L "$to" ] || printf 'did not follow %s\n' "${to#./}"
+  place_file "$staged" "$to"
 fi]]
 
 -- compare PATH: prints "same", "different" or "missing" for a file and the input, then the file's mode and size.

@@ -8,7 +8,7 @@
 return [==[
 # Installed by runbook, which removes it when its session ends.
 #   call hello REUSED
-#   call run EFFECT RECORD STEP SETTLED SUDO LIMIT CHECK no|yes|pipe|LINES COMMAND...
+#   call run EFFECT text|streamed|internal RECORD STEP SETTLED SUDO LIMIT any|STATUSES no|yes|pipe|LINES CWD COMMAND...
 #   call ask RECORD [streamed]
 #   call fetch RECORD
 #   call serve
@@ -30,14 +30,14 @@ begin_output() {
   echo runbook-output >&2
 }
 
-# inspect PID: sets pid, parent and started (pids are reused). Fails if the process has ended.
+# inspect PID: sets pid and started (pids are reused). Fails if the process has ended.
 inspect() {
-  pid=0 parent=0 started=-
+  pid=0 started=-
   { read -r stat <"/proc/$1/stat"; } 2>/dev/null || return
   pid=${stat%% *}
   # shellcheck disable=SC2086  # numbers, to be split
   set -- ${stat##*) }
-  parent=$2 started=${20}
+  started=${20}
   [ "$1" != Z ]
 }
 # is_running RECORD: also sets its_pid and its_boot.
@@ -67,7 +67,7 @@ discard_output() {
 # An earlier command of the same step may have outlived its connection. Its outcome is in the journal by now.
 await_predecessor() {
   waited=0
-  while is_running "$1"; do
+  while [ ! -s "${1}exit" ] && is_running "$1"; do
     if [ "$effect" = once ] || [ "$waited" -ge 900 ]; then
       reject 1 "an earlier command of this step still runs: process $its_pid, since $(since "$1")"
     fi
@@ -127,14 +127,36 @@ execute() {
   esac
 }
 
-# Runs in the background, detached from the connection. Files, unlike pipes, neither block it nor wait for its daemons.
+# Sets status, and fails if the output is incomplete. Data goes through a pipe, as with plain ssh: a program may seek in
+# a file, or open it again. Other output goes straight to the file, so that the call does not wait for a daemon.
+record_output() {
+  if [ "$kind" = streamed ]; then
+    status=$({ {
+      execute "$@" 3>&-
+      echo $? >&3
+    } | cat >>"${record}out"; } 3>&1) && [ -n "$status" ]
+  else
+    execute "$@" >>"${record}out"
+    status=$?
+  fi
+}
+
+# Runs in the background, detached from the connection.
 supervise() {
   register || exit 3
-  execute "$@" >>"${record}out" 2>>"${record}err"
-  echo $? >"${record}exit"
-  inspect self
-  [ "$parent" != $$ ] || kill -USR1 $$
+  if record_output "$@" 2>>"${record}err"; then
+    echo "$status" >"${record}exit"
+  else
+    mv "${record}out" "${record}incomplete" && true >"${record}incomplete" # frees a full disk
+  fi
+  # shellcheck disable=SC3013  # dash and busybox have -ef
+  [ ! "/proc/$$/fd/6" -ef "${record}err" ] || kill -USR1 $$ # unless another process has this pid by now
   exit 0
+}
+
+is_accepted() {
+  case ,$accepted, in ,any, | *,"$1",*) return 0 ;; esac
+  return 1
 }
 
 forward_output() {
@@ -144,7 +166,7 @@ forward_output() {
 
 # Sets status. Exit status 255 looks like a lost connection, so the client asks for the record.
 run_once() {
-  if [ "$check" = yes ] && { read -r status <"${record}exit"; } 2>/dev/null && [ "$status" != 0 ]; then
+  if { read -r status <"${record}exit"; } 2>/dev/null && ! is_accepted "$status"; then
     rm -f "${record}exit" "${record}process" # an idempotent step retries the call that failed
   fi
   if ! claim ''; then
@@ -153,12 +175,12 @@ run_once() {
   fi
   { true >"${record}out" && true >"${record}err"; } || reject 1 "cannot write to $session"
   trap : USR1 # ends the wait for sleep
-  supervise "$@" <&4 4<&- >/dev/null 2>&1 &
-  supervisor=$!
   exec 5<"${record}out" 6<"${record}err"
+  supervise "$@" <&4 4<&- 5<&- 6<&- >/dev/null 2>&1 &
+  supervisor=$!
   while [ ! -s "${record}exit" ] && kill -0 "$supervisor" 2>/dev/null; do
     sleep 0.25 >/dev/null 2>&1 4<&- &
-    wait $!
+    [ -s "${record}exit" ] || wait $! # the signal may have arrived during the fork
     [ -s "${record}exit" ] || forward_output
   done
   wait "$supervisor"
@@ -170,13 +192,15 @@ run_once() {
 }
 
 run() {
-  effect=$1 record=$state/$2 step=$3 settled=$4 sudo=$5 limit=$6 check=$7 input_kind=$8
-  shift 8
+  effect=$1 kind=$2 record=$state/$3 step=$4 settled=$5 sudo=$6 limit=$7 accepted=$8 input_kind=$9
+  shift 9
   for word; do # the client escapes the characters that login shells disagree about
     case $word in *\\*) word=$(printf '%b.' "$word") word=${word%.} ;; esac
     set -- "$@" "$word"
     shift
   done
+  directory=$1
+  shift
   [ "$sudo" != password ] || IFS= read -r password
   receive_input
   if [ "$effect" != read ]; then
@@ -190,6 +214,13 @@ run() {
   if [ "$sudo" = password ] && ! printf '%s\n' "$password" | sudo -k -S -p '' -- true 2>/dev/null; then
     reject 127 'sudo refuses the password'
   fi
+  if [ -n "$directory" ]; then # entered after sudo, because it may be private
+    case $directory in /*) ;; *) directory=./$directory ;; esac
+    # shellcheck disable=SC2016  # for the inner shell
+    enter='cd "$1" && shift && exec "$@"'
+    (execute sh -c "$enter" sh "$directory" true </dev/null) || reject 1 "cannot enter the directory ${directory#./}"
+    set -- sh -c "$enter" sh "$directory" "$@"
+  fi
   [ "$limit" = - ] || set -- timeout -k 10 "$limit" "$@"
   begin_output
   if [ "$effect" = once ]; then
@@ -201,8 +232,7 @@ run() {
   fi
   if [ "$status" != 0 ]; then
     say "exit status $status"
-    [ "$status" != 255 ] || status=254 # 255 is ssh's own
-    [ "$check" = no ] || exit "$status"
+    is_accepted "$status" || exit $((status == 255 ? 254 : status)) # 255 is ssh's own
   fi
   # shellcheck disable=SC3013  # dash and busybox have -nt
   if [ ! -e "$session/call" ] || { [ -e /etc/group ] && [ ! "$session/call" -nt /etc/group ]; }; then
@@ -234,6 +264,8 @@ ask() {
     say "exit status $(cat "${record}exit")"
     [ "${2:-}" = streamed ] || cat "${record}out"
     cat "${record}err" >&2
+  elif [ -e "${record}incomplete" ]; then
+    say "the host could not store its output in $state (is the disk full?)"
   elif [ "$its_pid" = void ]; then
     say 'not begun'
   elif [ "${its_boot:-${first_boot:-$boot}}" != "$boot" ]; then
@@ -290,6 +322,10 @@ serve() {
   while read -r reply_token line_count && IFS= read -r request; do
     if [ "$line_count" = 0 ]; then exec 4</dev/null; else receive_lines "$line_count"; fi
     case ${request#*/call } in
+      'run read internal '* | 'run idempotent internal '* | 'exec rm '*) # the module's own commands start no daemons
+        (eval "$request") <&4 4<&-
+        status=$?
+        ;;
       'run read '* | 'run idempotent '*) relay_request ;;
       *) # a once command writes to files
         (start_request)

@@ -1,7 +1,8 @@
 -- The shared connections of this session, and the directory that each has on its host.
 local pool, handles = ...
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
-local connection, SCRIPT = require 'runbook.ssh.connection', require 'runbook.ssh.host_script'
+local connection = require 'runbook.ssh.connection'
+local SCRIPT = require('runbook.ssh.host_script'):gsub('\n *#[^\n]*', ''):gsub('\n +', '\n') -- every call parses it
 local QUIET, shell_line = connection.QUIET, handles.shell_line
 
 pool.STATE = '.local/state/runbook' -- relative to the home directory on the host
@@ -14,6 +15,7 @@ local CALLS_PER_LINK = 8
 --- @class ssh.Link
 --- @field options ssh.HostOptions
 --- @field lock string names the lock that serialises the logins to its host
+--- @field prefix string the start of `socket`, which all sessions of the run share
 --- @field socket string the end of its control socket's name
 --- @field calls integer how many calls use it now
 --- @field directory? string the name of its directory below pool.STATE; nil until it has logged in, or must again
@@ -28,7 +30,7 @@ local links_by_lock = {}
 --- Records of commands that may still run, or whose outcome a later session may ask for.
 --- @type table<string, true>
 local open_records = {}
-local record_count = 0
+local record_count, finished_links = 0, 0
 
 --- Returns the options that select the host and the user.
 --- @param options ssh.HostOptions
@@ -41,7 +43,7 @@ function pool.login_options(options)
   return login
 end
 
---- Returns ssh and its arguments for a shared connection, which stays open for ten minutes after its last call.
+--- Returns ssh and its arguments for a shared connection, which closes at most ten minutes after its last call.
 --- @param link ssh.Link
 --- @param line? string for the host's login shell
 --- @param overrides? string[] arguments of ssh
@@ -63,38 +65,81 @@ fi
 shopt -s nullglob
 pattern=$folder/*-%s reused=no
 for socket in $pattern; do reused=yes; done
-flock --close "$folder/%s.lock" %s $reused
-for socket in $pattern; do echo "socket $socket"; done]]
+status=0
+flock --close "$folder/%s.lock" %s $reused || status=$?
+for socket in "$folder"/*-%s-????????; do echo "socket $socket"; done
+exit $status]]
 
 -- Both pass through the login shell, which may be tcsh or fish: no newlines and no exclamation marks.
 local INSTALL = 'umask 077; if mkdir -p "${0%/*}" && cat >"$0"; then . "$0"; fi; '
   .. 'echo "runbook: did not begin: cannot create ~/' .. pool.STATE .. ' in the home directory $HOME" >&2; exit 1'
 local LAUNCH = 'test -r "$0" && . "$0"; echo "runbook: did not begin: ~/${0%/*} was removed" >&2; exit 1'
 
---- Logs in and installs the host script in a new directory. A failure here has started no command.
+--- Returns the name of the link's socket in this session. Another session may have other addresses, keys or agents.
+--- @param prefix string
+--- @return string
+local function own_socket(prefix)
+  return prefix .. '-' .. crypto.sha256(handles.session().id):sub(1, 8)
+end
+
+-- A connection closes once its running commands have ended. It may have closed already.
+local CLOSE = 'for socket in %s; do ssh -F none -S "$socket" -O stop -- host || :; done >/dev/null 2>&1 %s'
+
+--- @param sockets string[]
+--- @param in_background? boolean
+local function close(sockets, in_background)
+  if #sockets > 0 then
+    process.sh { CLOSE:format(shell_line(sockets), in_background and '&' or ''), reads = true }
+  end
+end
+
+--- Installs the host script in a new directory. A failure here has started no command.
 --- @param link ssh.Link
---- @return boolean is_outdated the user has joined a group since the connection was opened
-local function log_in(link)
+--- @param name string of the socket
+--- @return { problem: table?, earlier: string[], has_new_groups: boolean? } `earlier`: the run's other sockets
+local function install(link, name)
   local directory = crypto.random(8)
   local line = shell_line { 'exec', 'sh', '-c', INSTALL, ('%s/%s/call'):format(pool.STATE, directory), 'hello' }
+  local ssh = shell_line(words_of(handles.over(link, { socket = name }), line))
   local result = process.sh {
-    script = LOG_IN:format(link.socket, link.lock, shell_line(words_of(link, line))),
+    script = LOG_IN:format(name, link.lock, ssh, link.prefix),
     stdin = SCRIPT, env = QUIET, reads = true, check = false, quiet = true, start_marker = connection.START_MARKER,
   }
+  local own, earlier = {}, {}
+  local output = result.stdout:gsub('socket (/[^\n]+)\n', function(socket)
+    table.insert(socket:sub(-#name) == name and own or earlier, socket)
+    return ''
+  end)
   if result.code ~= 0 then
-    local lines = connection.lines_of(result.stdout .. result.stderr)
+    local lines = connection.lines_of(output .. result.stderr)
     local report = connection.take_report(lines, result.code)
     if not report and result.code ~= 255 then
       report = ('did not begin: the login shell could not run sh (exit status %d)'):format(result.code)
     end
-    error(connection.explained(link.options, 'the command', lines, report), 0)
+    return { problem = connection.explained(link.options, 'the command', lines, report), earlier = earlier }
   end
-  link.directory, link.sockets = directory, {}
+  link.directory, link.socket, link.sockets = directory, name, own
   link.directories[#link.directories + 1] = directory
-  for socket in result.stdout:gmatch 'socket (/[^\n]+)' do
-    link.sockets[#link.sockets + 1] = socket
+  return { earlier = earlier, has_new_groups = output:find '^new groups\n' ~= nil }
+end
+
+--- Logs in. If the run has locked itself out, the connection of its earlier session lets it repair that.
+--- @param link ssh.Link
+--- @return boolean? is_outdated the user has joined a group since the connection was opened
+local function log_in(link)
+  local name = own_socket(link.prefix)
+  local login = install(link, name)
+  if not login.problem then
+    close(situation().dry_run and {} or login.earlier)
+    return login.has_new_groups
   end
-  return result.stdout:find '^new groups\n' ~= nil
+  local reason, earlier = login.problem.detail.reason, login.earlier[1]
+  local is_locked_out = reason == 'login' or reason == 'unreachable'
+  if not is_locked_out or not earlier or install(link, earlier:sub(-#name)).problem then
+    error(login.problem, 0)
+  end
+  handles.warn('earlier connection',
+    login.problem.message .. ', so the commands use the connection that this run opened before it was resumed')
 end
 
 --- Logs in unless the connection is still open; ssh removes the socket when it closes.
@@ -107,9 +152,7 @@ local function connect(link)
     end
   end
   if not link.directory and log_in(link) then
-    -- Running commands keep the old connection. Another call may have stopped it already.
-    process.run(handles.over(words_of(link, nil, { '-O', 'stop' }),
-      { env = QUIET, reads = true, check = false, quiet = true }))
+    close(link.sockets)
     log_in(link)
   end
   return assert(link.directory)
@@ -171,14 +214,31 @@ local function clean_up(link)
   end
 end
 
---- Returns a name for the user, the host and the key. A key that is replaced in place gets another connection.
+--- Cleans up a link. The last one closes all connections, unless a resume may need them; the session does not wait.
+--- @param link ssh.Link
+local function finish(link)
+  clean_up(link)
+  finished_links = finished_links + 1
+  if finished_links < #links or handles.session().may_resume then
+    return
+  end
+  local sockets = {}
+  for _, finished in ipairs(links) do
+    handles.joined(sockets, finished.sockets)
+  end
+  close(sockets, true)
+end
+
+--- Returns a name for the user, the host and the key. A key or configuration that is replaced gets another connection.
 --- @param options ssh.HostOptions
 --- @return string
 local function lock_name(options)
   local words = connection.words(options, {})
-  if options.key and not situation().dry_run then
-    local is_readable, key = pcall(fs.stat, options.key) -- ssh reports an unreadable key
-    words[#words + 1] = is_readable and key and tostring(key.modified) or nil
+  for _, option in ipairs { 'key', 'config' } do
+    if options[option] and not situation().dry_run then
+      local is_readable, file = pcall(fs.stat, options[option]) -- ssh reports an unreadable file
+      words[#words + 1] = is_readable and file and tostring(file.modified) or nil
+    end
   end
   return crypto.sha256(table.concat(words, '\n')):sub(1, 12)
 end
@@ -194,6 +254,21 @@ function pool.require_new_login(options)
   end
 end
 
+--- @param options ssh.HostOptions
+--- @param lock string
+--- @param index integer among the connections with this lock
+--- @return ssh.Link
+local function new_link(options, lock, index)
+  local prefix = crypto.sha256(('%s %s %d'):format(run_id(), lock, index)):sub(1, 12)
+  local link = {
+    options = pool.login_options(options), lock = lock, prefix = prefix, socket = own_socket(prefix), calls = 0,
+    sockets = {}, directories = {}, settled = {},
+  }
+  links[#links + 1] = link
+  handles.at_session_end(function() finish(link) end)
+  return link
+end
+
 --- Returns a connection that has logged in and has room for one more call. Pass it to pool.release afterwards.
 --- @param options ssh.HostOptions
 --- @return ssh.Link
@@ -206,12 +281,7 @@ function pool.acquire(options)
     index = index + 1
   end
   if not of_host[index] then
-    of_host[index] = {
-      options = pool.login_options(options), lock = lock, socket = lock .. '-' .. index, calls = 0, sockets = {},
-      directories = {}, settled = {},
-    }
-    links[#links + 1] = of_host[index]
-    handles.at_session_end(function() clean_up(of_host[index]) end)
+    of_host[index] = new_link(options, lock, index)
   end
   local link = of_host[index]
   link.calls = link.calls + 1

@@ -16,6 +16,7 @@ local DEFAULT_MODE = tonumber('644', 8)
 local function query(options, words, stdin)
   local call = { reads = true, check = false, stdin = stdin }
   if options then
+    call.is_internal = true
     return command.run(handles.over(options, call), words, 'the preview')
   end
   return process.run(handles.over(handles.over(words, call), { quiet = true }))
@@ -202,8 +203,9 @@ local function change_of(source, existing, host, options)
     end
     return 'replaces'
   end
-  -- A copy follows a link to its top directory, and links to files below it.
+  -- A copy follows a link to its top directory, and links to files below it. From edition 2, it follows any to a file.
   local is_followed = (existing.path == host.root) == (source.kind == 'directory')
+    or source.kind == 'file' and files.link_rule() == 'follow'
   if source.kind ~= existing.kind or source.digest ~= existing.digest or existing.target and not is_followed then
     return 'replaces'
   elseif source.kind == 'directory' then
@@ -281,7 +283,8 @@ end
 --- @return table
 function preview.copy_to(from, to, options)
   local root = from:gsub('(.)/+%.?$', '%1')
-  local listed = query(nil, { 'find', root })
+  local is_followed = files.link_rule() == 'follow'
+  local listed = query(nil, { 'find', is_followed and '-H' or '-P', root })
   local problem = problem_of(listed)
   if problem then
     return { unknown = ('cannot list %s: %s'):format(from, problem) }
@@ -301,6 +304,9 @@ function preview.copy_to(from, to, options)
     return { unknown = ('cannot read %s: %s'):format(from, problem) }
   end
   local here, file_name = parse_tree(described.stdout), ''
+  if is_followed then
+    here.entries[''].target = nil
+  end
   if here.entries[''].target or here.entries[''].kind ~= 'directory' then
     file_name = root:match '[^/]*$'
   end

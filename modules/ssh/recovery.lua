@@ -12,7 +12,7 @@ local QUIET, MARKER = connection.QUIET, connection.START_MARKER
 local function query(intent, arguments, stdout_file)
   local link = pool.acquire(intent.host)
   local call = handles.over(pool.script_words(link, handles.shell_line(arguments)),
-    { env = QUIET, start_marker = MARKER, reads = true, stdout_file = stdout_file })
+    { env = QUIET, start_marker = MARKER, reads = true, stdout_file = stdout_file, quiet = intent.quiet })
   local is_done, result = pcall(process.run, call)
   pool.release(link)
   if not is_done then
@@ -77,6 +77,7 @@ function recovery.outcome_of(call)
   local asked
   report, asked = ask(intent, record)
   local status = connection.status_in(report)
+  local is_success = connection.is_expected(intent, status)
   if report == 'not begun' and ended.exit == 255 then
     -- After not_done, a step would retry this very call, whose record is void now.
     return outcome.failed(connection.explained(intent.host, intent.shown, lines))
@@ -86,11 +87,11 @@ function recovery.outcome_of(call)
     return outcome.in_progress(('%s; on %s it %s'):format(intent.shown, intent.host.host, report))
   elseif not status then
     return unknown(intent, report)
-  elseif status ~= 0 and intent.check then
+  elseif not is_success and intent.check then
     lines = connection.lines_of(asked.stdout .. asked.stderr)
     return outcome_of_failure(intent, { unpack(lines, math.max(1, #lines - 19)) }, report)
   end
-  if status == 0 and intent.stdout_file then
+  if is_success and intent.stdout_file then
     local path = (call.arguments or {}).stdout_file or intent.stdout_file -- the former follows a moved project
     local is_saved, problem = pcall(query, intent, { 'fetch', record }, path)
     if not is_saved and problem.transient then
@@ -99,6 +100,9 @@ function recovery.outcome_of(call)
       return outcome.cannot_tell(('%s succeeded, but its output is still on the host (%s). Fix that, then runbook '
         .. 'resume fetches it'):format(intent.text, problem.message))
     end
+  end
+  if is_success and status ~= 0 then -- as the host script reports it
+    status, asked.stderr = 0, ('%srunbook: exit status %d\n'):format(asked.stderr, status)
   end
   return outcome.done {
     code = status, stdout = asked.stdout, stderr = asked.stderr, ms = asked.ms, truncated = asked.truncated,

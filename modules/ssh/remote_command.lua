@@ -13,6 +13,20 @@ local DECODERS = { json = json.decode, yaml = yaml.decode, lines = connection.li
 --- An argument of a command, or a path below the home directory.
 --- @alias ssh.Argument string|number|{ in_home: string }
 
+--- Returns a path of a host as an argument of a command. The host replaces a leading ~ with the home directory.
+--- @param path string
+--- @return ssh.Argument
+function command.remote_path(path)
+  if path == '~' or path:find '^~/' then
+    return { in_home = path:sub(3) }
+  end
+  if path:find '^~[%w_][%w_.-]*/' then
+    refuse('RB0306', ("ssh: %s refers to another user's home directory, which is not supported"):format(path),
+      ('give the absolute path, or ./%s for a directory with that name'):format(path))
+  end
+  return path
+end
+
 local function escape(character)
   return ('\\0%03o'):format(character:byte())
 end
@@ -93,6 +107,25 @@ local function kind_of_input(options)
   return tostring(select(2, text:gsub('\n', '')))
 end
 
+--- @param options ssh.CommandOptions|{ is_internal: boolean? } internal: a file operation of this module
+--- @return 'streamed'|'internal'|'text'
+local function kind_of_command(options)
+  if options.stdout_file then
+    return 'streamed'
+  end
+  return options.is_internal and 'internal' or 'text'
+end
+
+--- Returns the statuses after which ssh exits with 0. Only then is stdout_file written.
+--- @param options ssh.CommandOptions
+--- @return string
+local function accepted_statuses(options)
+  if options.check == false and not options.stdout_file then
+    return 'any'
+  end
+  return table.concat(options.expect or { 0 }, ',')
+end
+
 --- One call of the host script.
 --- @class ssh.Request
 --- @field words string[] ssh and its arguments
@@ -128,11 +161,9 @@ local function new_request(link, options, words, input_kind)
   if options.timeout then
     limit = tostring(math.ceil(time.duration(options.timeout)))
   end
-  -- A file is written only if ssh succeeds, so ssh must fail with the command.
-  local hides_failure = options.check == false and not options.stdout_file
   request.words = pool.script_words(link, handles.shell_line {
-    'run', effect, request.record or '-', request.step or '-', table.concat(request.discarded, ' '), sudo, limit,
-    hides_failure and 'no' or 'yes', input_kind,
+    'run', effect, kind_of_command(options), request.record or '-', request.step or '-',
+    table.concat(request.discarded, ' '), sudo, limit, accepted_statuses(options), input_kind,
   } .. ' ' .. quoted(words))
   return request
 end
@@ -154,8 +185,9 @@ end
 --- @return table
 local function exchange(options, words, shown, input_kind, send)
   local is_once = effect_of(options) == 'once'
+  local arguments = handles.joined({ command.remote_path(options.cwd or '') }, words)
   local link = pool.acquire(options)
-  local request = new_request(link, options, words, input_kind)
+  local request = new_request(link, options, arguments, input_kind)
   local is_done, result = pcall(send, request)
   pool.release(link)
   if not is_done then
@@ -203,10 +235,14 @@ local function intent_of(options, words, shown, request)
     identity = {
       options.host, options.user or '', options.sudo and 'sudo' or '', words, options.stdin or '', options.env,
     },
-    built_in = true, keeps_running = true, stdout_file = options.stdout_file,
+    built_in = true, keeps_running = true, stdout_file = options.stdout_file, expect = options.expect,
+    quiet = options.quiet,
   }
   if options.stdin_file or options.stdout_file then
     own.identity = { own.identity, options.stdin_file or '', options.stdout_file or '' }
+  end
+  if options.cwd then
+    own.identity = { own.identity, options.cwd }
   end
   if options.as then
     return handles.over({ identity = own.identity, command = own, keeps_running = true }, options.intent)
@@ -214,22 +250,23 @@ local function intent_of(options, words, shown, request)
   return own
 end
 
---- Takes the exit status out of stderr, where the host script reports it for `check = false`, and decodes stdout.
+--- Takes the exit status out of stderr, where the host script reports an accepted failure, and decodes stdout.
 --- @param result table of process.run
 --- @param options ssh.CommandOptions
 --- @param shown string
 local function complete(result, options, shown)
-  if result.truncated and (options.decode and result.stdout_state ~= 'complete' or options.check == false) then
+  local accepts_failure = options.check == false or options.expect
+  if result.truncated and (options.decode and result.stdout_state ~= 'complete' or accepts_failure) then
     refuse('RB0612', ('on %s, %s printed more than %d MiB'):format(options.host, shown, options.reads and 64 or 1),
       'write the output to a file with the stdout_file option')
   end
-  if options.check == false then
+  if accepts_failure then
     local before, status = result.stderr:match '^(.*)runbook: exit status (%d+)\n$'
     if status then
       result.code, result.stderr = tonumber(status), before
     end
   end
-  if not options.decode or result.code ~= 0 then
+  if not options.decode or not connection.is_expected(options, result.code) then
     return
   end
   if options.decode ~= 'lines' and result.replaced and result.stdout:find('\239\191\189', 1, true) then
@@ -298,7 +335,7 @@ function command.run(options, words, shown, name)
   local result = exchange(options, sent, shown, input_kind, function(request)
     local call = {
       env = QUIET, start_marker = MARKER, reads = options.reads, idempotent = options.idempotent, keep = options.keep,
-      channel = request.channel, changes = options.changes,
+      channel = request.channel, changes = options.changes, quiet = options.quiet,
       stdin_file = options.stdin_file, stdout_file = options.stdout_file,
     }
     if is_once then
@@ -323,8 +360,9 @@ end
 --- @param words ssh.Argument[]
 --- @param shown string the command, for people
 --- @param here { source?: string, sink?: string } the local shell command that writes its input, or reads its output
+--- @return table result of the pipeline
 function command.pipe(options, words, shown, here)
-  exchange(options, words, shown, 'yes', function(request)
+  return exchange(options, words, shown, 'yes', function(request)
     local call = { stdin = request.password, idempotent = true, env = QUIET, start_marker = MARKER }
     local ssh = handles.shell_line(request.words)
     if here.source then

@@ -9,7 +9,7 @@ local fs, service = require 'fs', require 'service'
 local command, connection = require 'runbook.ssh.remote_command', require 'runbook.ssh.connection'
 local files, pool = require 'runbook.ssh.file_scripts', require 'runbook.ssh.pool'
 local preview, recovery = require 'runbook.ssh.preview', require 'runbook.ssh.recovery'
-local QUIET, refuse = connection.QUIET, handles.refuse
+local QUIET, refuse, remote_path = connection.QUIET, handles.refuse, command.remote_path
 
 local LOGIN_TESTS = {
   [':'] = true, date = true, echo = true, exit = true, hostname = true, id = true, pwd = true, ['true'] = true,
@@ -59,29 +59,27 @@ end
 --- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"; with stdout_file: "redirected"
 --- @field ms integer the duration in milliseconds
 
---- @class ssh.CommandOptions: ssh.HostOptions
---- @field stdin? string standard input; may contain secrets
---- @field stdin_file? path a local file to use as standard input, of any size and encoding
---- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
+--- @class ssh.CommandOptions: ssh.HostOptions, command.Options
+--- @field cwd? string the working directory on the host; default: the home directory
 --- @field env? table environment variables; may contain secrets (they are sent through stdin); false unsets one
 --- @field timeout? duration kill the command after this time; a non-idempotent command then has an unknown outcome
---- @field check? boolean false: return a non-zero exit status instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format into the result's value field
---- @field reads? boolean the command has no side effects, so it is always safe to repeat
---- @field idempotent? boolean running the command twice has the same effect as running it once
 --- @field keep? any store stdout as a secret with this name; requires reads = true or idempotent = true
 --- @field as? string a custom probe to run after an interruption; as = "MODULE.NAME" calls MODULE.probe.NAME
 --- @field intent? table data for the `as` probe. To get the result, the probe can pass intent.command to ssh.probe.run
 
 --- Returns a line that describes a call in a dry run.
---- @param options ssh.HostOptions
+--- @param options ssh.HostOptions|ssh.CommandOptions
 --- @param action string
 --- @return string
 local function described(options, action)
-  if options.sudo then
-    return ('on %s, as root: %s'):format(options.host, action)
+  local place = options.host
+  if options.cwd then
+    place = ('%s, in %s'):format(place, options.cwd)
   end
-  return ('on %s: %s'):format(options.host, action)
+  if options.sudo then
+    return ('on %s, as root: %s'):format(place, action)
+  end
+  return ('on %s: %s'):format(place, action)
 end
 
 --- Returns whether the purpose of a command line is to find out if the login works.
@@ -95,7 +93,7 @@ end
 --- @class ssh.run.Options: ssh.CommandOptions
 --- @field [integer] string the program and its arguments, without a shell
 
---- Runs a command in the home directory on a host and waits for it. If the connection is lost, the command keeps
+--- Runs a command on a host and waits for it. If the connection is lost, the command keeps
 --- running and its result is recovered.
 --- Effect: once
 --- Errors: RB0612 the command failed · RB0613 · RB0616 · RB0618 · RB1404 the host cannot be reached
@@ -174,20 +172,6 @@ function M.probe.sh(call)
   return recovery.outcome_of(call)
 end
 
---- Returns a path of a host as an argument of a command. The host replaces a leading ~ with the home directory.
---- @param path string
---- @return ssh.Argument
-local function remote_path(path)
-  if path == '~' or path:find '^~/' then
-    return { in_home = path:sub(3) }
-  end
-  if path:find '^~[%w_][%w_.-]*/' then
-    refuse('RB0306', ("ssh: %s refers to another user's home directory, which is not supported"):format(path),
-      ('give the absolute path, or ./%s for a directory with that name'):format(path))
-  end
-  return path
-end
-
 --- @class ssh.read.Options: ssh.HostOptions
 --- @field keep? any store the content as a secret with this name
 
@@ -198,7 +182,7 @@ end
 --- @param options? ssh.read.Options
 --- @return string content
 function M.read(path, options)
-  options.reads = true
+  options.reads, options.is_internal = true, true
   local result = command.run(options, { 'cat', '--', remote_path(path) }, 'cat ' .. path)
   if result.truncated and result.stdout_state ~= 'complete' then
     refuse('RB0804', ('%s on %s is larger than 64 MiB'):format(path, options.host), 'use copy_from for large files')
@@ -212,6 +196,7 @@ end
 
 --- @class ssh.write.Options: ssh.HostOptions
 --- @field mode? string such as "0600"; default: the mode of the existing file, or 0644
+--- @field in_place? boolean true: overwrite the file, so that a container that mounts it sees the change; not atomic
 --- @field details? boolean true: write only if the content or mode differs, and return { path, size, changed }
 --- @field diff? boolean false: a plan does not show the content
 
@@ -219,8 +204,9 @@ end
 --- @param content string
 --- @param options ssh.write.Options
 local function write_file(path, content, options)
-  command.run(handles.over(options, { idempotent = true, stdin = content }),
-    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '' }, 'write ' .. path)
+  local method = options.in_place and 'in_place' or 'rename'
+  command.run(handles.over(options, { idempotent = true, is_internal = true, stdin = content }),
+    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '', method }, 'write ' .. path)
 end
 
 --- Writes a file on a host atomically: readers see either the old or the new content.
@@ -279,7 +265,18 @@ local function check_copy(from, options)
   end
 end
 
---- Copies a file or directory to a host. Symbolic links are preserved; other files at the destination are kept.
+--- Warns about a link that files.PLACE has reported.
+--- @param name string of the function
+--- @param result table
+local function warn_of_link(name, result)
+  local link = result.stdout:match 'did not follow ([^\n]*)'
+  if link then
+    handles.warn('unfollowed link', ('%s did not follow the symbolic link %s, as scp would. To follow it, set '
+      .. "edition = 2 in the recipe's header"):format(name, link))
+  end
+end
+
+--- Copies a file or directory to a host. Links inside a directory are preserved; other files are kept.
 --- Effect: idempotent
 --- Errors: RB0612 the copy failed · RB0801 · RB1404 the host cannot be reached
 --- @param from path the local path, relative to the project root
@@ -290,9 +287,10 @@ function M.copy_to(from, to, options)
   check_copy(from, options)
   options.idempotent = true
   local place = { 'sh', '-c', files.PLACE, 'place', pool.STATE, remote_path(to) }
-  handles.joined(place, { options.mode or '', options.owner or '' })
-  command.pipe(options, place, ('copy %s to %s'):format(from, to),
-    { source = handles.shell_line { 'sh', '-c', files.PACK, 'pack', from } })
+  handles.joined(place, { options.mode or '', options.owner or '', files.link_rule() })
+  local result = command.pipe(options, place, ('copy %s to %s'):format(from, to),
+    { source = handles.shell_line { 'sh', '-c', files.PACK, 'pack', from, files.link_rule() } })
+  warn_of_link('ssh.copy_to', result)
   return to
 end
 
@@ -305,7 +303,7 @@ function M.describe.copy_to(from, to, options)
   return described(options, ('copy %s to %s'):format(from, to))
 end
 
---- Copies a file or directory from a host. Symbolic links are preserved; other files at the destination are kept.
+--- Copies a file or directory from a host. Links inside a directory are preserved; other files are kept.
 --- Effect: idempotent
 --- Errors: RB0612 the copy failed · RB1404 the host cannot be reached
 --- @param from string the remote path, relative to the home directory
@@ -314,14 +312,15 @@ end
 --- @return string to
 function M.copy_from(from, to, options)
   options.idempotent = true
-  local pack = { 'sh', '-c', files.PACK, 'pack', remote_path(from) }
+  local pack = { 'sh', '-c', files.PACK, 'pack', remote_path(from), files.link_rule() }
   local folder = fs.temp()
-  local is_done, problem = pcall(command.pipe, options, pack, ('copy %s to %s'):format(from, to),
-    { sink = handles.shell_line { 'sh', '-c', files.PLACE, 'place', folder, to, '', '' } })
+  local is_done, result = pcall(command.pipe, options, pack, ('copy %s to %s'):format(from, to),
+    { sink = handles.shell_line { 'sh', '-c', files.PLACE, 'place', folder, to, '', '', files.link_rule() } })
   fs.remove(folder, { recursive = true })
   if not is_done then
-    error(problem, 0)
+    error(result, 0)
   end
+  warn_of_link('ssh.copy_from', result)
   return to
 end
 

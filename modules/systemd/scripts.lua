@@ -3,6 +3,7 @@
 -- Output: NAME=VALUE lines, with the unit's properties and any number of Warning= lines.
 -- Exit status: 3 if the unit is invalid, 4 if it is not running, 5 if an interrupted start has an unknown outcome.
 local scripts = ...
+local REPLACE = require('runbook.ssh.file_scripts').REPLACE
 
 -- `ctl` maps systemctl's own failures to 1, because its statuses overlap with ours. The message id is that of a
 -- successful start job (SD_MESSAGE_UNIT_STARTED).
@@ -101,12 +102,21 @@ local VERIFY = [[verify() {
 
 -- The decisions that systemd.unit shares with its preview. The new unit is the input. Two marker files outlive an
 -- interruption: $mark exists until the changed unit has started, and $install_mark until it has been enabled again.
+-- A job is a service that is not active, and that a timer starts. The timer is usually installed after it, so a oneshot
+-- service without [Install] is a job too.
 local DECISIONS = [[file=$folder/$unit mark=$marks/$unit.runbook install_mark=$marks/$unit.runbook-install
 text=$(cat && echo .) # the dot preserves trailing newlines
 new_unit() { printf %s "${text%.}"; }
 install_settings() { grep -Es '^ *(WantedBy|RequiredBy|UpheldBy|Alias|Also) *=' "$1"; }
 changes_install() { [ "$(new_unit | install_settings -)" != "$(install_settings "$file")" ]; }
 needs_start() { [ "$(show ActiveState)" != active ] && ! is_meant_to_exit; }
+is_job() {
+  [ "${unit%.service}" != "$unit" ] && [ "$(show ActiveState)" != active ] || return
+  case "$(show TriggeredBy) " in *'.timer '*) return 0 ;; esac
+  [ ! -e "$folder/${unit%.service}.timer" ] || return 0
+  new_unit | grep -Eq '^ *Type *= *oneshot' && [ -z "$(new_unit | install_settings -)" ] &&
+    ! new_unit | grep -Eiq '^ *RemainAfterExit *= *(1|y|t|on)'
+}
 current=$file
 [ -e "$file" ] || current=$marks/systemd/${scope#--}/$unit
 if [ "$(readlink -f "$current")" = /dev/null ]; then
@@ -143,8 +153,10 @@ restart_once() {
 }
 ]]
 
--- A template has no state, and only its instances can be started.
-scripts.UNIT = table.concat { COMMON, HEALTH, LAUNCH, VERIFY, DECISIONS, RESTART_ONCE, [[enable=$3 start=$4 checked=$5
+-- A template has no state, and only its instances can be started. `start` is yes, no, or what to do with a job:
+-- skip_job or report_job.
+scripts.UNIT = table.concat { COMMON, REPLACE, HEALTH, LAUNCH, VERIFY, DECISIONS, RESTART_ONCE, [[
+enable=$3 start=$4 checked=$5
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 new_unit >"$work/$unit"
@@ -152,10 +164,13 @@ if ! cmp -s "$work/$unit" "$file"; then
   [ "$checked" = no ] || verify "$work/$unit" || exit 3
   : >"$mark"
   if changes_install; then : >"$install_mark"; fi
-  [ ! -L "$file" ] || warn "$file was a link to $(readlink "$file"), and is now a separate file"
+  owner=
+  if [ -L "$file" ]; then
+    warn "$file was a link to $(readlink "$file"), and is now a separate file"
+    owner=$(id -u):$(id -g)
+  fi
   mkdir -p "$folder"
-  cp "$work/$unit" "$file.runbook-new"
-  mv -f "$file.runbook-new" "$file"
+  replace_file "$file" "" "$owner" rename <"$work/$unit"
 fi
 case $unit in *@.*)
   [ ! -e "$mark" ] || ctl daemon-reload
@@ -170,7 +185,13 @@ if [ "$enable" = yes ]; then
   fi
   rm -f "$install_mark"
 fi
-if [ "$start" = yes ]; then
+case $start in *_job)
+  if { [ -e "$mark" ] || needs_start; } && is_job; then
+    echo IsJob=yes
+    if [ "$start" = skip_job ]; then rm -f "$mark"; start=no; fi
+  fi
+esac
+if [ "$start" != no ]; then
   if [ -e "$mark" ]; then restart_once
   elif needs_start; then launch start
   fi
@@ -195,6 +216,7 @@ case $unit in
   *)
     describe
     ctl show --property=NeedDaemonReload -- "$unit"
+    if is_job; then echo IsJob=yes; fi
     if needs_start; then echo NeedsStart=yes; fi ;;
 esac
 echo

@@ -168,7 +168,8 @@ end
 
 --- @class systemd.unit.Options: systemd.PlaceOptions
 --- @field enable? boolean false: do not enable the unit; default: true
---- @field start? boolean false: do not start the unit; default: true
+--- @field start? boolean false: do not start the unit; default: true, except from edition 2 for a service that a
+---   timer starts, or a oneshot service without an [Install] section
 --- @field verify? boolean false: skip the check with systemd-analyze; default: true
 
 --- @param name string
@@ -195,6 +196,27 @@ local function described(options, action)
   return action
 end
 
+--- Returns the argument `start` of scripts.UNIT.
+--- @param options systemd.unit.Options
+--- @return string
+local function start_rule(options)
+  if options.start ~= nil then
+    return options.start and 'yes' or 'no'
+  end
+  return handles.edition() >= 2 and 'skip_job' or 'report_job'
+end
+
+--- @param name string of a unit that is meant to be started by a timer
+--- @param start string the result of start_rule
+local function report_job(name, start)
+  if start == 'skip_job' then
+    log(name .. ' is a job, so it was not started. To run it now, set start = true')
+  else
+    handles.warn('started job', name .. ' is a job, and installing it has also run it. Set start = false to leave '
+      .. 'that to its timer, or start = true if this is intended')
+  end
+end
+
 --- Verifies, installs, enables and starts a unit, and restarts it if the unit file has changed. Does nothing if the
 --- unit is up to date. The call fails if the service exits within a second.
 --- Effect: idempotent
@@ -206,9 +228,12 @@ end
 function M.unit(name, text, options)
   name = full_name(name)
   reject_secrets(name, text, options)
-  local enable, start = options.enable == false and 'no' or 'yes', options.start == false and 'no' or 'yes'
+  local enable, start = options.enable == false and 'no' or 'yes', start_rule(options)
   local verify = options.verify == false and 'no' or 'yes'
   local result = run(options, name, scripts.UNIT, { enable, start, verify, stdin = text, idempotent = true })
+  if result.stdout:find 'IsJob=yes' then
+    report_job(name, start)
+  end
   return read_change(name, result.stdout)
 end
 

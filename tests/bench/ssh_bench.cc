@@ -81,7 +81,7 @@ class Fleet {
     shell(R"sh(rm -rf .runbook
 hash=$(ssh -T -F config -o ControlPath=%C -G host1 | sed -n 's/^controlpath //p')
 for socket in sockets/* "/tmp/runbook-$(id -u)/$hash"-*; do
-  if [ -S "$socket" ]; then ssh -F none -S "$socket" -O exit server; fi
+  if [ -S "$socket" ]; then ssh -F none -S "$socket" -O exit server || :; fi
 done)sh");
     return kFleetHosts / seconds;
   }

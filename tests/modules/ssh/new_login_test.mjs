@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project } from '../../support/project.mjs';
+import { Project, runbook } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { startHost } from './planning.mjs';
 
 async function projectWithSteps(t, steps) {
@@ -38,4 +39,31 @@ test('a key that is replaced in place is used by the next command', async (t) =>
     step('replace', function() process.sh 'ssh-keygen -q -t ed25519 -N "" -f other; mv other key' end)
     step('list', function() host:run { 'ls', reads = true } end)`);
   assert.match(await project.exits(1, 'run', 'r.lua'), /server rejected the login/);
+});
+
+test('only the run that locked itself out reuses its connection, which closes with the run', async (t) => {
+  const project = await projectWithSteps(t, `
+    step('revoke', function() host:sh 'mv ../key.pub ../revoked' end)
+    gate 'repair'
+    step('restore', function() host:sh 'mv ../revoked ../key.pub' end)`);
+  project.install('ssh', `exec /usr/bin/ssh -F ${project.path('config')} "$@"`);
+  await project.exits(10, 'run', 'r.lua');
+  project.write('other.lua', project.read('r.lua'));
+  assert.match(await project.exits(1, 'run', 'other.lua'), /server rejected the login/);
+  assert.match(await project.exits(0, 'run', 'r.lua', '--continue', '--approve', 'repair'), /warning: .*before it was resumed/);
+  const port = /Port (\d+)/.exec(project.read('config'))[1];
+  await waitUntil(async () => (await project.sh(`ss -Htn state established dport = :${port}`)) === '');
+});
+
+test('a resume fetches the output of an interrupted command with an expected status', async (t) => {
+  const project = await projectWithSteps(t, `step('export', function()
+    local script = 'echo a; touch begun; until [ -e go ]; do sleep 0.05; done; echo b >/dev/stdout; exit 1'
+    assert(host:run { 'sh', '-c', script, stdout_file = 'out', expect = { 0, 1 } }.code == 1)
+    assert(require('fs').read 'out' == 'a\\nb\\n') end)`);
+  const session = project.start(runbook, 'run', 'r.lua');
+  await waitUntil(() => project.exists('home/begun'));
+  session.child.kill('SIGKILL');
+  await session.ended;
+  project.write('home/go', '');
+  await project.exits(0, 'resume');
 });
