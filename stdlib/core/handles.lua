@@ -233,6 +233,24 @@ return function(declared, in_lua, module_name)
     host.record_warning(kind, text)
   end
 
+  --- Raises an error from edition 2. In earlier editions it is a warning, and the call continues.
+  --- @param kind string as for `warn`
+  --- @param problem { code: string, message: string, hint: string, detail?: table }
+  function M.fail_from_edition_2(kind, problem)
+    if M.edition() >= 2 then
+      error(problem, 0)
+    end
+    M.warn(kind, ('%s; %s'):format(problem.message, problem.hint))
+  end
+
+  --- Returns a flag that this or an earlier attempt of the step has recorded, or nil.
+  --- @param key string starts with the module's name
+  --- @param value? boolean records this value first. It is durable before the next side effect
+  --- @return boolean?
+  function M.step_flag(key, value)
+    return (host.step_flag(key, value))
+  end
+
   --- Waits inside a call, for example before it repeats a request. Unlike `sleep`, this is not a step.
   --- @param seconds number
   function M.pause(seconds)

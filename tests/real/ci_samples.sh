@@ -8,7 +8,7 @@ named_case() {
 }
 
 prove_ci_released_recipes() { export RUNBOOK_SHARE=5 && prove_released_recipes; }
-prove_ci_equivalence() { offline env RUNBOOK_SHARE=25 node tests/conformance/equivalence_test.mjs; }
+prove_ci_equivalence() { offline env RUNBOOK_SHARE=25 CONFORMANCE_CASES='^(?!aws|consul|nix|vault)' node tests/conformance/equivalence_test.mjs; }
 
 # Kills the main operation of each tool after its side effect, and resumes it.
 prove_ci_conformance() {

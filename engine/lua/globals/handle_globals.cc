@@ -14,9 +14,11 @@
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/lua/globals/handle_sites.h"
 #include "engine/lua/values.h"
+#include "engine/step/fingerprint.h"
 
 namespace runbook::lua {
 namespace {
@@ -126,6 +128,30 @@ int host_record_warning(Globals& globals, lua_State* L) {
   });
 }
 
+// step_flag(key, value?): returns the step's recorded flag, or nil. Records `value` if it is given.
+int host_step_flag(Globals& globals, lua_State* L) {
+  const std::string_view name = luaL_checkstring(L, 1);
+  const Json value = lua_isboolean(L, 2) ? Json(lua_toboolean(L, 2) != 0) : Json();
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    const Scope& scope = globals.scheduler.scope();
+    if (!scope.in_step()) {
+      return 0;
+    }
+    Session& session = globals.session;
+    const std::string key = fingerprint(Json(session.vault.conceal(name)));
+    if (!value.is_null() && scope.mode == Mode::act && !session.settings.replay_only) {
+      session.journal.append(records::kStepMemory.event(value, key), scope.attempt->path,
+                             scope.attempt->number);
+    }
+    const Json* recorded = records::kStepMemory.find(session.state(), scope.attempt->path, key);
+    if (recorded == nullptr) {
+      return 0;
+    }
+    push(state, *recorded);
+    return 1;
+  });
+}
+
 // pause(milliseconds)
 int host_pause(Globals& globals, lua_State* L) {
   const std::chrono::milliseconds duration(luaL_checkinteger(L, 1));
@@ -138,10 +164,15 @@ int host_pause(Globals& globals, lua_State* L) {
 }  // namespace
 
 std::vector<HostFunction> handle_functions() {
-  return {{"handle_number", host_handle_number},   {"tool_variables", host_tool_variables},
-          {"tool_file", host_tool_file},           {"report_setting", host_report_setting},
-          {"run_purpose", host_run_purpose},       {"edition", host_edition},
-          {"record_warning", host_record_warning}, {"pause", host_pause}};
+  return {{"handle_number", host_handle_number},
+          {"tool_variables", host_tool_variables},
+          {"tool_file", host_tool_file},
+          {"report_setting", host_report_setting},
+          {"run_purpose", host_run_purpose},
+          {"edition", host_edition},
+          {"record_warning", host_record_warning},
+          {"pause", host_pause},
+          {"step_flag", host_step_flag}};
 }
 
 }  // namespace runbook::lua
