@@ -70,7 +70,7 @@ function M.call(options)
   if situation().dry_run and select(2, command.name_in(options)) == 'wait' then
     error({ code = 'RB1230', message = 'a dry run does not run the waiters of the AWS CLI' }, 0)
   end
-  local result = command.run(options, calls.prepare(options))
+  local result = command.run(calls.resolve_options(options), calls.prepare(options))
   if not result then
     return { text = '' }
   end
@@ -372,6 +372,9 @@ function M.account(options)
   local handle = setmetatable({ name = name, options = known }, Account)
   local function make_environment()
     handle.env = handles.over({ AWS_REGION = known.region, AWS_DEFAULT_REGION = known.region }, known.env)
+    if handles.edition() >= 2 then
+      handle.env.AWS_ENDPOINT_URL = known.endpoint or handle.env.AWS_ENDPOINT_URL
+    end
     if known.profile then -- an access key that is left in the environment would win against it
       handle.env = handles.over({
         AWS_PROFILE = known.profile, AWS_ACCESS_KEY_ID = false, AWS_SECRET_ACCESS_KEY = false,

@@ -92,6 +92,22 @@ function command.name_in(arguments)
   return names[1] or '', names[2] or ''
 end
 
+--- Returns the last value of an option, "" if it has none, or nil. The CLI accepts any unique prefix of a name.
+--- @param arguments table<integer, string>|aws.call.Options
+--- @param name string "--query"
+--- @return string?
+function command.option_value(arguments, name)
+  local found
+  for index, argument in ipairs(arguments) do
+    local given, value = tostring(argument):match '^(%-%-%l[%l-]+)=(.*)$'
+    given = given or tostring(argument)
+    if #given >= 4 and name:sub(1, #given) == given then
+      found = value or arguments[index + 1] or ''
+    end
+  end
+  return found
+end
+
 --- Returns the row of MEANINGS for an error, SERVER_FAULT, or nil.
 local function meaning_of(service, said, code)
   if code and faults.is_server_fault(service, code) then

@@ -89,10 +89,12 @@ local function of_the_living(statement)
   for _, one in ipairs(type(people) == 'table' and people or { people }) do
     living[#living + 1] = not one:find '^A[RI][OD]A%w+$' and one or nil
   end
-  if not people or living[1] then
-    return people and handles.over(statement, { Principal = handles.over(statement.Principal, { AWS = living }) })
-      or statement
+  if not people then
+    return statement
   end
+  local principal = handles.over(statement.Principal)
+  principal.AWS = living[1] and living or nil
+  return next(principal) and handles.over(statement, { Principal = principal })
 end
 
 --- The statements that are there, with those that are wanted in the place of their Sid; nil if nothing changes.

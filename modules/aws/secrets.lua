@@ -1,5 +1,6 @@
 -- Decides which parts of a command's output are secrets.
 local secrets = ...
+local option_value = require('runbook.aws.command').option_value
 
 --- @param words string separated by whitespace
 --- @return string[]
@@ -50,21 +51,6 @@ local _, PRINTS_SECRET = list_and_set [[
 
 -- Commands that print progress instead of a response. Their output is logged as it arrives.
 local _, PRINTS_PROGRESS = list_and_set 'cloudformation:deploy logs:tail s3:cp s3:mv s3:rm s3:sync'
-
---- Returns the value of an option, "" if it is the last argument, or nil. The CLI accepts any unique prefix of a name.
---- @param arguments table<integer, string>|aws.call.Options
---- @param name string "--query"
---- @return string?
-local function option_value(arguments, name)
-  for index, argument in ipairs(arguments) do
-    local given, value = tostring(argument):match '^(%-%-%l[%l-]+)=(.*)$'
-    given = given or tostring(argument)
-    if #given >= 4 and name:sub(1, #given) == given then
-      return value or arguments[index + 1] or ''
-    end
-  end
-  return nil
-end
 
 --- @param service string
 --- @param operation string
