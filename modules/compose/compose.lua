@@ -24,14 +24,19 @@ local ILL = { { 'dependency failed to start' }, { "didn't complete successfully"
 
 --- Runs compose in the words of process.run.
 local function compose(options, call)
-  local words = { 'compose', '--project-name', options.project, '--project-directory', options.folder }
+  -- With --project-name and no --file, `down` ignores the Compose files and works from the labels of the containers.
+  local name_flag, name_variable = { '--project-name', options.project }, nil
+  if options.loads_default_files then
+    name_flag, name_variable = nil, { COMPOSE_PROJECT_NAME = options.project }
+  end
+  local words = joined({ 'compose' }, name_flag, { '--project-directory', options.folder })
   for flag, values in pairs { ['--file'] = options.files or {}, ['--profile'] = options.profiles or {} } do
     for _, value in ipairs(values) do
       joined(words, { flag, value })
     end
   end
   return client.logged_in(options, function(login)
-    local env = handles.over(options.env or {}, login)
+    local env = handles.over(handles.over(options.env or {}, login), name_variable)
     local given = handles.over(call, { cwd = options.folder, env = env })
     return client.run(options, handles.over(given, joined(words, call)))
   end)
@@ -202,8 +207,67 @@ function M.up(options)
   return is_up and status(options) or error(problem, 0)
 end
 
+--- Whether the Compose files declare an external volume. Works without their variables.
+local function has_external_volume(options)
+  local call = { 'config', '--no-interpolate', '--format', 'json', reads = true, quiet = true, decode = 'json' }
+  for _, volume in pairs(compose(options, call).value.volumes or {}) do
+    if type(volume) == 'table' and volume.external then
+      return true
+    end
+  end
+  return false
+end
+
+--- Returns the services of the files that Compose finds by itself, or nil if `down` has to work from labels. Fails for
+--- invalid files, which `down` would silently ignore.
+local function default_services(options)
+  local is_valid, result = pcall(compose, options, {
+    'config', '--services', reads = true, quiet = true, decode = 'lines',
+  })
+  if is_valid then
+    return result.value
+  elseif handles.meaning((result.detail or {}).lines or {}, { { 'no configuration file provided' } }) then
+    return nil
+  elseif result.code ~= 'RB0612' or handles.edition() >= 2 or options.volumes and has_external_volume(options) then
+    error(result, 0)
+  end
+  handles.warn('compose files', 'compose.down ignores the Compose files, which cannot be loaded: ' .. result.message)
+  return nil
+end
+
+--- Returns the names of the containers whose service is not among `services`.
+local function orphans_among(existing, services)
+  local is_defined, names = {}, {}
+  for _, service in ipairs(services) do
+    is_defined[service] = true
+  end
+  for _, container in ipairs(existing) do
+    if not is_defined[container.labels['com.docker.compose.service']] then
+      names[#names + 1] = container.name
+    end
+  end
+  return names
+end
+
+--- Returns the options with which `down` uses the files that Compose finds by itself, with all their profiles.
+local function with_default_files(options, existing)
+  local resolved = handles.over(options, { profiles = { '*' } })
+  local services = default_services(resolved)
+  if not services then
+    return options
+  end
+  resolved.loads_default_files = true
+  local orphans = orphans_among(existing, services)
+  if orphans[1] and options.orphans == nil and handles.edition() < 2 then
+    resolved.orphans = true
+    handles.warn('compose orphans', ('compose.down also removes %s, which the Compose files do not define; set '
+      .. 'orphans = true or false'):format(table.concat(orphans, ', ')))
+  end
+  return resolved
+end
+
 --- @class compose.down.Options: compose.Options
---- @field volumes? boolean also remove the volumes and their data
+--- @field volumes? boolean also remove the volumes and their data, except external volumes
 --- @field orphans? boolean remove the containers of services that the Compose files no longer define
 
 --- Stops the project and removes its containers and networks, including those of other profiles.
@@ -211,11 +275,14 @@ end
 --- Errors: RB0612 · RB0611 · RB0613 · RB0905
 --- @param options compose.down.Options
 function M.down(options)
-  containers_of(options)
+  local existing, has_files = containers_of(options), #(options.files or {}) > 0
+  if not has_files then
+    options = with_default_files(options, existing)
+  end
   local call = joined({ 'down', idempotent = true },
     options.volumes and { '--volumes' }, options.orphans and { '--remove-orphans' })
   compose(options, call)
-  if options.files and #containers_of(options) > 0 then -- given files, compose skips services of inactive profiles
+  if has_files and #containers_of(options) > 0 then -- given files, compose skips services of inactive profiles
     compose(handles.over(options, { profiles = { '*' } }), call)
   end
 end
@@ -250,6 +317,12 @@ local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }
 --- @param options compose.run.Options
 --- @return compose.Output
 function M.run(options)
+  if options[1] == 'down' and #(options.files or {}) == 0 then
+    handles.fail_from_edition_2('compose files', {
+      code = 'RB0306', hint = 'call compose.down, or set the files option',
+      message = 'compose.run: without the files option, down ignores the hooks and external volumes of compose.yaml',
+    })
+  end
   if STARTS_CONTAINERS[options[1]] then
     if options.reads and situation().dry_run then
       refuse('RB1230', ('compose %s may pull images, create networks and start services, so a dry run skips it')

@@ -8,6 +8,7 @@ M.preview = {}
 local crypto, fs, json = require 'crypto', require 'fs', require 'json'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 local flags, recovery = require 'runbook.docker.flags', require 'runbook.docker.recovery'
+local replacement = require 'runbook.docker.replacement'
 local joined, refuse = handles.joined, handles.refuse
 
 --- @class docker.Options
@@ -193,17 +194,22 @@ function M.up(options)
     if options.pull then
       client.run(options, { 'pull', options[1], env = login, idempotent = true })
     end
+    local function create()
+      client.run(options, joined({
+        'run', '--detach', '--label', 'runbook.words=' .. wanted.hash, env = handles.over(wanted.env, login),
+        idempotent = true,
+      }, wanted.env_files and { '--label', wanted.env_files.label }, wanted.words))
+    end
     local there = containers.inspect(options, containers.named(options, options.name))[1]
-    if there and wanted.is_same(there) then
-      return client.run(options, { 'start', there.id, idempotent = true })
-    elseif there and not options.replace then
+    if not there then
+      create()
+    elseif wanted.is_same(there) then
+      client.run(options, { 'start', there.id, idempotent = true })
+    elseif options.replace then
+      replacement.replace(options, there.id, login, create)
+    else
       reject_existing(there.name)
     end
-    containers.remove(options, there and { there.id } or {})
-    return client.run(options, joined({
-      'run', '--detach', '--label', 'runbook.words=' .. wanted.hash, env = handles.over(wanted.env, login),
-      idempotent = true,
-    }, wanted.env_files and { '--label', wanted.env_files.label }, wanted.words))
   end)
   local list = containers.wait(options, containers.named(options, options.name))
   containers.refuse_ill(options, list, false)
