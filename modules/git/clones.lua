@@ -2,6 +2,7 @@
 local clones, handles = ...
 local fs = require 'fs'
 local client, local_changes = require 'runbook.git.client', require 'runbook.git.local_changes'
+local clone_flags = require 'runbook.git.clone_flags'
 local joined = handles.joined
 
 --- @class git.CloneOptions: git.Options
@@ -269,7 +270,7 @@ function clones.update(options, url)
   end
   local previous_head, ref = client.head(options), options.ref or client.branch(options)
   local previous_tip = ref and resolve(clone, 'refs/remotes/origin/' .. ref)
-  if clone.is_ours then
+  if clone.is_ours or clone_flags.has(options.flags, '--no-tags') then
     change(clone, 'fetch', '--prune', 'origin') -- a tag that this run has made must not be replaced
   else
     change(clone, 'fetch', '--prune', '--tags', '--force', 'origin')

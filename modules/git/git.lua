@@ -6,7 +6,7 @@ local M, handles = ...
 M.probe = {}
 local fs, process = require 'fs', require 'process'
 local client, clones = require 'runbook.git.client', require 'runbook.git.clones'
-local pushes = require 'runbook.git.pushes'
+local clone_flags, pushes = require 'runbook.git.clone_flags', require 'runbook.git.pushes'
 local joined = handles.joined
 local git, look = client.run, client.query
 
@@ -51,7 +51,7 @@ function M.clone(url, folder, options)
   if not url:find '^/' and not url:find ':' then -- a folder of the project: git notes down its whole path
     url = process.run({ 'realpath', '--', url, reads = true }).text
   end
-  local there = handles.over(options, { folder = folder })
+  local there = handles.over(options, { folder = folder, ref = clone_flags.selected_ref(options) })
   if fs.exists(folder .. '/.git') then
     clones.update(there, url)
     return head(there)
@@ -121,7 +121,7 @@ end
 --- @field [integer] string branches, tags and refspecs ("HEAD:main"); default: the branch that is checked out
 --- @field remote? string remote to push to; default: "origin"
 
---- Pushes branches and tags. Succeeds if the remote already has them, even if others have pushed since.
+--- Pushes branches and tags. An interrupted push that has arrived succeeds, even if others have pushed since.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options? git.push.Options

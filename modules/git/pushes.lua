@@ -1,5 +1,5 @@
 -- Pushes refs, and decides whether a push that git reported as failed has nevertheless reached the remote.
-local pushes = ...
+local pushes, handles = ...
 local client = require 'runbook.git.client'
 
 --- @class git.Refspec
@@ -30,45 +30,106 @@ local function destination_names(options, refspec)
   return { 'refs/heads/' .. destination, 'refs/tags/' .. destination }
 end
 
+--- @class git.PushTarget
+--- @field options git.Options
+--- @field remote string the name under which git can read the repository
+--- @field url string whose host may receive the password
+
+--- Returns the repositories that a push to this remote updates.
 --- @param options git.Options
 --- @param remote string
 --- @param url string
+--- @return git.PushTarget[]
+local function targets_of(options, remote, url)
+  local push_urls = client.query(options, 'remote', 'get-url', '--push', '--all', '--', remote)
+  if not push_urls or push_urls == client.query(options, 'remote', 'get-url', '--', remote) then
+    return { { options = options, remote = remote, url = url } }
+  end
+  local targets = {}
+  for push_url in push_urls:gmatch '[^\n]+' do
+    -- This is the variable of `git -c`. The URL may contain credentials, so it must not be an argument.
+    local setting = ("'remote.runbook-push.url=%s'"):format((push_url:gsub("'", [['\'']])))
+    local env = handles.over(options.env or {}, { GIT_CONFIG_PARAMETERS = setting })
+    targets[#targets + 1] = { options = handles.over(options, { env = env }), remote = 'runbook-push', url = url }
+  end
+  return targets
+end
+
+--- How a remote ref relates to ours. "superseded" is a later commit of the branch, or another tag of the same commit.
+--- @alias git.RefState 'equal'|'superseded'|'missing'
+
+--- @param target git.PushTarget
 --- @param refspec git.Refspec
---- @return boolean
-local function has_arrived(options, remote, url, refspec)
+--- @return git.RefState
+local function state_in(target, refspec)
+  local options = target.options
   local names = destination_names(options, refspec)
   local ours = client.query(options, 'rev-parse', '--verify', refspec.source .. '^{}')
   if not ours or #names == 0 then
-    return false
+    return 'missing'
   end
-  local refs = client.remote_refs(options, remote, url, names)
+  local refs = client.remote_refs(options, target.remote, target.url, names)
   local name = refs[names[1]] and names[1] or names[#names]
   local theirs = refs[name .. '^{}'] or refs[name]
-  -- Only a branch may have moved on since. A tag must be at our commit, and so must the target of a forced push.
-  if not theirs or theirs == ours or refspec.is_forced or name:find '^refs/tags/' then
-    return theirs == ours
+  if refs[name] == client.query(options, 'rev-parse', '--verify', refspec.source) then
+    return 'equal'
+  elseif not theirs or refspec.is_forced then
+    return 'missing'
+  elseif name:find '^refs/tags/' then
+    return theirs == ours and 'superseded' or 'missing'
   end
-  -- Fetches only the commits: remote-tracking branches stay where they are.
-  client.run(options, {
-    'fetch', '--quiet', '--no-write-fetch-head', '--no-tags', '--refmap=', '--', remote, name, reads = true,
-  }, url)
-  return client.query(options, 'merge-base', '--is-ancestor', ours, theirs) ~= nil
+  if not client.query(options, 'cat-file', '-e', theirs) then
+    -- Fetches only the commits: remote-tracking branches stay where they are.
+    client.run(options, {
+      'fetch', '--quiet', '--no-write-fetch-head', '--no-tags', '--refmap=', '--', target.remote, name, reads = true,
+    }, target.url)
+  end
+  return client.query(options, 'merge-base', '--is-ancestor', ours, theirs) and 'superseded' or 'missing'
 end
 
---- Returns the refspecs whose commits the remote does not have.
+--- Returns the set of the states that a refspec has in the repositories.
+--- @param targets git.PushTarget[]
+--- @param refspec string
+--- @return table<git.RefState, true>
+local function states_of(targets, refspec)
+  local states = {}
+  for _, target in ipairs(targets) do
+    states[state_in(target, pushes.parse(refspec))] = true
+  end
+  return states
+end
+
+--- Returns the refspecs that were already superseded before the step first pushed them. No earlier attempt can have
+--- delivered those.
 --- @param options git.Options
 --- @param remote string
 --- @param url string
 --- @param refspecs string[]
---- @return string[]
-local function missing_refspecs(options, remote, url, refspecs)
-  local missing = {}
+--- @return table<string, boolean>
+local function superseded_at_first(options, remote, url, refspecs)
+  local targets, found = targets_of(options, remote, url), {}
   for _, refspec in ipairs(refspecs) do
-    if not has_arrived(options, remote, url, pushes.parse(refspec)) then
-      missing[#missing + 1] = refspec
+    local commit = client.query(options, 'rev-parse', '--verify', pushes.parse(refspec).source .. '^{}')
+    local key = ('git.push %s %s %s'):format(client.without_credentials(url), refspec, commit or '')
+    if not handles.step_flag(key) then
+      found[refspec] = states_of(targets, refspec).superseded == true
+      handles.step_flag(key, not found[refspec])
     end
   end
-  return missing
+  return found
+end
+
+--- Sorts the refspecs of a failed push by their worst state.
+--- @param targets git.PushTarget[]
+--- @param refspecs string[]
+--- @return table<git.RefState, string[]>
+local function by_state(targets, refspecs)
+  local sorted = { equal = {}, missing = {}, superseded = {} }
+  for _, refspec in ipairs(refspecs) do
+    local states = states_of(targets, refspec)
+    table.insert(sorted[states.missing and 'missing' or states.superseded and 'superseded' or 'equal'], refspec)
+  end
+  return sorted
 end
 
 --- @param problem table the error of a git command
@@ -116,22 +177,46 @@ local function name_rejected_ref(problem, remote, refspecs)
   end)
 end
 
---- Pushes the refspecs. Raises an error unless the remote has all of them afterwards.
+--- Reports a rejected ref whose commit the remote already contains.
+--- @param failure table the error of git push
+--- @param remote string
+--- @param refspec string
+local function report_superseded(failure, remote, refspec)
+  remote = client.without_credentials(remote)
+  handles.fail_from_edition_2('rejected push', {
+    code = failure.code, detail = failure.detail,
+    message = ('git push: %s was rejected, because %s has a later commit or another tag of that name'):format(
+      refspec, remote),
+    hint = ('to overwrite it, push "+%s"; to keep it, update the local ref'):format(refspec),
+  })
+end
+
+--- Pushes the refspecs. Raises an error unless every push URL has received all of them.
 --- @param options git.Options
 --- @param remote string
 --- @param url string
 --- @param refspecs string[]
 function pushes.push(options, remote, url, refspecs)
+  local was_superseded = handles.edition() >= 2 and superseded_at_first(options, remote, url, refspecs)
+  --- @type boolean, any
   local is_pushed, failure = pcall(send, options, remote, url, refspecs)
   if is_pushed then
     return
   end
-  local is_known, missing = pcall(missing_refspecs, options, remote, url, refspecs)
-  if not is_known or #missing == #refspecs then
-    name_rejected_ref(failure --[[@as table]], remote, refspecs)
+  local is_known, refs = pcall(by_state, targets_of(options, remote, url), refspecs)
+  if not is_known or refs.missing[1] and not refs.superseded[1] then
+    name_rejected_ref(failure, remote, refspecs)
     error(failure, 0)
-  elseif #missing > 0 then -- a branch that is already ahead on the remote makes an atomic push fail
-    pushes.push(options, remote, url, missing)
+  elseif not refs.superseded[1] then -- either the response was lost, or git has another objection and repeats it
+    return send(options, remote, url, refspecs)
+  end
+  for _, refspec in ipairs(refs.superseded) do
+    if not was_superseded or was_superseded[refspec] then
+      report_superseded(failure, remote, refspec)
+    end
+  end
+  if refs.missing[1] then -- a superseded ref makes an atomic push fail
+    pushes.push(options, remote, url, refs.missing)
   end
 end
 

@@ -1,4 +1,4 @@
-// git.push with several refs.
+// git.push with several refs, and in later attempts.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -29,4 +29,29 @@ test('the tag is pushed if the remote branch is merely ahead', async (t) => {
 test('a remote without atomic pushes gets an ordinary one', async (t) => {
   const { code, tags, output } = await push(t, "'release', 'v1'", 'git -C origin.git config receive.advertiseAtomic false');
   assert.deepEqual([code, tags], [0, 'v1'], output);
+});
+
+/** An edition 2 recipe with one step, in a repository with three commits. Only the push URL of its remote exists. */
+async function withStep(t, code) {
+  const project = new Project(t);
+  await project.sh(`git init -q --bare -b main origin.git; git init -q -b main
+    git remote add origin absent.git; git remote set-url --push origin "$PWD/origin.git"
+    for name in 1 2 3; do git -c user.name=Ada -c user.email=ada@example.com commit -q --allow-empty -m $name; done
+    git push -q origin HEAD~2:refs/heads/main`);
+  project.write('r.lua', `recipe { edition = 2 }\nlocal git = require 'git'\nstep('push', function() ${code} end)`);
+  return project;
+}
+
+test('a resume does not turn a rejected push into a success', async (t) => {
+  const project = await withStep(t, `git.push { 'HEAD~:main' }`);
+  await project.sh('git push -q origin main');
+  assert.match(await project.exits(1, 'run', 'r.lua'), /was rejected.*non-fast-forward/s);
+  assert.match(await project.exits(1, 'resume'), /was rejected/);
+});
+
+test('a push of an earlier attempt stays done after others have pushed', async (t) => {
+  const project = await withStep(t, `git.push { 'HEAD~:main' } require('fs').read 'ready'`);
+  await project.exits(1, 'run', 'r.lua');
+  await project.sh('git push -q origin main; touch ready');
+  assert.doesNotMatch(await project.exits(0, 'resume'), /warning/);
 });
