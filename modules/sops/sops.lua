@@ -4,6 +4,8 @@
 local M, handles = ...
 M.preview = {}
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
+local json, yaml = require 'json', require 'yaml'
+local metadata = require 'runbook.sops.metadata'
 local joined = handles.joined
 
 -- As handles.explained takes them.
@@ -20,9 +22,10 @@ local MEANINGS = {
   { 'with a top-level object', 'the top level of {file} cannot be a list', 'wrap it in a table: { items = … }' },
   { 'cannot unmarshal !!seq', 'the top level of {file} cannot be a list', 'wrap it in a table: { items = … }' },
   { 'no matching creation rules', 'no creation rule in .sops.yaml matches {file}',
-    'add a rule, or set the kms or age option' },
+    'add a rule, set the kms or age option, or keep the keys of an existing file with recipients = "file"' },
   { 'no keys provided', 'no recipients are specified for {file}',
-    'set kms = "arn:aws:kms:…" or age = "age1…", or add a .sops.yaml' },
+    'set kms = "arn:aws:kms:…" or age = "age1…", add a .sops.yaml, or keep the keys of an existing file with '
+      .. 'recipients = "file"' },
   { 'not defined: -filename-override', 'this sops version is too old to use .sops.yaml',
     'set the kms or age option, or upgrade to sops 3.9' },
   { 'could not generate data key', 'cannot encrypt with the master key',
@@ -62,28 +65,6 @@ local function sops(options, file, call)
   error(problem, 0)
 end
 
---- @param text string
---- @param format 'dotenv'|'ini'
---- @return table values as in sops's JSON output: those of an INI file by section
-local function decode_lines(text, format)
-  local values = {}
-  local section = values
-  if format == 'ini' then
-    section = {}
-    values.DEFAULT = section
-  end
-  for line in text:gmatch '[^\n]+' do
-    local title, name, value = line:match '^%[(.*)%]%s*$', line:match '^([^#;=]-)%s*=%s*(.*)$'
-    if title and format == 'ini' then
-      values[title] = values[title] or {}
-      section = values[title]
-    elseif name then
-      section[name] = value
-    end
-  end
-  return values
-end
-
 --- Reads a file without decrypting it. If that fails, the result is empty: every field then counts as encrypted, and
 --- sops reports the cause.
 --- @param file string
@@ -95,11 +76,11 @@ local function stored_values(file, format)
   if not is_read then
     return {}, false
   elseif format == 'dotenv' or format == 'ini' then
-    return decode_lines(text, format), false
+    return metadata.decode_lines(text, format), false
   end
   -- sops writes its metadata at the end of each document.
   local first = format == 'yaml' and text:match '^(.-\nsops:.-\n)%-%-%-%s'
-  local is_decoded, values = pcall(require(format == 'yaml' and 'yaml' or 'json').decode, first or text)
+  local is_decoded, values = pcall(format == 'yaml' and yaml.decode or json.decode, first or text)
   if not is_decoded or type(values) ~= 'table' then
     values = {}
   end
@@ -194,33 +175,124 @@ end
 --- @class sops.encrypt.Options: sops.Options
 --- @field kms? any ARN of a KMS key, or a list of them
 --- @field age? any age public key, or a list of them; if neither `kms` nor `age` is set, .sops.yaml selects the keys
+--- @field recipients? 'file'|'rule' for an existing file: keep its keys and settings, or use those of .sops.yaml
 
---- Writes an encrypted file atomically. The plaintext is never written to disk.
---- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB0613 · RB0804 more than 64 MiB
---- @param file path file to write
---- @param data any a table, or the file's contents as a string; may contain secrets
---- @param options? sops.encrypt.Options
---- @return string file
-function M.encrypt(file, data, options)
-  local format, is_text = type_of(file, options), type(data) == 'string'
-  local call = {
-    '--encrypt', '--input-type', is_text and format or 'json', '--output-type', format, cwd = file:match '^(.*)/',
-    stdin = is_text and data or nil, json = not is_text and data or nil, env = handles.over(READERS, options.env),
-  }
-  for _, flag in ipairs { 'kms', 'age' } do
-    local keys = options[flag]
-    joined(call, keys and { '--' .. flag, type(keys) == 'table' and table.concat(keys, ',') or keys })
+--- Returns the ciphertext.
+--- @param file string
+--- @param data any
+--- @param options sops.encrypt.Options
+--- @param arguments string[] select the keys and the configuration
+--- @return string
+local function encrypt_with(file, data, options, arguments)
+  local format = type_of(file, options)
+  local call, input = { cwd = file:match '^(.*)/', env = handles.over(READERS, options.env) }, format
+  if type(data) == 'string' then
+    call.stdin = data
+  elseif format == 'json' or format == 'binary' then
+    call.json, input = data, 'json'
+  else -- sops reads the numbers of JSON as floats, which the other formats print as 1.048576e+07
+    call.stdin, input = yaml.encode(data), 'yaml'
   end
-  -- Rules of a .sops.yaml are for files of a name; where there are rules, sops wants one for /dev/stdin, too.
-  local has_keys = options.kms or options.age
-  joined(call, has_keys and { '--config', '/dev/null' } or { '--filename-override', file }, { '/dev/stdin' })
+  joined(call, { '--encrypt', '--input-type', input, '--output-type', format }, arguments, { '/dev/stdin' })
   local encrypted = sops(options, file, call)
   if encrypted.stdout_state == 'truncated' then
     handles.refuse('RB0804', ('sops.encrypt: %s would be larger than 64 MiB'):format(file),
       'run sops with process.run and its stdout_file option')
   end
-  fs.write(file, encrypted.stdout)
+  return encrypted.stdout
+end
+
+local NO_RULE = { { 'no matching creation rules' }, { 'not defined: -filename-override' } }
+
+--- Returns the ciphertext of a new file. From edition 2, the options replace only the keys of a creation rule.
+local function encrypt_new(file, data, options)
+  local keys = {}
+  for _, flag in ipairs { 'kms', 'age' } do
+    local value = options[flag]
+    joined(keys, value and { '--' .. flag, type(value) == 'table' and table.concat(value, ',') or value })
+  end
+  if #keys == 0 or handles.edition() >= 2 then
+    local is_encrypted, result = pcall(encrypt_with, file, data, options, joined({ '--filename-override', file }, keys))
+    if is_encrypted then
+      return result
+    elseif #keys == 0 or not handles.meaning((result.detail or {}).lines or {}, NO_RULE) then
+      error(result, 0)
+    end
+  end
+  return encrypt_with(file, data, options, joined(keys, { '--config', '/dev/null' }))
+end
+
+--- Returns the ciphertext for the given content of a .sops.yaml.
+local function encrypt_configured(file, data, options, configuration)
+  local folder = fs.temp()
+  fs.write(folder .. '/sops.yaml', configuration)
+  local encrypted = encrypt_with(file, data, options, { '--config', folder .. '/sops.yaml' })
+  fs.remove(folder, { recursive = true })
+  return encrypted
+end
+
+--- Whether the call itself selects the recipients.
+local function names_keys(options)
+  for variable in pairs(READERS) do
+    if variable ~= 'SOPS_CONFIG' and (options.env or {})[variable] then
+      return true
+    end
+  end
+  return options.kms ~= nil or options.age ~= nil
+end
+
+local ABSENT_OR_BINARY = { RB0801 = true, RB0815 = true }
+
+--- Returns the metadata of the file that is about to be replaced; nil if there is no encrypted file.
+local function existing_metadata(file, options)
+  local is_read, result = pcall(fs.read, file)
+  if not is_read and not ABSENT_OR_BINARY[result.code] then
+    error(result, 0)
+  end
+  return is_read and metadata.read(result, type_of(file, options)) or nil
+end
+
+--- Returns the ciphertext that replaces a file with the metadata `old`.
+local function encrypt_existing(file, data, options, old)
+  if type(data) ~= 'string' then
+    old.settings.encrypted_comment_regex = nil -- a table has no comments, so nothing would be encrypted
+  end
+  if options.recipients == 'file' then
+    return encrypt_configured(file, data, options, metadata.configuration(old, old.settings))
+  end
+  local encrypted = encrypt_new(file, data, options)
+  local new = assert(metadata.read(encrypted, type_of(file, options)), 'the output of sops has no metadata')
+  if new.recipients ~= old.recipients and not names_keys(options) then
+    handles.fail_from_edition_2('sops recipients', {
+      code = 'RB0306', hint = 'set recipients = "file" to keep the keys, or recipients = "rule" to replace them',
+      message = ('sops.encrypt: .sops.yaml changes the recipients of %s from %s to %s'):format(
+        file, old.recipients, new.recipients),
+    })
+  end
+  local before, after = json.encode(old.settings), json.encode(new.settings)
+  if before ~= after and handles.edition() >= 2 then
+    return encrypt_configured(file, data, options, metadata.configuration(new, old.settings))
+  elseif before ~= after then
+    handles.warn('sops settings', ('sops.encrypt changes the settings of %s from %s to %s; a recipe with edition = 2 '
+      .. 'keeps them'):format(file, before, after))
+  end
+  return encrypted
+end
+
+--- Writes an encrypted file atomically. The plaintext is never written to disk.
+--- Effect: idempotent
+--- Errors: RB0612 · RB0611 · RB0613 · RB0804 more than 64 MiB · RB0306 the recipients would change
+--- @param file path file to write
+--- @param data any a table, or the file's contents as a string; may contain secrets
+--- @param options? sops.encrypt.Options
+--- @return string file
+function M.encrypt(file, data, options)
+  if options.recipients and names_keys(options) then
+    handles.refuse('RB0306', 'sops.encrypt: the recipients option cannot be combined with keys in kms, age or env',
+      'remove the recipients option, or the keys')
+  end
+  local old = options.recipients ~= 'rule' and existing_metadata(file, options)
+  fs.write(file, old and encrypt_existing(file, data, options, old) or encrypt_new(file, data, options))
   return file
 end
 
