@@ -132,6 +132,24 @@ local function fail_changed(key, is_transient)
   }, 0)
 end
 
+--- Handles the check option for a key that is at `index`. If the key already has the value, an outdated check is
+--- excused only if it matched in an earlier attempt, which may have written that value.
+local function verify_check(key, options, index, has_value)
+  if not options.check then
+    return
+  end
+  local matched = ('consul.put %s %s %d'):format(options.datacenter or '', key, options.check)
+  if options.check == index then
+    handles.step_flag(matched, true)
+  elseif has_value and not handles.step_flag(matched) then
+    handles.fail_from_edition_2('check-and-set', {
+      code = 'RB0704', detail = { reason = 'changed' },
+      message = ('consul: %s already has this value, but its index is %d, not %d'):format(key, index, options.check),
+      hint = 'if it does not matter who wrote the value, compare it with consul.get first',
+    })
+  end
+end
+
 --- @class consul.put.Options: consul.Options
 --- @field check? integer write only if the key still has this index (see consul.get); 0: only if it does not exist
 
@@ -147,6 +165,7 @@ function M.put(key, value, options)
     return there and crypto.sha256(there.value) == crypto.sha256(value), there and there.index or 0
   end
   local is_there, index = look()
+  verify_check(key, options, index, is_there)
   if is_there then
     return -- also where a session that was cut off has written it
   end
@@ -163,6 +182,7 @@ function M.preview.put(key, value, options)
   local text = 'consul kv put ' .. key
   local there = get(options, key)
   if there and crypto.sha256(there.value) == crypto.sha256(value) then
+    verify_check(key, options, there.index, true)
     return { changes = false, text = text }
   end
   local index, note = 0, 'creates the key'

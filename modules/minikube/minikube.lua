@@ -133,17 +133,24 @@ local function flags_of(options, names)
   return flags
 end
 
---- Starts a cluster, creating it if it does not exist. A running cluster is not restarted, and a stopped cluster keeps
---- the size it was created with.
+--- Whether the options may change a running cluster.
+local function reconfigures(options)
+  return options.kubernetes ~= nil or #(options.flags or {}) > 0
+end
+
+--- Starts a cluster, creating it if it does not exist. An existing cluster keeps its size. From edition 2, the options
+--- kubernetes and flags also apply to a running cluster.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options? minikube.start.Options
 --- @return minikube.Cluster
 function M.start(options)
   local status = status_of(options)
-  if not is_running(status) then
+  if not is_running(status) or reconfigures(options) and handles.edition() >= 2 then
     local sizes = status.code == NO_PROFILE and flags_of(options, SIZES) or {}
     provision(options, joined({ 'start' }, sizes, flags_of(options, SETTINGS), options.flags))
+  elseif reconfigures(options) then
+    log 'the cluster is already running, so the options kubernetes and flags are not applied'
   end
   for _, addon in ipairs(options.addons or {}) do
     provision(options, { 'addons', 'enable', addon })
@@ -155,6 +162,8 @@ function M.preview.start(options)
   local result = { context = options.profile or 'minikube' }
   if not is_running(status_of(options)) then
     return { changes = true, note = 'starts the cluster, and creates it if it does not exist', result = result }
+  elseif reconfigures(options) and handles.edition() >= 2 then
+    return { unknown = 'the cluster is running; its version and flags are not compared', result = result }
   elseif #(options.addons or {}) > 0 then
     return { unknown = 'the cluster is running; its addons are not compared', result = result }
   end
@@ -180,14 +189,17 @@ local function missing_of(names, options)
 end
 
 --- Loads images into a cluster from the local Docker daemon. An image that is not available locally is pulled from its
---- registry. Images that are already in the cluster are skipped.
+--- registry. Before edition 2, a name that the cluster already has is skipped, even if the image was rebuilt.
 --- Effect: idempotent
 --- Replay: reverts nothing
 --- Errors: RB0612 · RB0611 · RB0613 · RB1404 an image was not loaded
 --- @param names string[] image names, such as { "shop/api:1.4" }
 --- @param options? minikube.Options
 function M.images(names, options)
-  local missing = missing_of(names, options)
+  local missing = handles.edition() >= 2 and names or missing_of(names, options)
+  if #missing < #names then
+    log 'images whose names the cluster already has are not loaded again, even if they were rebuilt'
+  end
   for _, name in ipairs(missing) do
     local result = minikube(options, { 'image', 'load', name, idempotent = true })
     if result.stderr:find('was not found; unable to add it to cache', 1, true) then -- the exit status is 0

@@ -91,6 +91,19 @@ end
 --- @class nix.build.Options: nix.Options
 --- @field link? path path of a symlink to the build result; the link protects the result from garbage collection
 
+--- Without a link in the options or the flags, a build creates none.
+local function link_arguments(options)
+  if options.link then
+    return { '--out-link', options.link }
+  end
+  for _, flag in ipairs(options.flags or {}) do
+    if flag == '--out-link' or flag == '-o' then
+      return {}
+    end
+  end
+  return { '--no-link' }
+end
+
 --- Builds an attribute of a flake. Returns immediately if it is already built.
 --- Effect: idempotent
 --- Replay: reverts nothing
@@ -100,7 +113,7 @@ end
 --- @return string path in the Nix store
 function M.build(attribute, options)
   local built = nix(options, 'build', joined({ '--json', idempotent = true, decode = 'json' },
-    options.link and { '--out-link', options.link } or { '--no-link' }, { installable(options, attribute) })).value
+    link_arguments(options), { installable(options, attribute) })).value
   local outputs = built[1].outputs
   local first, path = next(outputs)
   if not outputs.out and next(outputs, first) then
@@ -163,7 +176,7 @@ local OF_BUILD = { NIX_BUILD_TOP = 1, TMP = 1, TMPDIR = 1, TEMP = 1, TEMPDIR = 1
 --- @param options? nix.Options
 --- @return table variables keyed by name
 function M.shell(options)
-  local script = nix(options, 'print-dev-env', { reads = true, quiet = true }).stdout
+  local script = nix(options, 'print-dev-env', { options.flake, reads = true, quiet = true }).stdout
   if situation().dry_run and (script:match '\nshellHook=([^\n]*)' or "''") ~= "''" then
     error({ code = 'RB1230', message = "nix.shell would run the dev shell's shellHook, which may change files" }, 0)
   end

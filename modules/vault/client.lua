@@ -153,6 +153,27 @@ local function print_of(value)
   return json.encode(prints)
 end
 
+--- The key of the step's flag that the check option has matched.
+local function matched_key(options, path)
+  return ('vault.put %s %s %d'):format(options.namespace or '', path, options.check)
+end
+
+--- Handles the check option for a secret that already has the data. An outdated check is excused only if it matched in
+--- an earlier attempt, which may have written that data.
+--- @param options vault.put.Options
+--- @param path string
+--- @param version integer the secret's current version
+function client.verify_unchanged(options, path, version)
+  local is_outdated = options.check and (options.check == 0 or options.check ~= version)
+  if is_outdated and not handles.step_flag(matched_key(options, path)) then
+    handles.fail_from_edition_2('check-and-set', {
+      code = 'RB0704', detail = { reason = 'changed' },
+      message = ('vault: %s already has this data, but does not match check = %d'):format(path, options.check),
+      hint = 'if it does not matter who wrote the data, compare it with vault.get first',
+    })
+  end
+end
+
 --- Fails if the check option does not match the secret.
 --- @param options vault.put.Options
 --- @param path string
@@ -164,6 +185,8 @@ function client.require_version(options, path, there, version)
   elseif options.check and options.check ~= version and (there or options.check ~= 0) then -- 0 also if it was deleted
     fail(('vault: %s was changed by another client: its version is %d, not %d'):format(path, version, options.check),
       'inspect the secret; then runbook resume --rerun STEP (STEP is the step that read the secret)', 'changed')
+  elseif options.check then
+    handles.step_flag(matched_key(options, path), true)
   end
 end
 

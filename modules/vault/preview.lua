@@ -84,6 +84,7 @@ function previews.put(path, data, options)
     end
     preview.note, version = 'the token may not read the secret, so it is always written', options.check
   elseif there and client.print_of(there) == client.print_of(data) then
+    client.verify_unchanged(options, path, version)
     return { changes = false, text = preview.text, result = version }
   else
     client.require_version(options, path, there, version)

@@ -128,6 +128,7 @@ function M.put(path, data, options)
     return put_unread(options, path, place, metadata, data)
   end
   if there and print_of(there) == print_of(data) then
+    client.verify_unchanged(options, path, version)
     return version -- also where a session that was cut off has written it
   end
   client.require_version(options, path, there, version)
