@@ -6,7 +6,7 @@ members_of() {
     accounts) echo aws aws1 docker ;;
     chains) echo control_plane kwok geth ;;
     clusters)
-      echo aws aws1 aws_provider cfssl consul cue docker nix nomad provider sops ssh terraform012 terraform012_providers tofu vault
+      echo aws aws1 aws_provider cfssl consul cue docker nix nomad provider sops ssh terraform012 terraform012_providers terraform013 tofu vault
       ;;
     conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad safe ssh terraform vault ;;
     containers) echo docker compose docker_cli ;;

@@ -1,7 +1,7 @@
 // One machine: its process, its files, and what its programs are told (units.mjs, systemctl.mjs).
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, lstatSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, lstatSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer as createPage } from 'node:http';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -41,6 +41,7 @@ export class Machine {
       consul: site.consul,
       told: () => site.told(name),
       mark: (path, text) => this.write(path, text),
+      hasAcls: () => this.hasAcls(),
       hasSystem: () => Boolean(lstatSync(`${this.root()}/run/current-system`, { throwIfNoEntry: false })),
     });
   }
@@ -54,6 +55,11 @@ export class Machine {
   /// The machine's files, as this one sees them.
   root() {
     return `/proc/${this.first()}/root`;
+  }
+
+  hasAcls() {
+    const file = `${this.root()}/etc/consul.d/acl-enabled`;
+    return !existsSync(file) || readFileSync(file, 'utf8') !== 'false\n';
   }
 
   write(path, text) {
@@ -113,6 +119,7 @@ export class Machine {
   consulAnswers({ url }, response) {
     const { consul } = this;
     if (!consul.runs(this.name)) return response.destroy();
+    if (url.startsWith('/v1/acl/')) return response.writeHead(this.hasAcls() ? 403 : 401).end();
     const peers = consul.peers();
     const addressOf = (name) => `${consul.servers.get(name).address}:8300`;
     const answers = {

@@ -20,6 +20,7 @@ const { folder, settings } = readArguments({
   kms: 'arn:aws:kms:eu-central-1:123456789012:key/11111111-2222-3333-4444-555555555555',
   name: undefined, // that of `cluster`
   organisation: 'infra-ops',
+  peering_options: 'no',
   programs: '/usr/bin',
   secrets: 'no',
 });
@@ -62,7 +63,7 @@ renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));
 const { generation, programs, backend } = settings;
 checkout.write(
   'bitte/settings.json',
-  `${JSON.stringify({ generation, programs: resolve(programs), backend }, null, 2)}\n`,
+  `${JSON.stringify({ generation, programs: resolve(programs), backend, peeringOptions: settings.peering_options === 'yes' }, null, 2)}\n`,
 );
 
 if (settings.keys === 'yes') {

@@ -30,6 +30,7 @@ const services = {
 const says = {
   refused: (need) => `Error: ${need} does not answer: connection refused`,
   leaderless: 'Unexpected response code: 500 (No cluster leader)',
+  withoutAcls: 'Unexpected response code: 401 (ACL support disabled)',
   broken: 'panic: out of order',
 };
 
@@ -76,10 +77,10 @@ export class Consul {
 }
 
 /// The units of one machine. `told()` says how they behave (README.md), `mark(path, text)` makes a file there, and
-/// `hasSystem()` says whether it has switched to one.
+/// `hasSystem()` says whether it has switched to one. `hasAcls()` is false if that system disables Consul's ACLs.
 export class Units {
-  constructor(name, { address, consul, told, mark, hasSystem }) {
-    Object.assign(this, { name, address, consul, told, mark, hasSystem, all: new Map() });
+  constructor(name, { address, consul, told, mark, hasSystem, hasAcls = () => true }) {
+    Object.assign(this, { name, address, consul, told, mark, hasSystem, hasAcls, all: new Map() });
   }
 
   /// What the first system of a core machine brings.
@@ -101,6 +102,7 @@ export class Units {
     const missing = its.needs?.find((need) => this.find(need) && this.find(need).state !== 'active');
     if (missing) return says.refused(missing);
     if (its.cluster && !isSettled && !this.consul.hasLeader()) return says.leaderless;
+    if (its.unit === 'consul-policies' && !this.hasAcls()) return says.withoutAcls;
     if (its.unit === 'nomad-bootstrap' && this.told().awaits_nomad_token) return says.leaderless;
     const fails = this.told().fails?.[its.unit];
     if (!fails || its.failed >= (fails.times ?? Infinity)) return undefined;

@@ -22,7 +22,7 @@ export const answers = [
 ];
 
 /// An AWS account with a key, images and two admins, a skeleton that belongs to others, and the machines that terraform makes.
-export async function makeSite(t, settings, terraform) {
+export async function makeSite(t, settings, terraform = 'terraform-0.13') {
   const aws = await Started.begin(t, 'aws/aws.mjs');
   const states = await Started.begin(t, 'hashicorp_cloud/hashicorp_cloud.mjs');
   const variables = { ...aws.environment, ...states.environment, AWS_PROFILE: 'cluster', AWS_REGION: 'eu-central-1' };
@@ -40,6 +40,11 @@ export async function makeSite(t, settings, terraform) {
   site.ours = join(site.folder, 'ours');
   site.start(process.execPath, join(top, 'tests/fakes/bitte/machines.mjs'), site.cloud);
   return site;
+}
+
+/// Adds a line of NixOS configuration to the default.nix of a cluster; by default, that of the skeleton.
+export function configure(site, line, file = 'clusters/other/playground/default.nix') {
+  site.write(file, site.read(file).replace('  cluster = {', `  ${line}\n  cluster = {`));
 }
 
 /// Parameters as words of a command line.
@@ -74,7 +79,8 @@ export async function startServers(t, site) {
   const last = join(site.ours, 'encrypted/nomad.json');
   await waitUntil(() => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0, { seconds: 600 });
   await servers.startVault(site.user, site.env.AWS_ENDPOINT_URL);
-  await servers.startConsul();
+  const acl = await site.must(`nix eval --json .#nixosConfigurations.${cluster}-core-1.config.services.consul.acl`, site.ours);
+  await servers.startConsul(JSON.parse(acl));
   site.told = { ...site.told, machines: { all: { real_consul: true, nomad_token: await servers.startNomad() } } };
   site.tell(site.told);
   return servers;

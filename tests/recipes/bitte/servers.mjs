@@ -79,6 +79,7 @@ listener "tcp" {
     await this.vault('PUT', 'sys/unseal', { key: made.keys[0] });
     await waitUntil(() => this.vault('GET', 'sys/health'), STARTUP);
     await this.vault('POST', 'sys/mounts/pki', { type: 'pki', config: { max_lease_ttl: '87600h' } });
+    await this.vault('POST', 'sys/mounts/kv', { type: 'kv', options: { version: '2' } });
     await this.vault('POST', 'sys/auth/aws', { type: 'aws' });
     await this.vault('PUT', 'sys/policies/acl/admin', {
       policy: 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }',
@@ -97,8 +98,8 @@ listener "tcp" {
     });
   }
 
-  /// Three servers that hear each other only with the same gossip key.
-  async startConsul() {
+  /// Three servers that hear each other only with the same gossip key. `configured` is the cluster's services.consul.acl.
+  async startConsul(configured) {
     const { encrypt, acl } = this.decrypted('consul-core.json');
     for (const [index, address] of ['127.0.0.1', '127.0.0.2', '127.0.0.3'].entries()) {
       const name = `consul-${index + 1}`;
@@ -115,8 +116,10 @@ listener "tcp" {
         disable_update_check: true,
         ports: { dns: -1, grpc: -1, grpc_tls: -1, serf_wan: -1 },
         acl: {
-          enabled: true,
-          default_policy: 'deny',
+          enabled: configured?.enabled,
+          default_policy: configured?.defaultPolicy,
+          down_policy: configured?.downPolicy,
+          enable_token_persistence: configured?.enableTokenPersistence,
           tokens: { initial_management: acl.tokens.master, agent: acl.tokens.master },
         },
       };

@@ -71,6 +71,8 @@ function M.machines(failures, there)
         return { stdout = '{"root_token":"encrypted"}' }
       elseif words[1] == 'cat' and words[2] == '/var/lib/nomad/bootstrap.token' then
         return { text = 'correct-horse', stdout = 'correct-horse\n' }
+      elseif words[1] == 'curl' and words[#words]:find '/v1/acl/' then
+        return { text = systems[host]:find '%-acl$' and '403' or '401' }
       elseif words[1] == 'curl' and words[#words]:find '/v1/status/leader$' then
         return { text = '"172.16.0.10:8300"' }
       end
@@ -97,6 +99,7 @@ function M.hashicorp()
   local signed = {}
   return {
     ['vault.login'] = 'correct-horse',
+    ['vault.list'] = { 'cert', 'fullchain', 'key' },
     ['vault.health'] = { state = 'standby', leader = 'https://172.16.1.10:8200' },
     ['vault.run'] = function(call)
       if call.path:find 'generate' then

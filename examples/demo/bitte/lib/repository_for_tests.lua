@@ -68,6 +68,11 @@ function M.certificate(call)
   return read(at(call, 'infra-ops/encrypted/cert.json')).full
 end
 
+--- Whether the cluster's own configuration enables Consul's ACLs.
+function M.enables_acls(call)
+  return fs.read(at(call, 'infra-ops/clusters/infra/production/default.nix')):find 'services%.consul%.acl' ~= nil
+end
+
 -- Like bitte's default, this rebuilds the machine from a channel that its nix can no longer evaluate.
 local USER_DATA = '### https://nixos.org/channels/nixpkgs-unstable nixos\n{ environment.etc.ready.text = "true"; }'
 
@@ -129,13 +134,16 @@ function M.facts(folder, name)
 end
 
 --- The configuration of a workspace, as much of it as recipes look at.
-local function configuration_of(folder, workspace, user_data)
+local function configuration_of(folder, workspace, told)
   local resources = {}
-  if workspace == 'core' then
+  if workspace == 'consul' then
+    resources.consul_intention = { node_postgres = { action = 'allow' } }
+    resources.consul_intention.web_api = not told.only_samples and { action = 'allow' } or nil
+  elseif workspace == 'core' then
     resources.aws_instance, resources.aws_subnet = {}, {}
     for name in pairs(M.facts(folder, 'infra-production').machines) do
       resources.aws_instance[name] = {
-        ami = 'ami-1', instance_type = 't3a.xlarge', user_data = user_data or USER_DATA,
+        ami = 'ami-1', instance_type = 't3a.xlarge', user_data = told.user_data or USER_DATA,
         provisioner = { { ['local-exec'] = { interpreter = { 'bitte', ('${aws_eip.%s.public_ip}'):format(name) } } } },
       }
     end
@@ -158,7 +166,8 @@ end
 
 --- The repository's nix, sops and git. `state` counts key pairs.
 --- @param told? table workspaces, backend: those of the skeleton; tracked: what git has of secrets/; pages: true if its
----   machines want a login of Google; user_data: that of the servers, instead of bitte's default
+---   machines want a login of Google; user_data: that of the servers, instead of bitte's default; only_samples:
+---   true if it has no Consul intentions of its own
 function M.repository(told)
   local made, count, tracked = { pairs = 0 }, 0, nil
   told = told or {}
@@ -176,7 +185,11 @@ function M.repository(told)
   end
   return {
     ['nix.eval'] = evaluated(function(call)
-      if call.attribute:find '%.nodes$' then
+      if call.apply:find 'acl%.enabled' then
+        return M.enables_acls(call)
+      elseif call.apply:find 'acme' then
+        return told.backend == 'http'
+      elseif call.attribute:find '%.nodes$' then
         return told.pages or false
       elseif call.attribute ~= 'clusters' then
         return M.facts(at(call, call.folder), call.attribute:match '^clusters%.([%w-]+)')
@@ -197,10 +210,11 @@ function M.repository(told)
     ['nix.build'] = evaluated(function(call)
       local workspace = call.attribute:match '%.tf%.(%w+)%.output$'
       if workspace then
-        write(at(call, call.link), configuration_of(at(call, call.folder), workspace, told.user_data))
+        write(at(call, call.link), configuration_of(at(call, call.folder), workspace, told))
       end
       local certificate = fs.read(at(call, call.folder .. '/encrypted/cert.json'))
       return '/nix/store/' .. crypto.sha256(call.attribute .. certificate):sub(1, 8)
+        .. (M.enables_acls(call) and '-acl' or '')
     end),
     ['sops.decrypt'] = function(call) return read(at(call, call.file)) end,
     ['sops.encrypt'] = function(call)
@@ -269,7 +283,7 @@ function M.terraform()
   local made = {}
   return {
     ['terraform.connect'] = { backend = 'remote' },
-    ['terraform.run'] = { code = 1, stdout = '' },
+    ['terraform.run'] = { code = 1, stdout = '', stderr = 'Error: Resource instance is not tainted' },
     ['terraform.plan'] = function(call)
       local wanted = read(at(call, call.cwd .. '/config.tf.json')).resource.aws_instance
       local changes = {}

@@ -48,9 +48,11 @@ var kinds = map[string]kind{
 	"aws_vpc":    {"vpc-", "cidr_block! tags", "arn", ""},
 	"aws_vpc_peering_connection": {"pcx-", "vpc_id! peer_vpc_id! peer_region! tags",
 		"accept_status", ""},
-	"consul_intention":          {"intention-", "source_name! destination_name! action", "", ""},
-	"tls_private_key":           {"tls-", "algorithm! rsa_bits!", "private_key_pem public_key_openssh", ""},
-	"vault_github_auth_backend": {"auth-", "path! organization", "", "path"},
+	"aws_vpc_peering_connection_accepter": {"accepted-", "vpc_peering_connection_id!", "", ""},
+	"aws_vpc_peering_connection_options":  {"options-", "vpc_peering_connection_id!", "", ""},
+	"consul_intention":                    {"intention-", "source_name! destination_name! action", "", ""},
+	"tls_private_key":                     {"tls-", "algorithm! rsa_bits!", "private_key_pem public_key_openssh", ""},
+	"vault_github_auth_backend":           {"auth-", "path! organization", "", "path"},
 }
 
 type thing struct {
@@ -105,6 +107,28 @@ func thingsOf(name string) ([]thing, error) {
 // told is what the test says in CLOUD_FOLDER/told.json.
 type told struct {
 	Refuses map[string]string `json:"refuses"`
+	Taints  map[string]string `json:"taints"`
+}
+
+func readTold() (told, error) {
+	var says told
+	text, err := os.ReadFile(filepath.Join(folder, "told.json"))
+	if err == nil {
+		err = json.Unmarshal(text, &says)
+	}
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return says, fmt.Errorf("told.json: %w", err)
+	}
+	return says, nil
+}
+
+// finishCreation simulates the requests after the one that creates a resource. Their failure taints it.
+func finishCreation(d *schema.ResourceData) error {
+	says, err := readTold()
+	if reason, is := says.Taints[calledBy(d)]; is {
+		return errors.New(reason)
+	}
+	return err
 }
 
 func calledBy(d *schema.ResourceData) string {
@@ -133,13 +157,9 @@ func note(verb, name string, d *schema.ResourceData) error {
 }
 
 func refuse(name string, its kind, d *schema.ResourceData) error {
-	var says told
-	text, err := os.ReadFile(filepath.Join(folder, "told.json"))
-	if err == nil {
-		err = json.Unmarshal(text, &says)
-	}
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("told.json: %w", err)
+	says, err := readTold()
+	if err != nil {
+		return err
 	}
 	for _, key := range []string{name, calledBy(d)} {
 		if reason, is := says.Refuses[key]; is {
@@ -148,6 +168,10 @@ func refuse(name string, its kind, d *schema.ResourceData) error {
 	}
 	if name == "consul_intention" && os.Getenv("CONSUL_HTTP_TOKEN") == "" {
 		return errors.New("Unexpected response code: 403 (Permission denied)")
+	}
+	// Options that do not wait for the accepter always lose the race.
+	if name == "aws_vpc_peering_connection_options" && !strings.HasPrefix(d.Get("vpc_peering_connection_id").(string), "accepted-") {
+		return errors.New("OperationNotPermitted: the peering is not active")
 	}
 	if name == "aws_launch_template" {
 		if _, err := base64.StdEncoding.DecodeString(d.Get("user_data").(string)); err != nil {
@@ -301,7 +325,10 @@ func resource(name string, its kind) *schema.Resource {
 		if err := keep(d); err != nil {
 			return err
 		}
-		return note("made", name, d)
+		if err := note("made", name, d); err != nil {
+			return err
+		}
+		return finishCreation(d)
 	}
 	made.Read = func(d *schema.ResourceData, _ interface{}) error {
 		now, err := readThing(fileOf(d.Id()))

@@ -7,7 +7,8 @@ let
       its = if builtins.isAttrs module || builtins.isFunction module then module else import module;
       said = if builtins.isFunction its then its { inherit self lib pkgs config; } else its;
     in lib.concatMap load (said.imports or [ ]) ++ [ (removeAttrs said [ "imports" ]) ];
-  said = lib.foldl' lib.recursiveUpdate { } (load file);
+  profile.services.consul.acl = if settings.generation == "C" then null else { enabled = true; defaultPolicy = "deny"; };
+  said = lib.foldl' lib.recursiveUpdate profile (load file);
   config = lib.recursiveUpdate said { inherit cluster; };
 
   imageOf = kind: region:

@@ -14,6 +14,7 @@ let
 in {
   config = config // {
     networking.hostName = node;
+    security.acme.certs = lib.optionalAttrs (settings.generation == "C" && node == "routing") { routing = { }; };
     secrets = config.secrets // {
       generateScript = import ./secrets.nix { inherit lib pkgs cluster; };
       install = lib.optionalAttrs hasPages { oauth.script = "sops -d ${encrypted "oauth-secrets"} >/run/keys/oauth-secrets"; };
@@ -28,10 +29,12 @@ in {
       cert = builtins.seq (encrypted "nomad.json") (config.secrets.encryptedRoot + "/cert.json");
       oauth = if hasPages then encrypted "oauth-secrets" else null;
       namespaces = builtins.toJSON (lib.mapAttrs (_: its: its.description) (config.services.nomad.namespaces or { }));
+      acl = builtins.toJSON (config.services.consul.acl.enabled or false);
       switch = ./switch-to-configuration;
     } ''
       mkdir -p "$out/bin" "$out/secrets"
       cp "$switch" "$out/bin/switch-to-configuration"
+      echo "$acl" >"$out/acl-enabled"
       for name in nomad consul cert; do cp "''${!name}" "$out/secrets/$name.json"; done
       if [ "$node" = core-1 ]; then echo "$namespaces" >"$out/namespaces.json"; fi
     '';

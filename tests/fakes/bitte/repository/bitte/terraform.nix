@@ -60,6 +60,15 @@ let
     }) groupVpcs;
   };
 
+  # The options do not wait for the accepter.
+  forEachPeering = lib.mapAttrs (region: _: {
+    vpc_peering_connection_id = ref "aws_vpc_peering_connection.${region}.id";
+  }) groupVpcs;
+  peeringOptions = lib.optionalAttrs settings.peeringOptions {
+    resource.aws_vpc_peering_connection_accepter = forEachPeering;
+    resource.aws_vpc_peering_connection_options = forEachPeering;
+  };
+
   # The object that `bitte` reads. `instance` says where terraform has the attributes of a machine.
   outputOf = instance: asgs: {
     cluster.value = {
@@ -155,14 +164,15 @@ let
     command = if generation == "B" then server.uid else cluster.s3Cache;
   };
 
-  consul = {
-    resource.consul_intention.web_api = {
+  # One of bitte's samples, and the cluster's own.
+  intentions = [{ sourceName = "node"; destinationName = "postgres"; }] ++ config.services.consul.intentions or [ ];
+  consul.resource.consul_intention = lib.listToAttrs (lib.forEach intentions (its:
+    lib.nameValuePair "${its.sourceName}_${its.destinationName}" {
       provider = "aws";
-      source_name = "web";
-      destination_name = "api";
+      source_name = its.sourceName;
+      destination_name = its.destinationName;
       action = "allow";
-    };
-  };
+    }));
 
   clients = {
     data.aws_vpc = lib.mapAttrs (_: vpc: findBy "Name" vpc.name) groupVpcs;
@@ -230,7 +240,8 @@ let
     secrets-hydrate = { };
     app-hydrate = { };
   } else {
-    inherit network core consul clients iam;
+    inherit core consul clients iam;
+    network = lib.recursiveUpdate network peeringOptions;
   };
 
   copy = output: ''
