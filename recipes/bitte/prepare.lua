@@ -73,7 +73,7 @@ local owner = p.image_profile and aws.account { profile = p.image_profile, regio
 log('warning: this recipe has never run on real AWS. Its KMS key, bucket, hosted zone and images cost money. See '
   .. '"Status" in the README of recipes/bitte')
 
--- Check the availability zones, quotas and images before anything is created.
+-- Check the availability zones, quotas, images and parent zone before anything is created.
 local USABLE = {
   { Name = 'state', Values = { 'available' } }, { Name = 'zone-type', Values = { 'availability-zone' } },
 }
@@ -95,6 +95,9 @@ end)
 
 quotas.check(account, tonumber(p.core_nodes))
 local located = images.locate(account, owner, p)
+if parent and delegation.check_parent then -- a project's older copy of the library lacks this function
+  step('check the parent zone', function() delegation.check_parent(parent, domain) end)
+end
 
 -- IAM users and their access keys
 local arns, people = admins.make(account, p), {}
@@ -102,14 +105,14 @@ for index, admin in ipairs(p.admins) do
   people[index] = arns[admin]
 end
 
--- KMS key, S3 bucket, and the Route 53 hosted zone with its NS record
+-- S3 bucket, KMS key, and the Route 53 hosted zone with its NS record. The bucket is free, and its name may be taken.
+local bucket = step('make the bucket', function()
+  return account:bucket(p.bucket or ('%s-%s'):format(p.cluster, account.id))
+end)
 local key = step('make the key', { retry = { attempts = 12, max = '15s' } }, function() -- IAM shows new users late
   return account:key('alias/bitte-' .. p.cluster, {
     description = 'bitte ' .. p.cluster, policy = key_policy.of(account, people, p.role),
   })
-end)
-local bucket = step('make the bucket', function()
-  return account:bucket(p.bucket or ('%s-%s'):format(p.cluster, account.id))
 end)
 local zone = step('make the zone', function()
   return account:zone(domain)
@@ -120,6 +123,10 @@ delegation.write(parent, domain, zone)
 local got, others = images.get(account, owner, p, located, bucket.name)
 
 output(step('remember it for bootstrap', function()
+  local previous = state.get('bitte/' .. p.cluster) or {}
+  if not others and previous.client_image == got.client then -- omitting the regions does not forget their images
+    others = previous.client_images
+  end
   return state.put('bitte/' .. p.cluster, {
     account = account.id, region = p.region, domain = domain, kms = key.arn, bucket = bucket.name, admins = p.admins,
     core_image = got.core, client_image = got.client, client_images = others,

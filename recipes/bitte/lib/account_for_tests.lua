@@ -34,7 +34,11 @@ function M.accounts(ids, images)
       return { AvailabilityZones = zones }
     end,
     ['iam get-group'] = function(_, input)
-      return world.groups[input.GroupName] and { Group = input }
+      local users = {}
+      for user in pairs(world.members) do
+        users[#users + 1] = { UserName = user }
+      end
+      return world.groups[input.GroupName] and { Group = input, Users = users }
     end,
     ['iam create-group'] = function(_, input)
       world.groups[input.GroupName] = true

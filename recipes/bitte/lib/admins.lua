@@ -60,13 +60,31 @@ local function file_of(p, user)
   return ('%s/%s/%s.credentials'):format(p.keys, p.cluster, user)
 end
 
+--- Warns about members of the group who are not among the admins. They may belong to another cluster, so they stay.
+local function report_other_members(members, p)
+  local is_admin = {}
+  for _, user in ipairs(p.admins) do
+    is_admin[user] = true
+  end
+  for _, member in ipairs(members) do
+    if not is_admin[member.UserName] then
+      log(('warning: %s is not in the admins parameter, but keeps AdministratorAccess. To revoke it, run: aws iam '
+        .. 'remove-user-from-group --profile %s --group-name %s --user-name %s')
+        :format(member.UserName, p.profile, p.group, member.UserName))
+    end
+  end
+end
+
 --- Ensures that the admins exist as IAM users, with AdministratorAccess and an access key.
 --- @param account aws.Account
---- @param p table parameters cluster, admins, group, keys
+--- @param p table parameters cluster, admins, group, keys, profile
 --- @return table<string, string> their ARNs by name
 function admins.make(account, p)
   step('make the group of admins', PATIENTLY, function()
-    if not find(account, 'get-group', { GroupName = p.group }) then
+    local existing = find(account, 'get-group', { GroupName = p.group })
+    if existing then
+      report_other_members(existing.Users or {}, p)
+    else
       make(account, 'create-group', { GroupName = p.group })
     end
     local policies = look(account, 'list-attached-group-policies', { GroupName = p.group }).AttachedPolicies

@@ -117,6 +117,13 @@ local function write_by_hand(domain, servers)
   end)
 end
 
+--- Fails if the account has no parent zone for the domain. Call it in a step.
+--- @param parent aws.Account
+--- @param domain string
+function delegation.check_parent(parent, domain)
+  zone_above(parent, domain)
+end
+
 --- Makes sure that the zone above names the servers of the cluster's zone.
 --- @param parent aws.Account? who has that zone; a person writes the record if absent
 --- @param domain string
