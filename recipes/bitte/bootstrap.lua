@@ -10,8 +10,11 @@ local certificates = require 'certificates'
 local clients = require 'clients'
 local clusters = require 'clusters'
 local compatibility = require 'compatibility'
+local consul_acl = require 'consul_acl'
 local encrypted = require 'encrypted'
+local first_start = require 'first_start'
 local git = require 'git'
+local intentions = require 'intentions'
 local machines = require 'machines'
 local parameters = require 'parameters'
 local proof = require 'proof'
@@ -127,6 +130,8 @@ if is_new_repository then
 else
   flake = step('see which bitte the repository has', function() return repository.inspect(repo) end)
 end
+local is_generation_c = repository.generation(flake) == 'C'
+wanted.consul_acl = is_generation_c and consul_acl.SETTING or nil
 
 -- 3. Choose the backend for terraform's state, and create the Terraform Cloud organisation if it is used.
 local backend = workspaces.choose_backend(repo, p, flake.backend)
@@ -179,14 +184,22 @@ step('commit the repository', function()
   return git.commit(('Make the cluster %s'):format(p.cluster), { folder = p.folder })
 end)
 
--- 7. `bitte terraform network`
+-- 7. Build and upload the systems while no machine costs money. Then `bitte terraform network`.
+if flake.builds_early then
+  each('prebuild', evaluated.machines, function(name) first_start.build(cluster, name) end)
+  step('prebuild and upload the client systems', { timeout = '12h' }, function() clients.cache_systems(cluster) end)
+end
 workspaces.bitte_terraform(cluster, 'network')
 step('remember where terraform keeps its state', function() workspaces.save_backend(cluster) end)
 
 -- 8. `bitte terraform core`
 log('warning: this recipe has never run on real AWS or NixOS. The machines of the next plan cost money, and '
   .. 'keep running if a later step fails. See "Status" in the README of recipes/bitte')
-local core = workspaces.bitte_terraform(cluster, 'core')
+local core = workspaces.bitte_terraform(cluster, 'core', nil, function(planned)
+  if is_generation_c then
+    consul_acl.check_plan(cluster, planned, wanted.core_nodes)
+  end
+end)
 local addresses = {}
 for name, machine in pairs(core.instances) do
   addresses[name] = machine['public-ip'] or machine.public_ip
@@ -198,18 +211,27 @@ local servers = machines.servers(all_machines)
 -- 9. Provision the new machines. Consul's initial tokens expire after an hour, so there is no gate before section 12.
 machines.wait_for_ssh(cluster, all_machines)
 local new_machines = machines.find_new(all_machines)
-local is_generation_c = repository.generation(flake) == 'C'
 if is_generation_c then
   step('let consul and vault start without each other', function()
     services.disable_token_wait(machines.servers(new_machines))
   end)
 end
-machines.bitte_rebuild(cluster, new_machines)
+local first_machines, later_machines = new_machines, {}
+if is_generation_c and flake.builds_early then
+  first_machines, later_machines = first_start.split(new_machines)
+end
+machines.bitte_rebuild(cluster, first_machines)
+if is_generation_c then
+  consul_acl.repair(cluster, servers)
+end
 services.wait(servers)
 if is_generation_c then
   step('have them wait for each other again', function() services.restore_token_wait(servers) end)
 end
 step('keep the root token of vault', function() encrypted.save_root_token(cluster, servers[1]) end)
+if later_machines[1] then
+  group('start the other machines', function() machines.bitte_rebuild(cluster, later_machines) end)
+end
 
 -- 10. `bitte certs --domain DOMAIN`: sign vault's intermediate CA.
 local tunnels = machines.open_tunnels(cluster, servers[1])
@@ -228,10 +250,19 @@ for _, machine in ipairs(all_machines) do
     services.wait(servers)
   end)
 end
+if is_generation_c then
+  step('check the public certificate', function()
+    first_start.check_public_certificate(cluster, tunnels.vault, user)
+  end)
+end
 
--- 12. `bitte terraform consul`
+-- 12. `bitte terraform consul`, if the cluster has its own intentions.
 local consul_token = proof.read_consul_token(cluster)
-if flake.has.consul then
+local applies_consul = flake.has.consul
+if applies_consul and flake.builds_early then
+  applies_consul = step('check the Consul intentions', function() return intentions.are_managed(cluster) end)
+end
+if applies_consul then
   workspaces.bitte_terraform(cluster, 'consul', { CONSUL_HTTP_TOKEN = consul_token })
 end
 

@@ -12,6 +12,7 @@ foreach(name bitte/bootstrap bitte/jobs bitte/prepare coophive/boot coophive/run
   main_cases(${name} "through crashes")
 endforeach()
 main_cases(bitte/first_boot "servers start")
+main_cases(bitte/first_start "before its servers exist")
 main_cases(bitte/repository "password")
 main_cases(coophive/node "a hint to boot again")
 main_cases(coophive/production "through crashes" "where one host is dead")

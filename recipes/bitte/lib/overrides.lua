@@ -102,12 +102,26 @@ local function correct_providers(account, providers)
   end
 end
 
+--- AWS rejects the options of a peering that is not accepted yet, so they must take its ID from the accepter.
+--- @return table? overrides for aws_vpc_peering_connection_options
+local function correct_peering_options(resources)
+  local accepted_ids, corrected = {}, {}
+  for name, accepter in pairs(resources.aws_vpc_peering_connection_accepter or {}) do
+    accepted_ids[accepter.vpc_peering_connection_id] = ('${aws_vpc_peering_connection_accepter.%s.id}'):format(name)
+  end
+  for name, options in pairs(resources.aws_vpc_peering_connection_options or {}) do
+    local id = accepted_ids[options.vpc_peering_connection_id]
+    corrected[name] = id and { vpc_peering_connection_id = id }
+  end
+  return next(corrected) and corrected
+end
+
 --- Sees what AWS wants to be different in a configuration, for the body of a step.
 --- @param account aws.Account
 --- @param configuration table
---- @return table { zones, disks, servers, providers }: the availability zone of each subnet, the root device name for
----   each launch configuration that must become a launch template, and the corrections of servers and providers. Runs
----   of older versions have not recorded the last two, and keep the configuration of their approved plan
+--- @return table { zones, disks, servers, providers, peering }: the availability zone of each subnet, the root device
+---   name for each launch configuration that must become a launch template, and three kinds of corrections. Runs of
+---   older versions may not have recorded those, and keep the configuration of their approved plan
 function overrides.needed(account, configuration)
   local resources, by_region, disks = configuration.resource or {}, {}, {}
   for name, one in pairs(resources.aws_launch_configuration or {}) do
@@ -122,7 +136,7 @@ function overrides.needed(account, configuration)
   end
   return {
     zones = choose_availability_zones(account, resources), disks = disks, servers = inspect_servers(resources),
-    providers = correct_providers(account, configuration.provider),
+    providers = correct_providers(account, configuration.provider), peering = correct_peering_options(resources),
   }
 end
 
@@ -200,7 +214,10 @@ function overrides.of(configuration, backend, needed)
       availability_zone = zone, lifecycle = { { ignore_changes = { 'availability_zone' } } },
     }
   end
-  local over = { aws_instance = next(machines) and machines, aws_subnet = next(subnets) and subnets }
+  local over = {
+    aws_instance = next(machines) and machines, aws_subnet = next(subnets) and subnets,
+    aws_vpc_peering_connection_options = needed.peering,
+  }
   local beside, outputs = {}, nil
   if next(needed.disks) then
     beside = use_templates(resources, needed.disks, over)

@@ -226,6 +226,9 @@ local function declared(text, wanted)
   if wanted.client_has_boot_disk then
     text = with_image_file_systems(text)
   end
+  if wanted.consul_acl and not text:find '\n[^#\n]*consul%.acl%f[%W]' then
+    text = text:gsub('%f[%w]cluster%s*=%s*{', wanted.consul_acl .. '\n\n  %0', 1)
+  end
   return with_root_keys(text, wanted.ssh_keys)
 end
 
@@ -234,7 +237,7 @@ end
 --- @param file string the path of the cluster's own
 --- @param old table<string, string> facts of the skeleton
 --- @param wanted table name, domain, kms, region, profile, s3Bucket, terraformOrganization, adminNames, core_nodes,
----   core_image, client_image, client_images, client_has_boot_disk, public_key, ssh_keys, more
+---   core_image, client_image, client_images, client_has_boot_disk, public_key, ssh_keys, more, consul_acl
 --- @return table<string, string> what has changed, by path
 function skeleton.edited(files, file, old, wanted)
   local changed = {}

@@ -115,11 +115,23 @@ function workspaces.save_backend(c)
   state.put(place_key(c), c.backend.place)
 end
 
---- A machine whose provisioner failed is one that terraform wants to replace. It is kept, and set up by us.
-local function keep(infra, machines)
+--- Untaints the machines whose creation failed halfway, which terraform would replace. Later steps set them up.
+--- @param infra terraform.Workspace
+--- @param machines string[]
+--- @param state_file? string of the local backend, whose path the untaint of terraform 0.13 and earlier ignores
+local function keep(infra, machines, state_file)
   for _, name in ipairs(machines) do
-    local answer = infra:run { 'untaint', '-allow-missing', 'aws_instance.' .. name, idempotent = true, check = false }
-    if answer.code == 0 and answer.stdout:find 'untainted' then
+    local command = { 'untaint', '-allow-missing', idempotent = true, check = false }
+    if state_file then
+      table.insert(command, '-state=' .. state_file)
+    end
+    table.insert(command, 'aws_instance.' .. name)
+    local answer = infra:run(command)
+    if answer.code ~= 0 and not answer.stderr:find 'is not tainted' then
+      command.check = nil -- the module explains the error, such as a locked state
+      answer = infra:run(command)
+    end
+    if answer.stdout:find 'successfully untainted' then
       log(name .. ' was tainted; it has been untainted so that terraform does not replace it')
     end
   end
@@ -141,8 +153,9 @@ end
 --- @param c bitte.Cluster
 --- @param name string workspace
 --- @param more? table additional environment variables for terraform
+--- @param check_plan? fun(planned: table) called outside steps, before the approval
 --- @return table? cluster the terraform output `cluster`
-function workspaces.bitte_terraform(c, name, more)
+function workspaces.bitte_terraform(c, name, more, check_plan)
   local needed = step('configure ' .. name, function()
     repository.stage(c.folder)
     fs.make_directory(link_of(c, name):match '^(.*)/')
@@ -158,13 +171,17 @@ function workspaces.bitte_terraform(c, name, more)
     infrastructure = name, cwd = c.folder, create = true, backend = c.backend.options(name), env = c.env(more),
     workspace = c.backend.kind == 'remote' and name or nil,
   }
+  local state_file = (c.backend.options(name) or {}).path
   local planned = step('plan ' .. name, { timeout = '30m' }, function()
-    keep(infra, place(c, name, needed))
+    keep(infra, place(c, name, needed), state_file)
     return plan(infra, name)
   end)
+  if check_plan then
+    check_plan(planned)
+  end
   local approved = infra:approve(planned)
   return step('apply ' .. name, { timeout = '2h' }, function()
-    place(c, name, needed)
+    keep(infra, place(c, name, needed), state_file)
     infra:apply(approved)
     return infra:output().cluster
   end)

@@ -1,4 +1,4 @@
-// recipes/bitte/bootstrap for real: terraform 0.12 and OpenTofu, nix, git, ssh, sops with a key of KMS, cfssl, vault and
+// recipes/bitte/bootstrap for real: terraform 0.12, 0.13 and OpenTofu, nix, git, ssh, sops with a key of KMS, cfssl, vault and
 // consul.
 // AWS, the machines and the place of terraform's state are stand-ins. In a network of its own (tests/real/parts.sh says
 // how), as root. RUNBOOK_KILLS=12 kills it so often, RUNBOOK_SEED=7 always at the same places.
@@ -14,7 +14,7 @@ import { start } from '../../support/processes.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { answers, asked, behindHttp, cluster, google, isWhole, makeSite, parameters, startServers, things, verify } from './cluster.mjs';
+import { answers, asked, behindHttp, cluster, configure, google, isWhole, makeSite, parameters, startServers, things, verify } from './cluster.mjs';
 
 const kills = killCount(12);
 
@@ -83,6 +83,7 @@ async function killedOften(site, run) {
 
 test('a cluster of generation B is made with Terraform Cloud, however often it is killed', async (t) => {
   const site = await makeSite(t, { generation: 'B' }, 'terraform-0.12');
+  configure(site, 'services.consul.intentions = [{ sourceName = "web"; destinationName = "api"; }];');
   await findTerraformCloud(t, site);
   const first = bootstrap(site, inCloud);
   const serving = startServers(t, site);
@@ -91,6 +92,7 @@ test('a cluster of generation B is made with Terraform Cloud, however often it i
   await ends(run);
   isWhole(site);
   assert.equal(things(site, 'aws_launch_configuration').length, 1);
+  assert.equal(things(site, 'consul_intention').length, 2);
 
   // What vault issues from now on is trusted by whoever trusts the cluster.
   await servers.vault('POST', 'pki/roles/server', { allow_any_name: true, key_type: 'ec', key_bits: 256 });
@@ -113,9 +115,9 @@ async function addRegion(site, region) {
   return (await site.must(`${register} --query ImageId --output text`)).trim();
 }
 
-test('a cluster of generation C is made by OpenTofu in a new account, with the login of its pages', async (t) => {
-  const site = await makeSite(t, { generation: 'C' }, 'tofu');
-  assert.match(await site.must('terraform version'), /^OpenTofu v/);
+test('a cluster of generation C is made by Terraform 0.13 in a new account, with the login of its pages', async (t) => {
+  const site = await makeSite(t, { generation: 'C', peering_options: 'yes' });
+  assert.match(await site.must('terraform version'), /^Terraform v0\.13\.7/);
   const elsewhere = await addRegion(site, 'us-east-2');
   const message = 'The Launch Configuration creation operation is not available in your account.';
   const request = 'autoscaling CreateLaunchConfiguration';
@@ -137,8 +139,10 @@ test('a cluster of generation C is made by OpenTofu in a new account, with the l
   await ends(run);
   isWhole(site);
   assert.deepEqual(things(site, 'aws_instance').filter((server) => server.user_data), []);
+  assert.deepEqual(things(site, 'consul_intention'), []);
+  assert.match(run.output, /warning: Vault has no public certificate/); // the fake routing machine requests none
   const cached = await site.must('grep -h "^Sig:" $(grep -l "^StorePath:.*nixos-system-client" *.narinfo)', join(site.cloud, 'buckets/infra-bucket'));
-  assert.match(cached, /^(Sig: infra-production-0:\S+\n){2}$/);
+  assert.match(cached, /^(Sig: infra-production-0:\S+\n){4}$/); // two groups, before and after the certificates
   const templates = things(site, 'aws_launch_template');
   assert.deepEqual(templates.map((one) => one.image_id).sort(), [elsewhere, site.images.client_image].sort());
   assert.match(Buffer.from(templates[0].user_data, 'base64').toString(), /environment\.etc\.ready\.text = "true";/);

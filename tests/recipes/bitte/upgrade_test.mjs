@@ -9,11 +9,10 @@ import { Site } from '../../fakes/bitte/site.mjs';
 import { Started } from '../../fakes/started.mjs';
 import { top } from '../../support/paths.mjs';
 import { environment } from '../../support/processes.mjs';
-import { isBeforeV03 } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Account } from './account.mjs';
-import { answers, asked, behindHttp, cluster, isWhole, makeSite, parameters, startServers, things } from './cluster.mjs';
+import { answers, asked, behindHttp, cluster, configure, isWhole, makeSite, parameters, startServers, things } from './cluster.mjs';
 
 const opened = (events) => events.filter((event) => event.type === 'gate.opened');
 const where = (site) => ({ cwd: site.folder, env: site.env });
@@ -27,6 +26,7 @@ function assertAskedOnce(events) {
 /// Calls `run` with a new site and the arguments of bootstrap, and checks the cluster. Returns the site and the events.
 async function bootstrapped(t, run) {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
+  configure(site, 'services.consul.acl = { enabled = true; defaultPolicy = "deny"; };'); // released versions lack this
   const running = run(site, ['bitte/bootstrap', ...parameters(site, behindHttp(site)), ...answers]);
   const [events] = await Promise.all([running.finally(() => (site.isOver = true)), startServers(t, site)]);
   isWhole(site);
@@ -67,10 +67,39 @@ test('bootstrap and troubleshoot resume after an upgrade', async (t) => {
         installation.resumesAfterUpgrade(args, { killAt, resumeArgs: answers, ...where(site) }),
       );
       assertAskedOnce(events);
-      const isShared = (path) => !isBeforeV03() || path !== 'cache the client systems'; // older versions lack this step
-      assert.deepEqual(stepPaths(events).filter(isShared), stepPaths(whole).filter(isShared));
+      // The current version adds steps. It also chooses the order if the kill preceded the inspection of the skeleton.
+      const paths = stepPaths(events).map((path) => path.replace('start the other machines/', ''));
+      const isSkipped = (path) => paths.includes('check the Consul intentions') && /^\w+ consul$/.test(path);
+      assert.deepEqual(stepPaths(whole).filter((path) => !paths.includes(path) && !isSkipped(path)), []);
     });
   }
+});
+
+test('a tainted server and disabled ACLs of the released version are repaired, and a second run keeps all keys', async (t) => {
+  const installation = new Installation(t);
+  const site = await makeSite(t, { generation: 'C' });
+  const run = ['run', 'bitte/bootstrap', ...parameters(site, { backend: 'local' }), ...answers];
+  const resume = ['resume', '@last', ...answers];
+  const fails = async (args, pattern) => {
+    const { exit, stderr } = await installation.runbook(args, where(site));
+    assert.notEqual(exit, 0);
+    assert.match(stderr, pattern);
+    return stderr;
+  };
+  site.tell({ taints: { monitoring: 'RequestLimitExceeded' }, machines: { all: { awaits_nomad_token: true } } });
+  await fails(run, /RequestLimitExceeded/);
+  const keys = () => site.must('sha256sum encrypted/{ca,consul-core,nomad,nix-cache}.json secrets/{*-key.pem,ssh-*,nix-*}', site.ours);
+  const before = await keys();
+
+  installation.installCurrent();
+  const report = await fails(resume, /does not enable Consul's ACLs/);
+  configure(site, report.match(/services\.consul\.acl = .*};/)[0], '../ours/clusters/infra/production/default.nix');
+  await startServers(t, site);
+  await installation.succeeds(resume, where(site));
+  const chain = site.read('../ours/encrypted/cert.json');
+  await installation.succeeds(run, where(site));
+  isWhole(site);
+  assert.deepEqual([await keys(), site.read('../ours/encrypted/cert.json')], [before, chain]);
 });
 
 test('the gate of the repository keeps its question and its approval after an upgrade', async (t) => {
