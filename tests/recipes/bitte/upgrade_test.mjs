@@ -16,6 +16,8 @@ import { answers, asked, behindHttp, cluster, configure, isWhole, makeSite, para
 
 const opened = (events) => events.filter((event) => event.type === 'gate.opened');
 const where = (site) => ({ cwd: site.folder, env: site.env });
+const keysOf = (site) =>
+  site.must('sha256sum encrypted/{ca,consul-core,nomad,nix-cache}.json secrets/{*-key.pem,ssh-*,nix-*}', site.ours);
 
 /// The resumes pass --approve, which would hide a question that is asked again.
 function assertAskedOnce(events) {
@@ -75,6 +77,18 @@ test('bootstrap and troubleshoot resume after an upgrade', async (t) => {
   }
 });
 
+test('a second run keeps the keys and resources of a cluster that the released version built', async (t) => {
+  const installation = new Installation(t);
+  await bootstrapped(t, async (site, args) => {
+    const state = async () => [await keysOf(site), site.history(/^made/)];
+    await installation.succeeds(['run', ...args], where(site));
+    const before = await state();
+    installation.installCurrent();
+    await installation.succeeds(['run', ...args], where(site));
+    assert.deepEqual(await state(), before);
+  });
+});
+
 test('a tainted server and disabled ACLs of the released version are repaired, and a second run keeps all keys', async (t) => {
   const installation = new Installation(t);
   const site = await makeSite(t, { generation: 'C' });
@@ -88,8 +102,7 @@ test('a tainted server and disabled ACLs of the released version are repaired, a
   };
   site.tell({ taints: { monitoring: 'RequestLimitExceeded' }, machines: { all: { awaits_nomad_token: true } } });
   await fails(run, /RequestLimitExceeded/);
-  const keys = () => site.must('sha256sum encrypted/{ca,consul-core,nomad,nix-cache}.json secrets/{*-key.pem,ssh-*,nix-*}', site.ours);
-  const before = await keys();
+  const before = await keysOf(site);
 
   installation.installCurrent();
   const report = await fails(resume, /does not enable Consul's ACLs/);
@@ -99,7 +112,7 @@ test('a tainted server and disabled ACLs of the released version are repaired, a
   const chain = site.read('../ours/encrypted/cert.json');
   await installation.succeeds(run, where(site));
   isWhole(site);
-  assert.deepEqual([await keys(), site.read('../ours/encrypted/cert.json')], [before, chain]);
+  assert.deepEqual([await keysOf(site), site.read('../ours/encrypted/cert.json')], [before, chain]);
 });
 
 test('the gate of the repository keeps its question and its approval after an upgrade', async (t) => {
