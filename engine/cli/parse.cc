@@ -13,6 +13,7 @@
 #include "engine/base/error.h"
 #include "engine/base/suggestion.h"
 #include "engine/cli/shared/command_help.h"
+#include "engine/lua/syntax_hints.h"
 
 namespace runbook {
 
@@ -123,6 +124,18 @@ void refuse_extra(const Command& command, const std::vector<std::string>& extra)
   }
 }
 
+/// In `runbook run backup.sh --all`, the mistake is the script and not its arguments.
+void explain_script_arguments(const std::deque<Slot>& slots, Error& error) {
+  for (const Slot& slot : slots) {
+    if (slot.parameter->long_name() != "recipe" || slot.values.empty()) {
+      continue;
+    }
+    if (std::string hint = lua::conversion_hint(slot.values.front()); !hint.empty()) {
+      error.hint = std::move(hint);
+    }
+  }
+}
+
 void check_choice(const Command& command, const CommandParameter& parameter,
                   const std::string& value) {
   const std::vector<std::string_view> words = parameter.choice_words();
@@ -169,7 +182,12 @@ Parsed parse(const Command& command, const std::vector<std::string>& arguments) 
     throw Error(Code::usage, fmt::format("{}: {}", command.name, error.what()),
                 fmt::format("runbook {} --help", command.name));
   }
-  refuse_extra(command, app.remaining());
+  try {
+    refuse_extra(command, app.remaining());
+  } catch (Error& error) {
+    explain_script_arguments(slots, error);
+    throw;
+  }
   for (Slot& slot : slots) {
     std::string name(slot.parameter->long_name());
     name.erase(0, slot.parameter->is_option() ? 2 : 0);

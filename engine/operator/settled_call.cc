@@ -18,16 +18,17 @@ namespace {
 /// A later attempt may have stopped before it reached the command.
 const CallState* markable_failure(const RunState& state, const StepState& step) {
   const CallState* failed = failed_command(state, step);
-  return failed != nullptr ? failed : partly_done_call(state, step);
+  failed = failed != nullptr ? failed : partly_done_call(state, step);
+  return failed != nullptr && failed->resource.empty() ? failed : nullptr;
 }
 
-const CallState* call_meant(const RunState& state, const StepState& step) {
+const CallState* call_meant(const RunState& state, const StepState& step, bool is_done) {
   const std::vector<const CallState*> open = state.open_calls_of(step.path);
   if (!open.empty()) {
     return open.front();
   }
   const CallState* failed = markable_failure(state, step);
-  if (failed != nullptr && failed->resource.empty() && !step.marked && !has_result(step.state)) {
+  if (failed != nullptr && (step.marked ? is_done : !has_result(step.state))) {
     return failed;
   }
   const std::vector<const CallState*> calls = state.calls_of(step);
@@ -68,7 +69,7 @@ std::string sentence_of(const CallState& call, const CallVerdict& word) {
 
 SettledCall settle_call(const RunState& state, const std::string& run, const StepState& step,
                         CallVerdict word) {
-  const CallState* call = call_meant(state, step);
+  const CallState* call = call_meant(state, step, word.done);
   if (step.state == State::ok && !step.marked) {
     refuse_settling(step, call != nullptr && word.done
                               ? "you can still set the step's result: " +
@@ -111,10 +112,11 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
 
 std::string left_out_by_hand(const RunState& state, const std::string& run, const StepState& step) {
   const std::vector<const CallState*> open = state.open_calls_of(step.path);
-  if (open.empty()) {
+  const CallState* last = open.empty() ? markable_failure(state, step) : open.front();
+  if (last == nullptr) {
     return {};
   }
-  return fmt::format("\n{} To run the rest of the step instead: {}", left_out_text(*open.front()),
+  return fmt::format("\n{} To run the rest of the step instead: {}", left_out_text(*last),
                      command_text("mark", {run, step.path, "call-done"}, "--reason '...'"));
 }
 

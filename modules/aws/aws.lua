@@ -1,5 +1,5 @@
 --- Manages AWS resources through the installed AWS CLI.
---- Program: aws --version (apt-get install awscli)
+--- Program: aws --version (apt-get install awscli; https://aws.amazon.com/cli/)
 --- Check login: aws sts get-caller-identity --profile={profile} (aws configure list-profiles; aws sso login)
 --- @class aws
 local M, handles = ...

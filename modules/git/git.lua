@@ -1,5 +1,5 @@
 --- Clones, commits and pushes with the installed git. Never prompts for input.
---- Program: git --version (apt-get install git)
+--- Program: git --version (apt-get install git, or dnf install git)
 --- Check remote: git ls-remote -- {remote} HEAD (git ls-remote {remote})
 --- @class git
 local M, handles = ...

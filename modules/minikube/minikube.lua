@@ -8,8 +8,8 @@ local joined = handles.joined
 
 -- As handles.explained takes them. What is not here is told in minikube's own sentence.
 local MEANINGS = {
-  { 'due to provider_docker_not_found', 'docker is not installed', 'run: apt-get install docker.io; or select another '
-    .. 'driver with driver = "…"' },
+  { 'due to provider_docker_not_found', 'docker is not installed', 'run: apt-get install docker.io (for other systems, '
+    .. 'see https://docs.docker.com/engine/install/); or select another driver with driver = "…"' },
   { 'newgrp', 'this user has no permission to use docker',
     'run: sudo usermod -aG docker $USER; log in again, then runbook resume' },
   { 'due to provider_docker_', 'docker is not responding', 'to start docker, run: systemctl start docker; to check it, '

@@ -94,6 +94,11 @@ std::string hint_for_status(const Ended& ended) {
     return "a pipe was closed early (SIGPIPE), which process.sh treats as a failure. Make the next "
            "program in the pipeline read all of its input, or add || true after the pipeline";
   }
+  if (ended.script != nullptr && ended.lines != nullptr && !ended.lines->empty() &&
+      ended.lines->back().ends_with("unbound variable")) {
+    return "process.sh runs scripts with set -u. Pass the variable in the env option, or write "
+           "${NAME:-} if it may be unset";
+  }
   if (ended.was_silent()) {
     return ended.script != nullptr ? "add set -x to the script to log each command before it runs"
                                    : "look up the exit status in the program's documentation";

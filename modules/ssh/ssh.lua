@@ -1,5 +1,5 @@
 --- Runs commands and copies files on remote hosts over SSH.
---- Program: ssh -V (apt-get install openssh-client)
+--- Program: ssh -V (apt-get install openssh-client, or dnf install openssh-clients)
 --- Check login: ssh -T -o BatchMode=yes -o RemoteCommand=none -- {host} uname -n (ssh -v {host})
 --- @class ssh
 local M, handles = ...

@@ -1,7 +1,7 @@
 -- Units of systemd, here or on a host: shell scripts that both run alike.
 
 --- Manages systemd units on the local machine or over SSH.
---- Program: systemctl --version (apt-get install systemd)
+--- Program: systemctl --version (apt-get install systemd, or dnf install systemd)
 --- Check manager: systemctl show --property=Version (boot this machine with systemd, or set the host option)
 --- @class systemd
 local M, handles = ...

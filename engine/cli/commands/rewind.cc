@@ -91,7 +91,7 @@ std::string plan_text(const RunState& state, const std::string& to,
     text += "These files will be overwritten, so copy any backup first: " + files + "\n";
   }
   if (calls.empty()) {
-    return text + "No non-idempotent calls will be repeated.\n";
+    return text + "No finished non-idempotent calls will be repeated.\n";
   }
   return text + repeated_calls(state, calls);
 }

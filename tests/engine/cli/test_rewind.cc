@@ -79,7 +79,7 @@ TEST_CASE("rewind says when nothing happens twice", "[rewind]") {
   Folder folder;
   finished_run(folder, paid());
   const Ran ran = run_runbook({"rewind", "7f3a", "--to", "announce", "--yes"}, folder.path());
-  CHECK_THAT(ran.err, ContainsSubstring("No non-idempotent calls will be repeated."));
+  CHECK_THAT(ran.err, ContainsSubstring("No finished non-idempotent calls will be repeated."));
   CHECK(states(folder) == States{"ok", "ok", "ok", "pending"});
 }
 

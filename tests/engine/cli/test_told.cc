@@ -90,7 +90,7 @@ TEST_CASE("a command that is skipped while its file exists is not said to happen
   CHECK(run_runbook({"resume"}, folder.path()).exit == 1);
   std::filesystem::remove(folder.path() / "made");
   CHECK_THAT(run_runbook({"rewind", "@last", "--to", "check", "--yes"}, folder.path()).err,
-             ContainsSubstring("No non-idempotent calls"));
+             ContainsSubstring("No finished non-idempotent calls"));
 }
 
 TEST_CASE("whatever repeats a step says first which of its effects happen again", "[cli]") {
