@@ -31,6 +31,7 @@
 namespace runbook {
 
 class CallAnswers;
+class DeploymentLog;
 class HttpClient;
 class SecretVault;
 class Services;
@@ -204,6 +205,9 @@ class Call {
   /// a secret is in it.
   virtual void state_put(std::string key, Json value) = 0;
 
+  /// Returns where the call reports its deployments. Null in a dry run and outside a run.
+  virtual DeploymentLog* deployments() { return nullptr; }
+
  protected:
   std::vector<Json> intents_;
 
@@ -295,6 +299,8 @@ struct Function {
   bool uses_only_names = false;
   /// It starts a service, which is named by its option `name` or else `object`.
   bool starts_service = false;
+  /// Returns the present content of a deployment that it has reported to Call::deployments().
+  Task<std::string> (*read_back)(Call& call) = nullptr;
 };
 
 inline Effect declared_effect(const Function& function, const Json& options) {

@@ -15,6 +15,7 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/lua/globals/targets.h"
+#include "engine/runner/reverted_deployments.h"
 #include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
 #include "engine/step/replay/finished_work.h"
@@ -48,6 +49,7 @@ Task<void> check_finished_work(PreparedRun& run) {
     co_return;
   }
   std::vector<OutdatedWork> findings;
+  co_await find_reverted_deployments(run.parts, findings);
   resolve_outdated_work(session, std::move(findings));
 }
 

@@ -7,6 +7,6 @@ runbook_library(runbook_step HOT
     dry_run.cc preview.cc loops/batches.cc loops/item_failures.cc loops/item_limit.cc replay/changed_field.cc replay/conflict_details.cc replay/replay_conflicts.cc
     replay/stored_trace.cc replay/watched_targets.cc replay/applied_plan.cc replay/deployments.cc replay/temporary_path.cc replay/trace_history.cc replay/rules/earlier_calls.cc
     replay/rules/file_stamps.cc replay/rules/rules.cc replay/rules/targets.cc replay/rules/trace.cc replay/rules/trace_file.cc replay/rules/values.cc masked_diff.cc
-    probes.cc replay/command_consent.cc replay/finished_work.cc
+    probes.cc replay/command_consent.cc replay/finished_work.cc replay/recorded_deployments.cc
   LINK runbook_journal
   PRIVATE dependency_dtl)

@@ -8,6 +8,7 @@
 #include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/deployed_release.h"
 #include "modules/helm/finished_hooks.h"
 #include "modules/helm/first_install.h"
 #include "modules/helm/record.h"
@@ -93,6 +94,10 @@ Task<Change> change_now(Call& call) {
   change.outcome = settle(call, history, intent, change.record);
   if (change.outcome.kind == Outcome::Kind::done && change.is_newest) {
     change.unready = co_await unready_of(call);
+  } else if (change.outcome.kind == Outcome::Kind::done) {
+    call.warn("superseded_release",
+              fmt::format("another operation has created revision {} of {} after this call's",
+                          history.back().revision, call.text("release")));
   }
   co_return change;
 }
@@ -166,6 +171,7 @@ Task<Json> conclude(Call& call, std::optional<Error> error) {
       late.effect = EffectDone::done;  // it is deployed: a retry would run its hooks once more
       throw;
     }
+    co_await finish_release_change(call, change.record);
     co_return std::move(outcome.value);
   }
   if (!error) {
@@ -310,6 +316,9 @@ Task<Outcome> probe_change(Call& call) {
     co_return rest;
   }
   if (change.unready.empty()) {
+    if (change.outcome.kind == Outcome::Kind::done) {
+      co_await finish_release_change(call, change.record);
+    }
     co_return std::move(change.outcome);
   }
   const Error ended =

@@ -9,6 +9,7 @@
 #include "modules/declaration.h"
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/deployed_release.h"
 #include "modules/helm/deployment_ids.h"
 #include "modules/helm/describe.h"
 #include "modules/helm/record.h"
@@ -111,6 +112,7 @@ Task<Intent> prepare_rollback(Call& call) {
   if (target == 0) {
     target = co_await target_of(call, std::move(history));
   }
+  co_await withdraw_release(call);
   intent["result"] = {{"from", before}, {"to", target}};
   intent["rolls_back"] = rolled_back_ids(call.options(), intent.at("result"));
   intent["text"] = fmt::format("helm rollback of {} from revision {} to {}", call.text("release"),

@@ -10,6 +10,7 @@
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/deployed_release.h"
 #include "modules/helm/describe.h"
 #include "modules/helm/leftovers.h"
 #include "modules/helm/preview.h"
@@ -50,6 +51,7 @@ Task<Intent> prepare_uninstall(Call& call) {
   if (newest.is_pending() && !is_left_by_run(call, history)) {
     throw pending_error(call, Code::helm_pending, newest).with_transient();
   }
+  co_await withdraw_release(call);
   const bool is_gone =
       history.empty() || (newest.status == "uninstalled" && call.flag("keep_history"));
   Json intent{{"text", fmt::format("helm uninstall of {} in namespace {}", call.text("release"),

@@ -12,6 +12,7 @@
 #include "modules/helm/connection.h"
 #include "modules/helm/crd_changes.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/deployed_release.h"
 #include "modules/helm/deployment_ids.h"
 #include "modules/helm/describe.h"
 #include "modules/helm/finished_hooks.h"
@@ -24,6 +25,19 @@ namespace runbook::helm {
 
 namespace {
 
+/// Examines the revision that the upgrade replaces.
+Task<void> note_deployed_revision(Call& call, std::vector<Revision> history) {
+  if (call.deployments() == nullptr) {
+    co_return;
+  }
+  const auto deployed = std::ranges::find(history, "deployed", &Revision::status);
+  Json record;
+  if (deployed != history.end()) {
+    record = co_await record_of(call, *deployed);
+  }
+  co_await begin_release_change(call, std::move(record));
+}
+
 Task<Intent> prepare_upgrade(Call& call) {
   co_await call.remember(Memory::run, attempted_upgrade_key(call), true);
   upgrade_command(call, {});  // refuses what is wrong with the options
@@ -35,6 +49,7 @@ Task<Intent> prepare_upgrade(Call& call) {
   Json intent = begin_change(call, history, kUpgradeLabel);
   skip_finished_hooks(call, history, intent);
   intent = co_await retry_as_install(call, history, std::move(intent));
+  co_await note_deployed_revision(call, history);
   const bool is_first = std::ranges::none_of(history, [](const Revision& release) {
     return release.status == "deployed" || release.status == "superseded";
   });
@@ -156,7 +171,8 @@ Function upgrade_function() {
           .evidence = Evidence::remote,
           .describe = describe_upgrade,
           .preview = kubectl::if_permitted<preview_upgrade>,
-          .replay = {.deploys = deployed_ids}};
+          .replay = {.deploys = deployed_ids},
+          .read_back = read_back_release};
 }
 
 }  // namespace runbook::helm

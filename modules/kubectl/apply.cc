@@ -6,6 +6,7 @@
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
 #include "modules/kubectl/attempted_changes.h"
+#include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
@@ -14,6 +15,7 @@
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/recreated_jobs.h"
+#include "modules/kubectl/revisions.h"
 #include "modules/kubectl/secret_update.h"
 #include "modules/kubectl/workload.h"
 
@@ -73,6 +75,12 @@ Task<void> note_apply(Call& call, tool::Command command, tool::Output ran) {
   }
 }
 
+bool has_changed_workload(const Json& outcomes) {
+  return std::any_of(outcomes.begin(), outcomes.end(), [](const Json& outcome) {
+    return has_rollouts(text_at(outcome, "/kind")) && outcome.at("outcome") != "unchanged";
+  });
+}
+
 Task<Json> apply(Call& call) {
   tool::Command command;
   std::optional<Error> unreadable;
@@ -86,10 +94,16 @@ Task<Json> apply(Call& call) {
     throw *unreadable;
   }
   command.accepted = {0, 1};
+  WorkloadChanges workloads(call);
   if (!call.flag("dry_run")) {
     co_await begin_creating_jobs(call);
+    if (may_have_workloads(call, command)) {
+      co_await workloads.begin(command);
+    }
   }
   const tool::Output ran = co_await run(call, command);
+  const bool may_have_changed = ran.exit != 0 || has_changed_workload(outcomes_of(call, ran.out));
+  co_await workloads.finish(may_have_changed);
   if (!call.flag("dry_run")) {
     co_await note_apply(call, std::move(command), ran);
   } else if (ran.exit != 0) {
@@ -170,6 +184,7 @@ Task<std::vector<tool::Command>> guarded_delete_commands(Call& call) {
   tool::Command whole = co_await delete_command(call);
   const std::optional<std::vector<Json>> jobs = co_await guard_created_jobs(call, whole);
   if (!jobs) {
+    co_await withdraw_selection(call, whole);
     commands.push_back(std::move(whole));
     co_return commands;
   }
@@ -246,7 +261,8 @@ Function apply_function() {
           .run = apply,
           .describe = describe_apply,
           .preview = if_permitted<preview_apply>,
-          .replay = {.previews_repeat = true, .deploys = deployed_ids}};
+          .replay = {.previews_repeat = true, .deploys = deployed_ids},
+          .read_back = read_back_workload};
 }
 
 Function delete_function() {

@@ -11,10 +11,6 @@ namespace {
 
 constexpr const char* kAnyWorkloadChanged = "kubectl changed any workload";
 
-bool has_rollouts(const std::string& kind) {
-  return kind == "deployment.apps" || kind == "statefulset.apps" || kind == "daemonset.apps";
-}
-
 /// Its value is true after a change, and otherwise the fingerprint of the unchanged pod template.
 std::string workload_key(const Call& call, const Json& identity) {
   return memory_key(call, text_at(identity, "/kind"), text_at(identity, "/name"));

@@ -100,6 +100,20 @@ void check_input(const Call& call, const std::string& input) {
   reject_masks(objects, "objects", kMaskHint);
 }
 
+bool mentions_workload(const std::string& text) {
+  constexpr std::array<const char*, 3> kKinds{"Deployment", "StatefulSet", "DaemonSet"};
+  return std::ranges::any_of(
+      kKinds, [&text](const char* kind) { return text.find(kind) != std::string::npos; });
+}
+
+bool file_mentions_workload(const fs::path& file) {
+  try {
+    return mentions_workload(read_text_file(file));
+  } catch (const Error&) {  // kubectl reports an unreadable file
+    return true;
+  }
+}
+
 std::string list_of(Json objects) {
   for (Json& object : objects) {
     read_file_modes(object);
@@ -158,6 +172,17 @@ Task<void> add_manifests(Call& call, tool::Command& command) {
   if (call.flag("recursive")) {
     command.arguments.emplace_back("--recursive");
   }
+}
+
+bool may_have_workloads(Call& call, const tool::Command& command) {
+  if (!call.has("file") || uses_kustomize(call)) {
+    return call.has("url") || mentions_workload(command.input);
+  }
+  const std::string file = call.text("file");
+  const bool is_expanded_by_kubectl = file.find_first_of("*?[,:") != std::string::npos;
+  return is_expanded_by_kubectl ||
+         std::ranges::any_of(files_at(call.host().root / file, call.flag("recursive")),
+                             file_mentions_workload);
 }
 
 void add_object(const Json& object, tool::Command& command) {

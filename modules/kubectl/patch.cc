@@ -10,6 +10,7 @@
 #include "modules/declaration.h"
 #include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
@@ -150,6 +151,10 @@ Task<Json> patch(Call& call) {
   const Json content = patch_of(call);
   tool::Command command = patch_command(call);
   command.accepted = {0, 1};
+  WorkloadChanges workloads(call);
+  if (dump_json(content).find("template") != std::string::npos) {
+    co_await workloads.begin(command);
+  }
   tool::Output ran;
   if (type_of(call.options()) == "json") {
     ran = co_await run_json_patch(call, command, content);
@@ -160,13 +165,16 @@ Task<Json> patch(Call& call) {
   if (ran.exit != 0) {
     const Error error = error_of(ran);
     if (error.effect == EffectDone::none) {
+      co_await workloads.finish(false);
       co_await note_rejected_change(call, std::move(command));
     }
     throw error;
   }
   Json result = outcome_of(call, ran.out);
   co_await note_accepted_change(call, result);
-  result["changed"] = ran.out.find("(no change)") == std::string::npos;
+  const bool is_changed = ran.out.find("(no change)") == std::string::npos;
+  co_await workloads.finish(is_changed);
+  result["changed"] = is_changed;
   co_return result;
 }
 
@@ -183,6 +191,7 @@ Task<Outcome> probe_patch(Call& call) {
     co_return Outcome::not_done();  // the next attempt says that it is gone
   }
   if (has_manager(object, call.intent().at("manager"))) {
+    finish_workload_change(call, object);
     Json result = identity_of(object);
     result["outcome"] = "patched";
     result["changed"] = true;
@@ -230,7 +239,8 @@ Function patch_function() {
       .evidence = Evidence::remote,
       .describe = describe_patch,
       .preview = if_permitted<preview_patch>,
-      .replay = {.previews_repeat = true, .deploys = deployed_ids}};
+      .replay = {.previews_repeat = true, .deploys = deployed_ids},
+      .read_back = read_back_workload};
 }
 
 }  // namespace runbook::kubectl

@@ -38,6 +38,10 @@ Revision revision_from(const Json& keeper) {
 
 }  // namespace
 
+bool has_rollouts(const std::string& kind) {
+  return kind == "deployment.apps" || kind == "statefulset.apps" || kind == "daemonset.apps";
+}
+
 std::string keeper_of(const Json& object) {
   return text_at(object, "/kind") == "Deployment" ? "replicasets.apps" : "controllerrevisions.apps";
 }

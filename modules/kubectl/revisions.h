@@ -16,6 +16,11 @@ struct Revision {
   std::string print;  ///< of its pods' template
 };
 
+inline constexpr const char* kRestartedAt = "kubectl.kubernetes.io/restartedAt";
+
+/// Returns whether a kind, such as "deployment.apps", is a long-running workload with revisions.
+bool has_rollouts(const std::string& kind);
+
 /// Returns the kind that keeps the revisions of an object: "replicasets.apps" for a deployment,
 /// "controllerrevisions.apps" for others.
 std::string keeper_of(const Json& object);

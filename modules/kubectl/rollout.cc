@@ -6,6 +6,7 @@
 #include "modules/declaration.h"
 #include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/outcome.h"
@@ -16,8 +17,6 @@
 namespace runbook::kubectl {
 
 namespace {
-
-constexpr const char* kRestartedAt = "kubectl.kubernetes.io/restartedAt";
 
 /// null if the cluster does not have it.
 Task<Json> object_now(Call& call) {
@@ -121,6 +120,8 @@ Task<Intent> prepare_undo(Call& call) {
   }
   co_await note_rollback(call, object, before->print);
   const std::int64_t now = all.back().number;
+  std::vector<Json> reverted(1, object);
+  co_await withdraw_objects(call, std::move(reverted));
   Json intent{{"from", now},
               {"to", before->number},
               {"from_print", template_print(at_path(object, "/spec/template"))},

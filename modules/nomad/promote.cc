@@ -7,6 +7,7 @@
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
+#include "modules/nomad/deployed_job.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/preview.h"
 
@@ -84,6 +85,9 @@ Task<Json> begin_promote(Call& call, Agent& agent) {
                        call.text("id"), string_field(deployment, "Status")),
            agent.command("deployment status", string_field(deployment, "ID")));
   }
+  if (flag_in(intent, "sends")) {
+    co_await begin_job_change(call, intent, "canaries");
+  }
   co_return intent;
 }
 
@@ -103,6 +107,7 @@ Task<Json> promote(Call& call) {
   JobVersion version{string_field(intent, "id"), number_in(intent, "of"),
                      number_in(intent, "version")};
   Json result = co_await follow(call, agent, std::move(version));
+  co_await finish_job_change(call, agent, result);
   result["changed"] = flag_in(intent, "sends");
   co_return result;
 }
@@ -143,7 +148,8 @@ Function promote_function() {
           .prepare = prepare_change<begin_promote>,
           .probe = probe_promote,
           .evidence = Evidence::remote,
-          .describe = describe_promote};
+          .describe = describe_promote,
+          .read_back = read_back_job};
 }
 
 }  // namespace runbook::nomad

@@ -4,6 +4,7 @@
 
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
+#include "modules/nomad/deployed_job.h"
 #include "modules/nomad/deployment_ids.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/job_file.h"
@@ -62,6 +63,9 @@ Task<Json> begin_revert(Call& call, Agent& agent) {
   Json expected = intent;
   expected["changed"] = intent.at("sends");
   intent["rolls_back"] = rolled_back_ids(call.options(), expected);
+  if (flag_in(intent, "sends")) {
+    co_await withdraw_job(call, intent);
+  }
   co_return intent;
 }
 

@@ -7,6 +7,7 @@
 #include "engine/step/replay/rules/conflict.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
+#include "modules/nomad/deployed_job.h"
 #include "modules/nomad/deployment_ids.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/plan.h"
@@ -24,6 +25,18 @@ constexpr int kMostLooks = 10;
 struct ReadyRequests {
   std::map<std::string, ChangeRequest> by_mark;
 };
+
+/// Under this key, the run remembers the content of a job whose approved plan it has deployed.
+std::string applied_plan_key(const Call& call, const Agent& agent, const std::string& id) {
+  return fmt::format("{} {}", original_job_key(call, agent, id), call.integer_or("check_index", 0));
+}
+
+/// An approved plan is valid again after its deployment was reverted or removed.
+bool is_applied_plan_reverted(const Call& call, const Agent& agent, const std::string& id,
+                              const std::string& content) {
+  const Json planned = call.recall(Memory::run, applied_plan_key(call, agent, id));
+  return planned.is_string() && (content.empty() || planned == content);
+}
 
 /// Whether the version that somebody approved is there, or one that this step made of it.
 void check_index(const Call& call, const Agent& agent, const JobFile& file, std::int64_t now) {
@@ -208,12 +221,17 @@ Task<Json> begin_run_job(Call& call, Agent& agent) {
   Json versions;
   const Plan plan = co_await plan_with_versions(agent, file, versions);
   co_await note_registration(call, agent, file, plan, versions);
-  check_index(call, agent, file, plan.index);
+  const std::string content = versions.empty() ? "" : job_content(versions.front());
+  if (!is_applied_plan_reverted(call, agent, file.id, content)) {
+    check_index(call, agent, file, plan.index);
+  }
   require_placement(call, file, plan);
   co_await confirm_repeated_work(call, agent, versions);
   Json intent = intent_for(call, agent, file.id, versions, "run");
   intent["type"] = file.job.value("Type", Json("service"));
   ChangeRequest request = co_await request_for(agent, file, plan, versions, intent);
+  intent["replaced_content"] = content;
+  co_await begin_job_change(call, intent, content);
   const Json next = next_launch_of(plan);
   if (!next.is_null()) {
     intent["next_launch"] = next;
@@ -234,6 +252,14 @@ Task<void> evaluate_job(Agent& agent, std::string id) {
   }
 }
 
+Task<void> note_applied_plan(Call& call, const Agent& agent) {
+  const std::string key = applied_plan_key(call, agent, string_field(call.intent(), "id"));
+  if (call.has("check_index") && call.recall(Memory::run, key).is_null()) {
+    const Json content = field(call.intent(), "replaced_content");
+    co_await call.remember(Memory::run, key, content);
+  }
+}
+
 Task<Json> run_job(Call& call) {
   Agent agent(call);
   agent.enter(string_field(call.intent(), "namespace"));
@@ -246,6 +272,8 @@ Task<Json> run_job(Call& call) {
     co_await evaluate_job(agent, string_field(call.intent(), "id"));
   }
   Json result = co_await carry_out(call, agent, std::move(request));
+  co_await finish_job_change(call, agent, result);
+  co_await note_applied_plan(call, agent);
   if (!next.is_null()) {
     result["next_launch"] = next;
   }
@@ -327,7 +355,8 @@ Function run_job_function() {
       .evidence = Evidence::remote,
       .describe = describe_run_job,
       .preview = preview_run_job,
-      .replay = {.deploys = deployed_ids}};
+      .replay = {.deploys = deployed_ids},
+      .read_back = read_back_job};
 }
 
 }  // namespace runbook::nomad

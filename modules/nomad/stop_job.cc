@@ -8,6 +8,7 @@
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
+#include "modules/nomad/deployed_job.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/preview.h"
 
@@ -55,6 +56,7 @@ Task<Json> begin_stop(Call& call, Agent& agent) {
   intent["sends"] = !versions.empty() && (!is_stopped || call.flag("purge"));
   intent["stopped"] = !versions.empty() && !is_stopped;
   intent["created"] = versions.empty() ? 0 : number_in(versions.front(), "CreateIndex");
+  co_await withdraw_job(call, intent);
   co_return intent;
 }
 

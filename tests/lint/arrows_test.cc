@@ -182,7 +182,8 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/diff_option.h",
                                      "engine/lua/planned_objects.h",
                                      "engine/lua/planned_wait.h",
-                                     "engine/step/replay/rules/conflict.h"};
+                                     "engine/step/replay/rules/conflict.h",
+                                     "engine/step/replay/rules/deployment_log.h"};
   return kDeclaring.contains(included) || included.starts_with("engine/base/") ||
          included.starts_with("engine/io/") ||
          (included.starts_with("modules/") &&

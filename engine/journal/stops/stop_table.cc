@@ -87,6 +87,17 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .condition = "The run has rolled back its own deployment with a module's function. JSON "
                   "reports this as `rollback`",
      .answers = "`--rerun`, `rewind`"},
+    {.kind = "reverted_deployment",
+     .on_replay = Policy::waives,
+     .is_about_finished_work = true,
+     .condition = "A Helm release, Nomad job or Kubernetes workload that the run has deployed is "
+                  "gone, or is again as it was before",
+     .answers = "`--reuse`, `--rerun`, `rewind`",
+     .reuse = "continues without deploying it again",
+     .advice = "Start over to deploy it again. Choose reuse only if the remaining steps do not "
+               "need this deployment.",
+     .prevention = "if it removes or reverts the deployment on purpose, do that with the module's "
+                   "function, or set on_replay = 'reuse' on this step"},
     {.kind = "failed_command",
      .code = Code::command_unconfirmed,
      .condition = "A failed non-idempotent command would run again without consent, or although "

@@ -371,6 +371,10 @@ Task<std::optional<Outcome>> Adapter::probe(const CallState& call, CancelPtr can
   return impl_->effects.probe(call, std::move(cancel));
 }
 
+Task<std::string> Adapter::read_back(const CallState& call) {
+  return impl_->effects.read_back(call);
+}
+
 Json Adapter::present_arguments(const CallState& call) const {
   const RunLocations& locations = impl_->session.locations;
   if (!locations.kept_root().empty()) {

@@ -34,6 +34,8 @@ class Adapter {
   /// Returns what the primitive's probe says of a cut-off call; nullopt if it has none, and
   /// cannot_tell if the call has a secret without a value. Throws what the probe throws.
   Task<std::optional<Outcome>> probe(const CallState& call, CancelPtr cancel);
+  /// Returns the result of Function::read_back for these recorded options, and throws its errors.
+  Task<std::string> read_back(const CallState& call);
   /// Implements Session::present_arguments.
   Json present_arguments(const CallState& call) const;
   /// Refuses from now on what recipe{ allow = } does not list.

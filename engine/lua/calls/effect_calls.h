@@ -50,6 +50,8 @@ class EffectCalls {
   /// Returns what the primitive's probe says of a cut-off call; nullopt if it has none, and
   /// cannot_tell if the call has a secret without a value. Throws what the probe throws.
   Task<std::optional<Outcome>> probe(const CallState& recorded, CancelPtr cancel);
+  /// Returns the result of Function::read_back for these recorded options, and throws its errors.
+  Task<std::string> read_back(const CallState& recorded);
 
   /// Tells the test that the body of a function in Lua begins, and returns what it was told. Throws
   /// Error(secret_missing), and as CallAnswers::begins(). REQUIRES: the run is under test.

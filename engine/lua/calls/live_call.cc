@@ -12,6 +12,7 @@
 #include "engine/lua/values.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/attempt_replay.h"
+#include "engine/step/replay/recorded_deployments.h"
 
 namespace runbook::lua {
 namespace {
@@ -130,6 +131,13 @@ Json LiveCall::recall(Memory memory, const std::string& key) const {
     value = records::kStepMemory.find(session_.state(), scope_->attempt->path, hash);
   }
   return value == nullptr ? Json() : *value;
+}
+
+DeploymentLog* LiveCall::deployments() {
+  if (!deployments_ && !is_dry_run()) {
+    deployments_ = make_deployment_log(session_, scope_ == nullptr ? nullptr : scope_->attempt);
+  }
+  return deployments_.get();
 }
 
 bool LiveCall::resolve_conflict(const ReplayConflict& conflict) {

@@ -73,6 +73,7 @@ class LiveCall final : public Call {
   Task<std::optional<Json>> state_get(std::string key) override;
   Task<std::vector<StateEntry>> state_list(std::string prefix) override;
   void state_put(std::string key, Json value) override;
+  DeploymentLog* deployments() override;
 
  private:
   Task<void> record_written(std::filesystem::path path, bool is_state);
@@ -89,6 +90,7 @@ class LiveCall final : public Call {
   std::string own_bytes_;
   Source* source_ = nullptr;
   Leases* holder_ = nullptr;
+  std::unique_ptr<DeploymentLog> deployments_;
   std::vector<std::shared_ptr<Leases::Held>> held_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
   std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()

@@ -13,17 +13,6 @@ namespace {
 
 using DeploymentEntry = records::DeploymentKind::Entry;
 
-/// A handled failure does not count: it is retried if the recipe raises its error again.
-bool is_in_finished_step(const RunState& state, std::string_view path) {
-  for (; !path.empty(); path = parent_path(path)) {
-    const StepState* step = state.find_step(path);
-    if (step != nullptr && has_result(step->state)) {
-      return true;
-    }
-  }
-  return false;
-}
-
 /// Returns whether the call was interrupted or has failed, unless a probe found it had no effect.
 bool is_unfinished_change(const CallState& call) {
   if (call.end != CallState::End::failed) {
@@ -49,6 +38,16 @@ std::vector<DeploymentEntry> unfinished_rollbacks(const RunState& state) {
 }
 
 }  // namespace
+
+bool is_in_finished_step(const RunState& state, std::string_view path) {
+  for (; !path.empty(); path = parent_path(path)) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && has_result(step->state)) {
+      return true;
+    }
+  }
+  return false;
+}
 
 void record_deployments(Session& session, const DeployingCall& call, const ReplayTraits& traits,
                         const Json& options, const Json& result) {

@@ -16,6 +16,9 @@ struct DeployingCall {
   bool is_once = true;
 };
 
+/// A handled failure does not count: it is retried if the recipe raises its error again.
+bool is_in_finished_step(const RunState& state, std::string_view path);
+
 /// Records the deployments that a finished call has made or rolled back, if any.
 void record_deployments(Session& session, const DeployingCall& call, const ReplayTraits& traits,
                         const Json& options, const Json& result);

@@ -1,0 +1,37 @@
+#pragma once
+// The records behind engine/step/replay/rules/deployment_log.h. Their member names are stored, and
+// their key is the hash of the deployment's ID.
+
+#include <set>
+#include <string>
+
+#include "engine/journal/records/record.h"
+
+namespace runbook::records {
+
+struct ContentChange {
+  std::string name{}, system{}, primitive{};
+  Json options = Json::object();
+  std::set<std::string> before{};  ///< the contents that the step's calls have replaced
+  std::string after{};
+  bool is_once = true;
+  bool is_partial = false;
+  bool is_waived = false;  ///< the step has on_replay = 'reuse' or 'repeat'
+  Sequence sequence = 0;   ///< the journal's last event when the change finished
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ContentChange, name, system, primitive, options, before, after,
+                                   is_once, is_partial, is_waived, sequence)
+
+/// The facts that stay true when a step starts over.
+struct DeploymentStatus {
+  std::set<std::string> owners{};
+  Sequence first = 0, last = 0;  ///< of the changes that are checked; 0 if none is
+  std::string open_step{};       ///< has begun `open_change`; empty if no change is open
+  ContentChange open_change{};
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DeploymentStatus, owners, first, last, open_step, open_change)
+
+inline constexpr ScopedRecord<ContentChange> kContentChange{"changed", "content "};
+inline constexpr RunRecord<DeploymentStatus> kDeploymentStatus{"later sources", "deployment "};
+
+}  // namespace runbook::records

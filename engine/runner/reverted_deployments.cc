@@ -1,0 +1,111 @@
+#include "engine/runner/reverted_deployments.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "engine/step/replay/recorded_deployments.h"
+
+namespace runbook {
+namespace {
+
+class DeploymentReader {
+ public:
+  explicit DeploymentReader(EngineParts& parts) : parts_(parts) {}
+
+  /// Returns the present content, or nullopt after printing why it cannot be read.
+  Task<std::optional<std::string>> read(std::string step, records::ContentChange change) {
+    if (unreachable_.contains(change.system)) {  // each read would wait for its timeout
+      note_failure(change, unreachable_.at(change.system));
+      co_return std::nullopt;
+    }
+    CallState call;
+    call.begun = change.sequence;
+    call.step = std::move(step);
+    call.primitive = change.primitive;
+    call.arguments = change.options;
+    try {
+      co_return co_await parts_.adapter.read_back(call);
+    } catch (const Error& error) {
+      note_failure(change, error.message);
+      if (error.transient) {
+        unreachable_[change.system] = error.message;
+      }
+    }
+    co_return std::nullopt;
+  }
+
+ private:
+  void note_failure(const records::ContentChange& change, const std::string& reason) {
+    parts_.session.notice(
+        fmt::format("cannot check that {} is still deployed: {}", change.name, reason));
+  }
+
+  EngineParts& parts_;
+  std::map<std::string, std::string> unreachable_;  ///< the errors, by system
+};
+
+/// Returns the step before which the deployment had this content, or an empty string.
+std::string reverted_step(const DeploymentHistory& history, const std::string& content) {
+  std::string step = content.empty() ? history.front().scope : "";
+  for (const auto& change : history) {
+    if (change.value.before.contains(content)) {
+      step = change.scope;
+    }
+  }
+  return step;
+}
+
+OutdatedWork reverted_finding(Session& session, const DeploymentHistory& history,
+                              const std::string& reverted, bool is_gone) {
+  const auto& last = history.back();
+  const ReplayConflict conflict{
+      .kind = "reverted_deployment",
+      .step = last.scope,
+      .call = last.value.primitive,
+      .text = is_gone ? fmt::format("{} was removed after step \"{}\" deployed it", last.value.name,
+                                    last.scope)
+                      : fmt::format("{} was reverted to its state before step \"{}\"",
+                                    last.value.name, reverted),
+      .rewind_to = last.value.is_partial && reverted != last.scope ? reverted : ""};
+  const auto accept = [&session, conflict, last] {
+    if (last.value.is_waived) {  // no operator has seen it
+      session.record_warning(conflict.step, conflict.kind, conflict.text);
+    }
+    stop_checking_deployment(session, last.key);
+  };
+  return {.conflict = conflict,
+          .on_replay = last.value.is_waived ? OnReplay::reuse : OnReplay::unset,
+          .accept = accept};
+}
+
+}  // namespace
+
+Task<void> find_reverted_deployments(EngineParts& parts, std::vector<OutdatedWork>& findings) {
+  Session& session = parts.session;
+  if (session.settings.has_mocks) {
+    co_return;
+  }
+  DeploymentReader reader(parts);
+  const std::vector<DeploymentHistory> deployments = kept_deployments(session.state());
+  for (const DeploymentHistory& history : deployments) {
+    const auto& last = history.back();
+    const std::optional<std::string> content = co_await reader.read(last.scope, last.value);
+    if (!content || *content == last.value.after) {
+      continue;
+    }
+    const std::string reverted = reverted_step(history, *content);
+    if (reverted.empty()) {
+      session.notice(
+          fmt::format("{} has changed since step \"{}\" deployed it", last.value.name, last.scope));
+    } else {
+      findings.push_back(reverted_finding(session, history, reverted, content->empty()));
+    }
+  }
+}
+
+}  // namespace runbook

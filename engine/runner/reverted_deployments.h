@@ -1,0 +1,15 @@
+#pragma once
+// Reads back the deployments that a resume keeps, and finds those that were reverted.
+
+#include <vector>
+
+#include "engine/session/engine_parts.h"
+#include "engine/step/replay/finished_work.h"
+
+namespace runbook {
+
+/// Adds a finding for each deployment that is gone, or is again as it was before the run changed
+/// it. Prints a note for any other difference, and for a deployment that cannot be read.
+Task<void> find_reverted_deployments(EngineParts& parts, std::vector<OutdatedWork>& findings);
+
+}  // namespace runbook

@@ -1,0 +1,160 @@
+#include "engine/step/replay/recorded_deployments.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "engine/base/path.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/step/fingerprint.h"
+#include "engine/step/replay/deployments.h"
+
+namespace runbook {
+namespace {
+
+using records::ContentChange;
+using records::DeploymentStatus;
+using records::kContentChange;
+using records::kDeploymentStatus;
+
+class JournalDeploymentLog final : public DeploymentLog {
+ public:
+  JournalDeploymentLog(Session& session, const Attempt* attempt)
+      : session_(session), attempt_(attempt) {}
+
+  Task<void> begin(DeploymentChange change) override {
+    RB_CHECK(attempt_ != nullptr);
+    const std::string key = key_of(change.id);
+    withdraw_owned({key});
+    DeploymentStatus status = status_of_key(key);
+    for (const std::string& owner : change.owners) {
+      status.owners.insert(key_of(owner));
+    }
+    ContentChange begun = stored_change(change);
+    if (status.open_step == attempt_->path) {  // an unfinished call may have made the change
+      begun.before.merge(status.open_change.before);
+    }
+    status.open_step = attempt_->path;
+    status.open_change = std::move(begun);
+    session_.journal.append(kDeploymentStatus.event(status, key));
+    co_await session_.journal.durable();
+  }
+
+  void finish(const std::string& id, const std::string& content) override {
+    const std::string key = key_of(id);
+    DeploymentStatus status = status_of_key(key);
+    const std::string step = std::exchange(status.open_step, {});
+    if (step.empty()) {
+      return;
+    }
+    ContentChange change = std::exchange(status.open_change, {});
+    change.after = content;
+    change.before.erase(content);
+    if (!change.before.empty()) {
+      change.sequence = session_.state().last;
+      status.first = status.first == 0 ? change.sequence : status.first;
+      status.last = change.sequence;
+      auto earlier = kContentChange.find(session_.state(), step, key);
+      if (earlier && earlier->sequence >= status.first) {
+        change.before.merge(earlier->before);
+        change.is_partial = change.is_partial && earlier->is_partial;
+      }
+      session_.journal.append(kContentChange.event(change, key), step);
+    }
+    session_.journal.append(kDeploymentStatus.event(status, key));
+  }
+
+  Task<void> withdraw(std::vector<std::string> ids) override {
+    std::set<std::string> keys;
+    for (const std::string& id : ids) {
+      const std::string key = key_of(id);
+      stop_checking_deployment(session_, key);
+      keys.insert(key);
+    }
+    withdraw_owned(keys);
+    co_await session_.journal.durable();
+  }
+
+  bool has_deployments() const override {
+    return std::ranges::any_of(kDeploymentStatus.all(session_.state()),
+                               [](const auto& entry) { return entry.second.last != 0; });
+  }
+
+ private:
+  std::string key_of(const std::string& id) const {
+    return fingerprint(recordable(session_.vault, Json(id)));
+  }
+
+  DeploymentStatus status_of_key(const std::string& key) const {
+    return kDeploymentStatus.find(session_.state(), key).value_or(DeploymentStatus());
+  }
+
+  ContentChange stored_change(const DeploymentChange& change) const {
+    const OnReplay policy = attempt_->on_replay;
+    return {.name = session_.redactor.redact(change.name),
+            .system = key_of(change.system),
+            .primitive = change.primitive,
+            .options = recordable(session_.vault, change.options),
+            .before = {change.before},
+            .is_once = change.is_once,
+            .is_partial = change.is_partial,
+            .is_waived = policy == OnReplay::reuse || policy == OnReplay::repeat};
+  }
+
+  void withdraw_owned(const std::set<std::string>& owners) {
+    const auto is_withdrawn = [&owners](const std::string& key) { return owners.contains(key); };
+    for (const auto& [key, status] : kDeploymentStatus.all(session_.state())) {
+      if (std::ranges::any_of(status.owners, is_withdrawn)) {
+        stop_checking_deployment(session_, key);
+      }
+    }
+  }
+
+  Session& session_;
+  const Attempt* attempt_;
+};
+
+bool is_deployment_kept(const RunState& state, const DeploymentHistory& history,
+                        const DeploymentStatus& status) {
+  const auto& last = history.back();
+  const bool is_changed_again =
+      last.value.sequence != status.last ||  // by a step that starts over
+      (!status.open_step.empty() && !is_in_finished_step(state, status.open_step));
+  return !is_changed_again && !is_ending(last.scope) &&
+         (last.value.is_once || is_in_finished_step(state, last.scope));
+}
+
+}  // namespace
+
+std::unique_ptr<DeploymentLog> make_deployment_log(Session& session, const Attempt* attempt) {
+  return std::make_unique<JournalDeploymentLog>(session, attempt);
+}
+
+std::vector<DeploymentHistory> kept_deployments(const RunState& state) {
+  std::map<std::string, DeploymentStatus> statuses = kDeploymentStatus.all(state);
+  std::map<std::string, DeploymentHistory> histories;
+  for (const auto& change : kContentChange.all(state)) {
+    if (change.value.sequence >= statuses[change.key].first) {
+      histories[change.key].push_back(change);
+    }
+  }
+  std::vector<DeploymentHistory> kept;
+  for (auto& [key, history] : histories) {
+    std::ranges::sort(history, {}, [](const auto& change) { return change.value.sequence; });
+    if (is_deployment_kept(state, history, statuses.at(key))) {
+      kept.push_back(std::move(history));
+    }
+  }
+  std::ranges::sort(kept, {}, [](const auto& history) { return history.back().value.sequence; });
+  return kept;
+}
+
+void stop_checking_deployment(Session& session, const std::string& key) {
+  const auto status = kDeploymentStatus.find(session.state(), key);
+  if (status && status->last != 0) {
+    session.journal.append(kDeploymentStatus.event({}, key));
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,20 @@
+#pragma once
+// Reports the manifest that an upgrade changes, so that a resume notices a reverted release.
+
+#include <string>
+
+#include "engine/lua/module.h"
+
+namespace runbook::helm {
+
+/// `deployed` is the record of the deployed revision, or null. Only in prepare.
+Task<void> begin_release_change(Call& call, Json deployed);
+/// `record` is that of the call's own revision. Does nothing for a rollback.
+Task<void> finish_release_change(Call& call, Json record);
+/// Call this before a rollback or an uninstall.
+Task<void> withdraw_release(Call& call);
+
+/// Implements Function::read_back.
+Task<std::string> read_back_release(Call& call);
+
+}  // namespace runbook::helm

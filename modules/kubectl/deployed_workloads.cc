@@ -1,0 +1,173 @@
+#include "modules/kubectl/deployed_workloads.h"
+
+#include <fmt/core.h>
+
+#include <set>
+#include <utility>
+
+#include "engine/base/json_exchange.h"
+#include "modules/kubectl/connection.h"
+#include "modules/kubectl/pod_watch.h"
+#include "modules/kubectl/revisions.h"
+#include "modules/kubectl/selection.h"
+#include "modules/kubectl/workload.h"
+
+namespace runbook::kubectl {
+namespace {
+
+std::string live_object_id(const Call& call, const Json& object) {
+  return deployment_id(call, text_at(object, "/metadata/namespace"), kind_name_of(object),
+                       text_at(object, "/metadata/name"));
+}
+
+/// A restart neither deploys nor reverts anything, so its annotation is left out.
+std::string workload_content(const Json& workload) {
+  Json pod = at_path(workload, "/spec/template");
+  if (pod.is_null() || !text_at(workload, "/metadata/deletionTimestamp").empty()) {
+    return "";
+  }
+  pod["metadata"]["annotations"][kRestartedAt] = nullptr;
+  return template_print(std::move(pod));
+}
+
+void add_owners(const Call& call, const Json& workload, DeploymentChange& change) {
+  const std::string space = text_at(workload, "/metadata/namespace");
+  for (const Json& owner : at_path(workload, "/metadata/ownerReferences")) {
+    change.owners.push_back(
+        deployment_id(call, space, kind_name_of(owner), text_at(owner, "/name")));
+  }
+  const Json annotations = at_path(workload, "/metadata/annotations");
+  const std::string release = string_field(annotations, "meta.helm.sh/release-name");
+  if (!release.empty()) {
+    const std::string home = string_field(annotations, "meta.helm.sh/release-namespace");
+    change.owners.push_back(deployment_id(call, home, kReleaseKind, release));
+  }
+}
+
+DeploymentChange workload_change(const Call& call, const Json& workload) {
+  const std::string space = text_at(workload, "/metadata/namespace");
+  const std::string name = text_at(workload, "/metadata/name");
+  DeploymentChange change = change_in_namespace(call, space);
+  change.id = live_object_id(call, workload);
+  change.name = fmt::format("{} {} in namespace {}", text_at(workload, "/kind"), name, space);
+  change.is_partial = call.has("patch");
+  change.is_once = !call.intents().empty();
+  change.primitive = change.is_partial ? "kubectl.patch" : "kubectl.apply";
+  change.options["object"] = kind_name_of(workload) + "/" + name;
+  add_owners(call, workload, change);
+  return change;
+}
+
+/// A failed read must not fail the call, whose own command may still succeed.
+Task<LiveSelection> try_read_selection(Call& call, tool::Command command) {
+  LiveSelection selection;
+  try {
+    selection = co_await read_selection(call, std::move(command));
+  } catch (const Error& error) {
+    selection.error = error;
+  }
+  if (selection.error && selection.error->code != Code::kubernetes_type_unknown) {
+    call.log(Stream::err,
+             "cannot read the objects that a resume would check: " + selection.error->message);
+  }
+  co_return selection;
+}
+
+Task<std::vector<Json>> selected_workloads(Call& call, tool::Command command) {
+  LiveSelection selection = co_await try_read_selection(call, std::move(command));
+  std::erase_if(selection.objects,
+                [](const Json& object) { return !has_rollouts(kind_name_of(object)); });
+  co_return std::move(selection.objects);
+}
+
+}  // namespace
+
+std::string deployment_id(const Call& call, std::string_view space, std::string_view kind,
+                          std::string_view name) {
+  return fmt::format("kubernetes {} {} {} {}/{}", call.text_or("kubeconfig", ""),
+                     call.text_or("context", ""), space, kind, name);
+}
+
+DeploymentChange change_in_namespace(const Call& call, const std::string& space) {
+  DeploymentChange change;
+  change.owners = {deployment_id(call, "", "namespace", space)};
+  change.system = deployment_id(call, "", "", "");
+  change.options["namespace"] = space;
+  for (const char* option : {"context", "kubeconfig", "request_timeout"}) {
+    if (call.has(option)) {
+      change.options[option] = call.options().at(option);
+    }
+  }
+  return change;
+}
+
+Task<void> WorkloadChanges::begin(tool::Command command) {
+  DeploymentLog* log = call_.deployments();
+  if (log == nullptr) {
+    co_return;
+  }
+  has_begun_ = true;
+  command_ = std::move(command);
+  before_ = co_await selected_workloads(call_, command_);
+  for (const Json& workload : before_) {
+    DeploymentChange change = workload_change(call_, workload);
+    change.before = workload_content(workload);
+    co_await log->begin(std::move(change));
+  }
+}
+
+Task<void> WorkloadChanges::finish(bool may_have_changed) {
+  if (!has_begun_) {
+    co_return;
+  }
+  std::set<std::string> existed;
+  for (const Json& workload : before_) {
+    existed.insert(live_object_id(call_, workload));
+  }
+  std::vector<Json> after = before_;
+  if (may_have_changed) {
+    after = co_await selected_workloads(call_, command_);
+  }
+  for (const Json& workload : after) {
+    if (!existed.contains(live_object_id(call_, workload))) {
+      DeploymentChange creation = workload_change(call_, workload);
+      co_await call_.deployments()->begin(std::move(creation));
+    }
+    finish_workload_change(call_, workload);
+  }
+}
+
+void finish_workload_change(Call& call, const Json& workload) {
+  if (DeploymentLog* log = call.deployments()) {
+    log->finish(live_object_id(call, workload), workload_content(workload));
+  }
+}
+
+Task<void> withdraw_objects(Call& call, std::vector<Json> objects) {
+  DeploymentLog* log = call.deployments();
+  if (log == nullptr) {
+    co_return;
+  }
+  std::vector<std::string> ids;
+  ids.reserve(objects.size());
+  for (const Json& object : objects) {
+    ids.push_back(live_object_id(call, object));
+  }
+  co_await log->withdraw(std::move(ids));
+}
+
+Task<void> withdraw_selection(Call& call, tool::Command deletion) {
+  const DeploymentLog* log = call.deployments();
+  if (log != nullptr && log->has_deployments()) {
+    LiveSelection selection = co_await try_read_selection(call, std::move(deletion));
+    co_await withdraw_objects(call, std::move(selection.objects));
+  }
+}
+
+Task<std::string> read_back_workload(Call& call) {
+  std::vector<std::string> words{"get", object_of(call), "--ignore-not-found", "--output=json"};
+  const Json workload = co_await read_quietly(call, "get", std::move(words), true);
+  co_return workload_content(workload);
+}
+
+}  // namespace runbook::kubectl

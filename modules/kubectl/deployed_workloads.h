@@ -1,0 +1,50 @@
+#pragma once
+// Reports the pod templates that a call changes, so that a resume notices a reverted workload.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/step/replay/rules/deployment_log.h"
+#include "modules/tool.h"
+
+namespace runbook::kubectl {
+
+/// The `kind` of a Helm release in deployment_id().
+inline constexpr std::string_view kReleaseKind = "helm release";
+
+/// Returns the DeploymentChange::id of an object in the call's cluster.
+std::string deployment_id(const Call& call, std::string_view space, std::string_view kind,
+                          std::string_view name);
+/// Returns a change with the fields that select the call's cluster and this namespace.
+DeploymentChange change_in_namespace(const Call& call, const std::string& space);
+
+/// Reads the workloads of an apply or a patch before and after its command.
+class WorkloadChanges {
+ public:
+  explicit WorkloadChanges(Call& call) : call_(call) {}
+
+  /// Call this only for a command that may change a pod template.
+  Task<void> begin(tool::Command command);
+  /// Does nothing without begin().
+  Task<void> finish(bool may_have_changed);
+
+ private:
+  Call& call_;
+  bool has_begun_ = false;
+  tool::Command command_;
+  std::vector<Json> before_;
+};
+
+/// Reports the live workload as the result of a begun change. It also works in a probe.
+void finish_workload_change(Call& call, const Json& workload);
+
+/// Ends the checks of these live objects, and of the workloads that belong to them.
+Task<void> withdraw_objects(Call& call, std::vector<Json> objects);
+/// Does the same for the objects that this command is about to delete.
+Task<void> withdraw_selection(Call& call, tool::Command deletion);
+
+/// Implements Function::read_back.
+Task<std::string> read_back_workload(Call& call);
+
+}  // namespace runbook::kubectl

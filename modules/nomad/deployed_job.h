@@ -1,0 +1,25 @@
+#pragma once
+// Reports the specification that a call changes, so that a resume notices a reverted job.
+
+#include <string>
+
+#include "modules/nomad/agent.h"
+
+namespace runbook::nomad {
+
+/// Returns a digest of a specification without its counts, which an autoscaler may change. It is
+/// empty if the job is null or stopped.
+std::string job_content(Json job);
+
+/// Reports the change of this intent, unless its job is a batch job. `before` is the job's present
+/// content. Only in prepare.
+Task<void> begin_job_change(Call& call, Json intent, std::string before);
+/// Reports the version that the call has deployed. `result` is that of follow().
+Task<void> finish_job_change(Call& call, Agent& agent, Json result);
+/// Call this before stopping or reverting the job of this intent.
+Task<void> withdraw_job(Call& call, Json intent);
+
+/// Implements Function::read_back.
+Task<std::string> read_back_job(Call& call);
+
+}  // namespace runbook::nomad
