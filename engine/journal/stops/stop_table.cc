@@ -96,8 +96,8 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .reuse = "continues without deploying it again",
      .advice = "Start over to deploy it again. Choose reuse only if the remaining steps do not "
                "need this deployment.",
-     .prevention = "if it removes or reverts the deployment on purpose, do that with the module's "
-                   "function, or set on_replay = 'reuse' on this step"},
+     .prevention = "use the module's own function for a removal or rollback that is part of the "
+                   "procedure, or set on_replay = 'reuse' on this step"},
     {.kind = "failed_command",
      .code = Code::command_unconfirmed,
      .condition = "A failed non-idempotent command would run again without consent, or although "
