@@ -6,6 +6,7 @@
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
 #include "modules/kubectl/attempted_changes.h"
+#include "modules/kubectl/deleted_kinds.h"
 #include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
@@ -150,6 +151,17 @@ void add_chosen(const Call& call, tool::Command& command) {
   command.arguments.push_back("--selector=" + call.text("selector"));
 }
 
+/// Ignoring one of these options would delete more than the recipe has selected.
+void restrict_manifests(const Call& call, tool::Command& command) {
+  if (call.has("object") || call.has("kind")) {
+    refuse(Code::option_invalid, "kubectl delete: manifests cannot be combined with object or kind",
+           "to delete only some objects of the manifests, set the selector option alone");
+  }
+  if (call.has("selector")) {
+    command.arguments.push_back("--selector=" + call.text("selector"));
+  }
+}
+
 /// "pod/web-1", as --output=name says it.
 Json deleted_of(const Call& call, const std::string& out) {
   std::string lines;
@@ -171,6 +183,7 @@ Task<tool::Command> delete_command(Call& call) {
     command.arguments.emplace_back(argument);
   }
   if (has_manifests(call)) {
+    restrict_manifests(call, command);
     co_await add_manifests(call, command);
   } else {
     add_chosen(call, command);
@@ -210,8 +223,8 @@ Task<Json> delete_objects(Call& call, bool is_preview) {
       command = on_server_only(std::move(command));
       command.timeout = call.duration_or("timeout", std::chrono::minutes{10});
     }
-    const tool::Output ran = co_await run(call, std::move(command));
-    deleted += ran.out;
+    const std::string names = co_await run_deletion(call, std::move(command));
+    deleted += names;
   }
   co_await note_deletion(call);
   co_return deleted_of(call, deleted);

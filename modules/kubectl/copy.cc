@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <fstream>
+
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/describe.h"
@@ -56,6 +58,26 @@ Task<Json> upload(Call& call, std::string remote) {
   co_return Json{{"uploaded", local}};
 }
 
+/// kubectl writes into an existing file, which keeps its mode, its owner and the links to it.
+void install_download(const fs::path& downloaded, const fs::path& target) {
+  if (!fs::exists(target) || !fs::is_regular_file(downloaded)) {
+    fs::rename(downloaded, target);
+    return;
+  }
+  const std::ifstream input(downloaded, std::ios::binary);
+  std::ofstream output(target, std::ios::binary);
+  const bool is_empty = fs::is_empty(downloaded);  // copying nothing counts as a failure
+  if (!is_empty) {
+    output << input.rdbuf();
+  }
+  output.close();
+  if (!output || (!is_empty && input.rdbuf()->sgetc() != std::ifstream::traits_type::eof())) {
+    refuse(Code::file_unwritable, fmt::format("kubectl cp: cannot write {}; the download is in {}",
+                                              target.string(), downloaded.string()));
+  }
+  fs::remove(downloaded);
+}
+
 // kubectl ends well although there was nothing to copy: what comes gets a name at which nothing
 // was before. A folder that is there already takes what comes.
 Task<Json> download(Call& call, std::string remote) {
@@ -72,7 +94,8 @@ Task<Json> download(Call& call, std::string remote) {
     refuse(Code::file_not_found,
            fmt::format("kubectl cp: {} does not exist in the container", remote));
   }
-  fs::rename(call.host().root / coming, target);
+  std::function<void()> install = [&] { install_download(call.host().root / coming, target); };
+  co_await call.host().loop.blocking(std::move(install));
   co_return Json{{"downloaded", local}};
 }
 

@@ -2,6 +2,7 @@
 
 #include "modules/kubectl/job_status.h"
 #include "modules/kubectl/manifests.h"
+#include "modules/kubectl/preview.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
@@ -23,6 +24,16 @@ void disable_default_retries(Json& job) {
   if (text_at(job, "/spec/template/spec/restartPolicy") == "Never") {
     job["spec"]["backoffLimit"] = 0;
   }
+}
+
+Task<Json> send_job(Call& call, const Json& manifest, bool is_dry_run) {
+  tool::Command command =
+      command_of(call, {.name = "create", .words = {"create", "--output=json"}});
+  add_object(manifest, command);
+  if (is_dry_run) {
+    command = on_server_only(std::move(command));
+  }
+  return read_json(call, std::move(command));
 }
 
 }  // namespace
@@ -72,6 +83,33 @@ std::string new_job_name(const Json& manifest, const std::string& mark) {
     name = declared_job_name(manifest).substr(0, kLongestPrefix) + mark.substr(0, kSuffix);
   }
   return name;
+}
+
+Task<Json> submit_job(Call& call, Json manifest, bool is_dry_run) {
+  if (at_path(manifest, "/spec/podReplacementPolicy").is_null()) {
+    Json with_policy = manifest;
+    with_policy["spec"]["podReplacementPolicy"] = "Failed";
+    try {
+      co_return co_await send_job(call, with_policy, is_dry_run);
+    } catch (const Error& error) {  // Kubernetes 1.27 does not know the field
+      if (error.code != Code::kubernetes_invalid ||
+          error.message.find("podReplacementPolicy") == std::string::npos) {
+        throw;
+      }
+    }
+  }
+  co_return co_await send_job(call, manifest, is_dry_run);
+}
+
+Task<void> validate_replacement(Call& call, Json manifest) {
+  try {
+    co_await submit_job(call, std::move(manifest), true);
+  } catch (const Error& error) {  // the name, and a quota, are taken until the deletion
+    const bool exceeds_quota = error.message.find("exceeded quota") != std::string::npos;
+    if (error.code != Code::kubernetes_exists && !exceeds_quota) {
+      throw;
+    }
+  }
 }
 
 bool hold_job(Json& manifest) {

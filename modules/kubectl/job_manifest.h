@@ -16,6 +16,12 @@ std::string declared_job_name(const Json& manifest);
 /// Returns the manifest's `name`, or else its `generateName` with a suffix from `mark`.
 std::string new_job_name(const Json& manifest, const std::string& mark);
 
+/// Creates the Job, or only validates it on the server, and returns it. Unless the manifest has a
+/// podReplacementPolicy, a pod that is being deleted counts as failed only once it has failed.
+Task<Json> submit_job(Call& call, Json manifest, bool is_dry_run);
+/// Throws if the server would reject the Job after the present one of that name is deleted.
+Task<void> validate_replacement(Call& call, Json manifest);
+
 /// Suspends the Job, unless the manifest or a queue decides when it starts. Returns whether it did.
 bool hold_job(Json& manifest);
 /// Returns whether the Job is still suspended by hold_job().

@@ -4,6 +4,7 @@
 
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
+#include "modules/kubectl/events.h"
 #include "modules/kubectl/pod_watch.h"
 #include "modules/kubectl/progress.h"
 #include "modules/kubectl/workload.h"
@@ -61,7 +62,39 @@ Task<bool> has_work_to_lose(Call& call, Json job) {
   if (pods.empty()) {
     co_return pods.is_null() || number_at(job, "/status/active") > 0;
   }
-  co_return std::any_of(pods.begin(), pods.end(), is_pod_working);
+  for (const Json& pod : pods) {
+    Json events = Json::array();
+    if (text_at(pod, "/status/phase") == "Pending" && call.has("namespace")) {
+      events = co_await optional_events(call, text_at(pod, "/metadata/uid"));
+    }
+    if (is_pod_working(pod) && !lacks_volume(pod, events)) {
+      co_return true;
+    }
+  }
+  co_return false;
+}
+
+Task<Json> optional_events(Call& call, std::string uid) {
+  std::vector<std::string> words{"get", "events", "--field-selector=involvedObject.uid=" + uid,
+                                 "--output=json"};
+  try {
+    const Json found = co_await read_quietly(call, "get events", std::move(words), true);
+    co_return found.at("items");
+  } catch (const Error& error) {
+    if (error.code != Code::kubernetes_forbidden) {
+      throw;
+    }
+  }
+  co_return Json::array();
+}
+
+bool lacks_volume(const Json& pod, const Json& events) {
+  const auto is_waiting = [](const Json& status) {
+    return !at_path(status, "/state/waiting").is_null();
+  };
+  const Json rows = event_rows(events);
+  return !rows.empty() && text_at(rows.back(), "/reason") == "FailedMount" &&
+         std::ranges::all_of(container_statuses(pod), is_waiting);
 }
 
 Task<Json> find_job(Call& call, std::string name) {

@@ -19,6 +19,10 @@ Task<bool> has_work_to_lose(Call& call, Json job);
 Task<Json> find_job(Call& call, std::string name);
 /// Returns the Job's pods, oldest first, or null without permission to list them.
 Task<Json> pods_of_job(Call& call, Json job);
+/// Returns the events of the object with this UID, or none without permission to list them.
+Task<Json> optional_events(Call& call, std::string uid);
+/// Returns whether no container of the pod has started, because a volume cannot be mounted.
+bool lacks_volume(const Json& pod, const Json& events);
 Task<bool> may_patch_jobs(Call& call);
 
 /// Returns a command for a hint, such as "kubectl --context=prod --namespace=web delete job/seed".

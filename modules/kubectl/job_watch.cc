@@ -48,6 +48,7 @@ class JobWatch {
         end.job = co_await read_job();
         if (is_job_failed(end.job)) {
           end.failure = failure_of(end.job);
+          end.has_lost_pod = has_lost_pod(end.job);
         }
         if (end.job.is_null() || end.failure || is_job_complete(end.job)) {
           co_return end;
@@ -88,6 +89,8 @@ class JobWatch {
     for (const Json& pod : pods_) {
       co_await log_.copy(pod);
       note_failed_container(pod);
+      has_seen_failure_ |= text_at(pod, "/status/phase") == "Failed" &&
+                           text_at(pod, "/metadata/deletionTimestamp").empty();
     }
     co_return job;
   }
@@ -102,6 +105,13 @@ class JobWatch {
         return;
       }
     }
+  }
+
+  /// With restartPolicy Never, a failed pod stays until the Job is deleted.
+  bool has_lost_pod(const Json& job) const {
+    return !has_seen_failure_ && !pods_.is_null() &&
+           text_at(job, "/spec/template/spec/restartPolicy") == "Never" &&
+           text_at(named_condition(job, "Failed"), "/reason") == "BackoffLimitExceeded";
   }
 
   Error failure_of(const Json& job) {
@@ -128,21 +138,6 @@ class JobWatch {
     return error;
   }
 
-  /// Events only add detail, so the permission to list them is optional.
-  Task<Json> events_of(std::string uid) {
-    std::vector<std::string> words{"get", "events", "--field-selector=involvedObject.uid=" + uid,
-                                   "--output=json"};
-    try {
-      const Json found = co_await read_quietly(call_, "get events", std::move(words), true);
-      co_return found.at("items");
-    } catch (const Error& error) {
-      if (error.code != Code::kubernetes_forbidden) {
-        throw;
-      }
-    }
-    co_return Json::array();
-  }
-
   Json pod_in_phase(const char* phase) const {
     const auto found = std::find_if(pods_.begin(), pods_.end(), [phase](const Json& pod) {
       return text_at(pod, "/status/phase") == phase;
@@ -162,16 +157,16 @@ class JobWatch {
     if (at_path(job, "/spec/suspend") == true) {
       why = "the Job is suspended";
     } else if (!pending.is_null() && pod_in_phase("Running").is_null()) {
-      const Json events = co_await events_of(text_at(pending, "/metadata/uid"));
+      const Json events = co_await optional_events(call_, text_at(pending, "/metadata/uid"));
       const std::vector<PodProblem> problems =
           finder_.judge(Json::array({pending}), events, clock_.now());
       if (!problems.empty()) {
         problem = problems.front();
         why = problem.sentence();
       }
-      is_blocked = is_misconfigured(pending) || problem.event.starts_with("FailedMount");
+      is_blocked = is_misconfigured(pending) || lacks_volume(pending, events);
     } else if (pods_.empty() && number_at(job, "/status/active") == 0) {
-      const Json events = co_await events_of(uid_);
+      const Json events = co_await optional_events(call_, uid_);
       for (const Json& event : event_rows(events)) {
         if (text_at(event, "/reason") == "FailedCreate") {
           why = text_at(event, "/message");
@@ -200,7 +195,8 @@ class JobWatch {
   Clock& clock_ = call_.host().loop.clock();
   JobLog log_{call_};
   PodProblemFinder finder_{limits_of(call_)};
-  Json pods_ = Json::array();  ///< null without permission to list them
+  Json pods_ = Json::array();      ///< null without permission to list them
+  bool has_seen_failure_ = false;  ///< of a pod that was not being deleted
   std::string failed_pod_;
   Json failed_container_;  ///< its status
   std::chrono::steady_clock::time_point unblocked_at_ = clock_.steady();
@@ -218,6 +214,32 @@ Task<JobEnd> watch_job(Call& call, std::string name, std::string uid) {
     call.waits({}, 0);
     throw;
   }
+}
+
+void record_job_end(Call& call, const JobEnd& end, Json& intent) {
+  if (end.has_lost_pod) {
+    intent["lost_pod"] = true;
+  }
+  if (end.job.is_null() || (end.has_lost_pod && call.host().edition >= 2)) {
+    intent["outcome"] = "lost";
+    return;
+  }
+  intent["outcome"] = end.failure ? "failed" : "complete";
+  intent["succeeded"] = number_at(end.job, "/status/succeeded");
+  if (end.has_lost_pod) {
+    call.warn("lost_pod", lost_job_text(intent) + ". A new attempt runs the Job again");
+  }
+}
+
+std::string lost_job_text(const Json& intent) {
+  const std::string name = text_at(intent, "/name");
+  if (intent.contains("lost_pod")) {
+    return fmt::format(
+        "a pod of job/{} was deleted, for example by a drain, and may have done some or all of its "
+        "work",
+        name);
+  }
+  return fmt::format("job/{} was deleted or replaced before runbook saw its outcome", name);
 }
 
 }  // namespace runbook::kubectl

@@ -11,10 +11,17 @@ namespace runbook::kubectl {
 struct JobEnd {
   Json job;                        ///< null if the Job was deleted or replaced
   std::optional<Error> failure{};  ///< kubernetes_job_failed, with the exit code and the last lines
+  bool has_lost_pod = false;  ///< it has failed, but every failed pod was deleted, as by a drain
 };
 
 /// Throws kubernetes_not_ready at the call's timeout, and kubernetes_will_not_heal if the pods
 /// cannot start. Both leave the Job in the cluster.
 Task<JobEnd> watch_job(Call& call, std::string name, std::string uid);
+
+/// Adds the outcome to the intent of run_job. A lost pod makes it unknown from edition 2, and
+/// otherwise causes a warning.
+void record_job_end(Call& call, const JobEnd& end, Json& intent);
+/// Returns why the outcome of this intent is unknown.
+std::string lost_job_text(const Json& intent);
 
 }  // namespace runbook::kubectl

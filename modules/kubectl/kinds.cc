@@ -27,7 +27,20 @@ constexpr std::string_view kClusterKinds =
     "validatingwebhookconfigurations volumeattachment volumeattachments volumeattributesclass "
     "volumeattributesclasses vac ";
 
+/// Those with a dot. Others under k8s.io, such as that of VolumeSnapshot, are custom.
+constexpr std::string_view kBuiltInGroups =
+    " admissionregistration.k8s.io apiextensions.k8s.io apiregistration.k8s.io certificates.k8s.io "
+    "coordination.k8s.io discovery.k8s.io events.k8s.io flowcontrol.apiserver.k8s.io "
+    "networking.k8s.io node.k8s.io rbac.authorization.k8s.io resource.k8s.io scheduling.k8s.io "
+    "storage.k8s.io ";
+
 }  // namespace
+
+bool is_custom_api(std::string_view api_version) {
+  const std::string_view group = api_version.substr(0, api_version.find('/'));
+  return group.find('.') != std::string_view::npos &&
+         kBuiltInGroups.find(" " + std::string(group) + " ") == std::string_view::npos;
+}
 
 bool is_cluster_kind(std::string_view kind) {
   const std::size_t dot = kind.find('.');

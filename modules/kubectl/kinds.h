@@ -10,4 +10,7 @@ namespace runbook::kubectl {
 /// which only the cluster knows, and for IPAddress, which may be one.
 bool is_cluster_kind(std::string_view kind);
 
+/// Returns whether an apiVersion belongs to a group that Kubernetes itself does not define.
+bool is_custom_api(std::string_view api_version);
+
 }  // namespace runbook::kubectl

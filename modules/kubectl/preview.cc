@@ -17,16 +17,6 @@ namespace runbook::kubectl {
 
 namespace {
 
-/// Returns the text between `prefix` and the next double quote; empty if `prefix` is missing.
-std::string quoted_after(const std::string& line, std::string_view prefix) {
-  const std::size_t at = line.find(prefix);
-  if (at == std::string::npos) {
-    return {};
-  }
-  const std::size_t begin = at + prefix.size();
-  return line.substr(begin, line.find('"', begin) - begin);
-}
-
 /// Returns whether an error line only reports a Namespace or CRD that is among the outcomes.
 bool lacks_own_prerequisite(const std::string& line, const Json& outcomes) {
   const std::string space = quoted_after(line, "namespaces \"");

@@ -7,6 +7,7 @@
 //   may_have_run           whether its pods may have started
 //   cleanup                the patch of postpone_job_cleanup()
 //   outcome, succeeded     "complete", "failed" or "lost", and the number of successful pods
+//   lost_pod               see JobEnd::has_lost_pod
 
 #include <fmt/core.h>
 
@@ -51,11 +52,6 @@ Task<Json> find_own_job(Call& call, Json intent) {
     co_return nullptr;
   }
   co_return job;
-}
-
-std::string lost_job_text(const Json& intent) {
-  return fmt::format("job/{} was deleted or replaced before runbook saw its outcome",
-                     text_at(intent, "/name"));
 }
 
 /// Throws if the new Job would replace an unfinished one, or run beside one that forbids it.
@@ -176,13 +172,6 @@ Task<void> patch_own_job(Call& call, Json patch) {
   co_await run(call, std::move(command));
 }
 
-tool::Command create_job_command(Call& call, const Json& manifest) {
-  tool::Command command =
-      command_of(call, {.name = "create", .words = {"create", "--output=json"}});
-  add_object(manifest, command);
-  return command;
-}
-
 Task<Json> create_job(Call& call) {
   Json intent = call.intent();
   if (intent.contains("replaces")) {
@@ -191,11 +180,14 @@ Task<Json> create_job(Call& call) {
   }
   const Json existing = co_await find_job(call, text_at(intent, "/name"));
   co_await check_no_active_job(call, existing);
-  co_await delete_job(call, existing);
 
   Json manifest = call.host().of_session<PreparedJobs>().manifests.at(text_at(intent, "/mark"));
   manifest["metadata"]["name"] = intent.at("name");
   set_job_mark(manifest, text_at(intent, "/mark"));
+  if (!existing.is_null()) {
+    co_await validate_replacement(call, manifest);
+    co_await delete_job(call, existing);
+  }
   bool is_held = false;
   const bool may_patch = co_await may_patch_jobs(call);
   if (may_patch) {
@@ -203,11 +195,11 @@ Task<Json> create_job(Call& call) {
     is_held = hold_job(manifest);
   }
   if (!is_held) {  // a rejected manifest must not look like a lost Job
-    co_await read_json(call, on_server_only(create_job_command(call, manifest)));
+    co_await submit_job(call, manifest, true);
     intent["may_have_run"] = true;
   }
   co_await call.amend(intent);
-  co_return co_await read_json(call, create_job_command(call, manifest));
+  co_return co_await submit_job(call, manifest, false);
 }
 
 /// Starts the Job or attaches to it, and records its outcome in the intent.
@@ -231,12 +223,7 @@ Task<JobEnd> finish_job(Call& call) {
     }
     end = co_await watch_job(call, name, text_at(intent, "/uid"));
   }
-  if (end.job.is_null()) {
-    intent["outcome"] = "lost";
-  } else {
-    intent["outcome"] = end.failure ? "failed" : "complete";
-    intent["succeeded"] = number_at(end.job, "/status/succeeded");
-  }
+  record_job_end(call, end, intent);
   co_await call.amend(std::move(intent));
   co_return end;
 }
@@ -339,7 +326,7 @@ Task<Preview> preview_job(Call& call) {
     manifest["metadata"].erase("name");  // the dry run would find it taken
     manifest["metadata"]["generateName"] = name;
   }
-  co_await read_json(call, on_server_only(create_job_command(call, manifest)));
+  co_await submit_job(call, manifest, true);
   co_return preview;
 }
 

@@ -91,4 +91,13 @@ std::vector<std::string> telling_lines(std::string_view text) {
   return lines.empty() ? chatter : lines;
 }
 
+std::string quoted_after(const std::string& line, std::string_view prefix) {
+  const std::size_t at = line.find(prefix);
+  if (at == std::string::npos) {
+    return {};
+  }
+  const std::size_t begin = at + prefix.size();
+  return line.substr(begin, line.find('"', begin) - begin);
+}
+
 }  // namespace runbook::kubectl

@@ -15,4 +15,7 @@ std::string without_objects(std::string_view line);
 /// of client-go's own log and the warnings. A refused change, which takes five lines, becomes one.
 std::vector<std::string> telling_lines(std::string_view text);
 
+/// Returns the text between `prefix` and the next double quote; empty if `prefix` is missing.
+std::string quoted_after(const std::string& line, std::string_view prefix);
+
 }  // namespace runbook::kubectl

@@ -4,6 +4,7 @@ local helpers = ...
 local data, merging, rules = helpers.part 'data', helpers.part 'cluster/merging', helpers.part 'cluster/rules'
 local waiting, differences = helpers.part 'cluster/waiting', helpers.part 'cluster/comparing'
 local quotas = helpers.part 'cluster/quotas'
+local selection = helpers.part 'cluster/selection'
 local crypto = require 'crypto'
 
 local last_applied = 'kubectl.kubernetes.io/last-applied-configuration'
@@ -208,7 +209,9 @@ return function(asking)
       for _, manifest in ipairs(asking:manifests(call, 'delete')) do
         local kind = world.kinds:find(manifest.object.kind, 'delete')
         local namespace = namespace_of(call, kind, manifest.object)
-        found[#found + 1] = world:record(kind, namespace, manifest.object.metadata.name)
+        if selection.selects(call.selector, manifest.object.metadata.labels) then
+          found[#found + 1] = world:record(kind, namespace, manifest.object.metadata.name)
+        end
       end
       return found
     elseif call.object then

@@ -53,6 +53,14 @@ test('commands and files in a container', async (suite) => {
     assertCopied(project, 'out');
   });
 
+  await suite.test('a download keeps the mode of an existing file, and a link to it', async (t) => {
+    const project = projectWith(t, `k:cp { '${pod}', path = 'copy', download = 'link' }`);
+    await project.sh(`install -m 600 /dev/null out; ln -s out link; kubectl -n web cp in ${pod.slice('pod/'.length)}:copy`);
+    await project.exits(0, 'run', 'r.lua');
+    assertCopied(project, 'out');
+    assert.equal(await project.sh('stat -c %a out; readlink link'), '600\nout');
+  });
+
   await suite.test('the example of cp runs', async (t) => {
     const project = new Project(t, { KUBECACHEDIR });
     project.write('web.yaml', 'replicas: 2');

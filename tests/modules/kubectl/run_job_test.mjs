@@ -108,6 +108,8 @@ describe('kubectl.run_job', { concurrency: 4 }, () => {
     assert.match(await project.run(1), /RB3110.*serviceaccount "missing" not found/);
     withPod({ containers: [container(WORK, { image: 'localhost/missing:1' })] });
     assert.match(await project.follow(1), /RB3110.*cannot pull image/);
+    withPod({ volumes: [{ name: 'project', configMap: { name: 'misspelled' } }] });
+    assert.match(await project.follow(1), /RB3110.*FailedMount/);
     withPod({ containers: [container(WORK, { envFrom: [{ secretRef: { name: 'login' } }] })] });
     assert.match(await project.follow(1), /RB3110.*secret "login" not found/);
     await project.kubectl('create secret generic login');
@@ -115,6 +117,34 @@ describe('kubectl.run_job', { concurrency: 4 }, () => {
     await project.follow(0);
     project.assertWork(1);
   });
+
+  test('a drained pod that finishes within its grace period completes the Job', async (t) => {
+    const project = await JobProject.create(t);
+    project.job(HELD_WORK, { pod: { terminationGracePeriodSeconds: 600 } });
+    project.step(RUN_JOB);
+    await project.killDuringWork();
+    await project.kubectl('delete pods --all --wait=false');
+    await project.kubectl('wait job/migrate --for=jsonpath={.status.terminating}=1 --timeout=3m');
+    await project.completeJob();
+    await project.exits(0, 'runbook resume');
+    project.assertWork(1);
+  });
+
+  for (const [edition, code, answer, times] of [[1, 1, 'resume', 2], [2, 11, 'call-done', 1]]) {
+    test(`a drained pod that is killed may have done its work: edition ${edition}`, async (t) => {
+      const project = await JobProject.create(t);
+      project.job(HELD_WORK);
+      project.step(RUN_JOB);
+      if (edition === 2) project.write('r.lua', project.read('r.lua').replace(`on_replay = 'ask'`, 'edition = 2'));
+      await project.killDuringWork();
+      await project.kubectl('delete pods --all');
+      assert.match(await project.exits(code, 'runbook resume'), /a pod of job\/migrate was deleted/);
+      project.write('release', '');
+      await project.follow(0, answer);
+      if (edition === 2) await project.exits(0, 'runbook resume');
+      project.assertWork(times);
+    });
+  }
 
   test('a retry asks before it repeats successful pods', async (t) => {
     const project = await JobProject.create(t);
