@@ -301,24 +301,14 @@ Task<Outcome> probe_change(Call& call) {
   }
   Change change = co_await change_now(call);
   Json intent = call.intents().back();
-  std::optional<std::vector<std::string>> hooks;
-  if (intent.contains(kSkipsHooks) && change.outcome.kind == Outcome::Kind::not_done) {
-    hooks = intent.at(kObsoleteHooks).get<std::vector<std::string>>();
-  } else if (awaits_hook(change.outcome) && change.is_newest &&
-             intent.at("label") == kUpgradeLabel) {
-    hooks = co_await finished_hooks(call, change.record, intent.at("before") == 0);
-  }
-  if (hooks) {
-    intent[kFinishedHooks] = *hooks;
-    co_await call.amend(std::move(intent));
-    Outcome rest = Outcome::partly_done("the chart's hooks have completed");
-    rest.evidence = evidence_of_end(change.record);
-    co_return rest;
+  if (change.outcome.kind != Outcome::Kind::done) {
+    if (awaits_hook(change.outcome) && !change.is_newest) {
+      co_return std::move(change.outcome);
+    }
+    co_return co_await recover_hooks(call, change.record, std::move(change.outcome));
   }
   if (change.unready.empty()) {
-    if (change.outcome.kind == Outcome::Kind::done) {
-      co_await finish_release_change(call, change.record);
-    }
+    co_await finish_release_change(call, change.record);
     co_return std::move(change.outcome);
   }
   const Error ended =

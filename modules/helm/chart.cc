@@ -179,7 +179,8 @@ std::vector<Option> with_chart(std::vector<Option> more) {
         "chart values, which override those from the value_files option; may contain secrets"},
        {"reuse_values", Type::boolean, Required::no,
         "merge the given values with those of the last revision and the new chart's defaults, as "
-        "--reset-then-reuse-values does; by default, the old values are discarded"},
+        "--reset-then-reuse-values does; by default, the old values are discarded, except in "
+        "edition 2 if no values are given"},
        {"login", Type::table, Required::no,
         "registry credentials for an oci:// chart: { username = …, password = … }"},
        {"flags", Type::table, Required::no,
@@ -214,6 +215,15 @@ void reject_masked_values(Call& call) {
   }
 }
 
+bool omits_values(const Call& call) {
+  return !call.has("values") && !call.has("value_files") && !call.has("reuse_values") &&
+         !flag_is(call, "reuse-values", true);
+}
+
+bool reuses_values(Call& call) {
+  return call.flag("reuse_values") || (call.host().edition >= 2 && omits_values(call));
+}
+
 bool flag_is(const Call& call, const char* name, bool value) {
   const Json flags = call.options().value("flags", Json::object());
   return flags.contains(name) &&
@@ -241,8 +251,8 @@ tool::Command upgrade_command(Call& call, std::vector<std::string> more) {
   tool::Command command = chart_command(
       call, "upgrade", {"upgrade", release_of(call), call.text("chart"), "--install"});
   if (!flag_is(call, "reuse-values", true)) {
-    command.arguments.emplace_back(call.flag("reuse_values") ? "--reset-then-reuse-values"
-                                                             : "--reset-values");
+    command.arguments.emplace_back(reuses_values(call) ? "--reset-then-reuse-values"
+                                                       : "--reset-values");
   }
   add_values(call, command);
   command.arguments.insert(command.arguments.end(), more.begin(), more.end());

@@ -114,7 +114,7 @@ Task<Json> current_record(Call& call) {
 Task<RenderTarget> render_target(Call& call, bool is_install) {
   RenderTarget target{.is_install = is_install};
   const bool keeps_defaults = flag_is(call, "reuse-values", true);
-  if (is_install || (!call.flag("reuse_values") && !keeps_defaults)) {
+  if (is_install || (!reuses_values(call) && !keeps_defaults)) {
     co_return target;
   }
   const Json record = co_await current_record(call);

@@ -41,15 +41,11 @@ Outcome failed(const Call& call, const std::vector<Revision>& history, const Rev
 Error unfinished_change(const Revision& own, const Json& intent, const std::string& evidence) {
   return {Code::outcome_unknown,
           fmt::format("the {} itself was not completed, even if its hook was: revision {} of {} is "
-                      "{}. To finish it, mark the call not-done{}. {}",
+                      "{}. To finish it, mark the call not-done. {}",
                       intent.at("label") == kRollbackLabel ? "rollback" : "upgrade", own.revision,
-                      own.name, own.status,
-                      intent.at("label") == kRollbackLabel
-                          ? ""
-                          : ", or resume once all its hook Jobs have completed, which skips them",
-                      evidence),
+                      own.name, own.status, evidence),
           "when the hook can safely run again: runbook mark RUN STEP not-done --reason TEXT",
-          {{"unfinished", true}, {"looked", intent.at("label") == kUpgradeLabel}}};
+          {{"unfinished", true}, {"looked", false}}};
 }
 
 }  // namespace
