@@ -5,6 +5,7 @@
 #include "engine/base/text_file.h"
 #include "modules/declaration.h"
 #include "modules/nomad/fields.h"
+#include "modules/nomad/included_files.h"
 #include "modules/nomad/program.h"
 #include "modules/nomad/shown_job.h"
 #include "modules/nomad/variables.h"
@@ -77,13 +78,8 @@ Task<Json> job_of_program(Call& call, std::string source, std::string variables,
   if (call.is_dry_run() && !call.host().simulation->changed_files.empty()) {
     abandon_step(fmt::format("{} may read files that a dry run does not write", source_name(call)));
   }
-  std::filesystem::path folder = call.host().root;
-  if (call.has("file")) {
-    folder = std::filesystem::path(call.text("file")).parent_path();
-  }
   try {
-    co_return co_await read_by_program(call, std::move(source), std::move(variables),
-                                       std::move(folder));
+    co_return co_await read_with_included_files(call, std::move(source), std::move(variables));
   } catch (const Error& error) {
     if (error.code != Code::tool_missing) {
       throw;

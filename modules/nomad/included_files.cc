@@ -1,0 +1,92 @@
+#include "modules/nomad/included_files.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "modules/nomad/program.h"
+
+namespace runbook::nomad {
+namespace {
+
+struct ParsedJob {
+  Json job;
+  std::optional<Error> error;
+};
+
+Task<ParsedJob> parse_in_directory(Call& call, std::string source, std::string variables,
+                                   std::filesystem::path directory) {
+  ParsedJob parsed;
+  try {
+    parsed.job = co_await read_by_program(call, std::move(source), std::move(variables),
+                                          std::move(directory));
+  } catch (const Error& error) {
+    if (error.code != Code::nomad_job_invalid) {
+      throw;
+    }
+    parsed.error = error;
+  }
+  co_return parsed;
+}
+
+std::set<std::string> differing_job_fields(const Json& left, const Json& right) {
+  std::set<std::string> paths;
+  for (const Json& operation : Json::diff(left, right)) {
+    paths.insert(operation.at("path").get<std::string>());
+  }
+  return paths;
+}
+
+void report_ambiguous_files(Call& call, const std::filesystem::path& file) {
+  const std::string problem = fmt::format(
+      "{} reads a relative path that has different contents in {} and in the project "
+      "root",
+      file.string(), file.parent_path().string());
+  const std::string hint = fmt::format(
+      R"(rename one of the files, or write the paths from the project root, as in file("{}/NAME"))",
+      file.parent_path().string());
+  if (call.host().edition >= 2) {
+    refuse(Code::nomad_job_invalid, problem, hint);
+  }
+  call.warn(
+      "ambiguous_path",
+      fmt::format("{}. runbook uses the first, and `nomad job run` the second; {}", problem, hint));
+}
+
+}  // namespace
+
+Task<Json> read_with_included_files(Call& call, std::string source, std::string variables) {
+  const std::filesystem::path root = call.host().root;
+  const std::filesystem::path file = call.text_or("file", "");
+  const std::filesystem::path name = file.lexically_normal().lexically_proximate(root);
+  if (!name.has_parent_path()) {
+    co_return co_await read_by_program(call, std::move(source), std::move(variables), root);
+  }
+  const std::filesystem::path directory = file.parent_path();
+  const ParsedJob beside = co_await parse_in_directory(call, source, variables, directory);
+  const ParsedJob in_root = co_await parse_in_directory(call, source, variables, root);
+  if (beside.error && in_root.error) {
+    Error error = *beside.error;
+    error.message += fmt::format(" (paths must all be relative to {}, or all to the project root)",
+                                 name.parent_path().string());
+    throw Error(error);
+  }
+  if (beside.error) {
+    co_return in_root.job;
+  }
+  if (!in_root.error && in_root.job != beside.job) {
+    // Functions such as uuidv4() give another job each time.
+    const Json again = co_await read_by_program(call, source, variables, directory);
+    if (!std::ranges::includes(differing_job_fields(beside.job, again),
+                               differing_job_fields(beside.job, in_root.job))) {
+      report_ambiguous_files(call, name);
+    }
+  }
+  co_return beside.job;
+}
+
+}  // namespace runbook::nomad
