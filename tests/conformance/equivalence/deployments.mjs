@@ -5,7 +5,9 @@ await() {
   tries=600
   until "$@" >/dev/null 2>&1; do tries=$((tries - 1)); [ $tries != 0 ] || exit 90; sleep 0.3; done
 }
-succeed() { await kubectl patch "$1" --subresource=status --type=merge -p '{"status": {"phase": "Succeeded"}}'; }
+succeed() {
+  await kubectl patch "$1" --subresource=status --type=merge -p '{"status": {"phase": "Succeeded", "conditions": [{"type": "Ready", "status": "True"}]}}'
+}
 exits() { expected=$1; shift; status=0; "$@" >output 2>&1 || status=$?; cat output; [ $status = "$expected" ]; }
 printed() { tr -s ' \\n' ' ' <output | grep -q "$1"; }
 job_pod() { kubectl get pods -l "$1" -o name | grep .; }
