@@ -8,6 +8,7 @@
 #include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/deployed_release.h"
 #include "modules/helm/finished_hooks.h"
 #include "modules/helm/first_install.h"
 #include "modules/helm/record.h"
@@ -93,6 +94,10 @@ Task<Change> change_now(Call& call) {
   change.outcome = settle(call, history, intent, change.record);
   if (change.outcome.kind == Outcome::Kind::done && change.is_newest) {
     change.unready = co_await unready_of(call);
+  } else if (change.outcome.kind == Outcome::Kind::done) {
+    call.warn("superseded_release",
+              fmt::format("another operation has created revision {} of {} after this call's",
+                          history.back().revision, call.text("release")));
   }
   co_return change;
 }
@@ -166,6 +171,7 @@ Task<Json> conclude(Call& call, std::optional<Error> error) {
       late.effect = EffectDone::done;  // it is deployed: a retry would run its hooks once more
       throw;
     }
+    co_await finish_release_change(call, change.record);
     co_return std::move(outcome.value);
   }
   if (!error) {
@@ -295,21 +301,14 @@ Task<Outcome> probe_change(Call& call) {
   }
   Change change = co_await change_now(call);
   Json intent = call.intents().back();
-  std::optional<std::vector<std::string>> hooks;
-  if (intent.contains(kSkipsHooks) && change.outcome.kind == Outcome::Kind::not_done) {
-    hooks = intent.at(kObsoleteHooks).get<std::vector<std::string>>();
-  } else if (awaits_hook(change.outcome) && change.is_newest &&
-             intent.at("label") == kUpgradeLabel) {
-    hooks = co_await finished_hooks(call, change.record, intent.at("before") == 0);
-  }
-  if (hooks) {
-    intent[kFinishedHooks] = *hooks;
-    co_await call.amend(std::move(intent));
-    Outcome rest = Outcome::partly_done("the chart's hooks have completed");
-    rest.evidence = evidence_of_end(change.record);
-    co_return rest;
+  if (change.outcome.kind != Outcome::Kind::done) {
+    if (awaits_hook(change.outcome) && !change.is_newest) {
+      co_return std::move(change.outcome);
+    }
+    co_return co_await recover_hooks(call, change.record, std::move(change.outcome));
   }
   if (change.unready.empty()) {
+    co_await finish_release_change(call, change.record);
     co_return std::move(change.outcome);
   }
   const Error ended =
