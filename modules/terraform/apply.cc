@@ -198,6 +198,9 @@ Error partial(Call& call, const Progress& progress, const std::string& printed,
     error.message +=
         fmt::format("; the state, including its secrets, is saved in {}", file.string());
   }
+  if (error.code == Code::terraform_stale) {
+    error.hint = plan_again(plan);
+  }
   if (error.code == Code::tool_failed || error.code == Code::terraform_config) {
     error.code = Code::terraform_partial;
     error.message = fmt::format("{} of {} changes were applied; {}", progress.done(),

@@ -27,7 +27,7 @@ void forget_plans(Call& call, const Json& intent) {
   for (const SavedPlan& plan : saved_plans(call)) {
     if (asked && plan.about.at("workspace") == asked->about.at("workspace") &&
         (plan.id() == asked->id() || !plan.end().empty())) {
-      std::filesystem::remove(plan.file());
+      plan.remove_files();
     }
   }
 }

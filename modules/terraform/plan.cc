@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "engine/base/file.h"
 #include "engine/base/suggestion.h"
 #include "engine/store/shared_store.h"
 #include "modules/declaration.h"
@@ -90,6 +91,13 @@ Task<tool::Output> run_plan(Call& call, const SavedPlan& made, const PlanRequest
   co_return ran;
 }
 
+/// Old versions cannot show a plan once the state has changed, as it has after a partial apply.
+/// Other plans get no copy, which would bypass tofu's encryption.
+bool needs_recorded_json(const Json& shown) {
+  const std::string version = first_version(string_field(shown, "terraform_version"));
+  return !version.empty() && VersionRange::parse(">=0.13,<1.2").value().contains(version);
+}
+
 bool is_empty_plan(const Json& plan) {
   return plan.contains("empty") && plan.at("empty") == true;
 }
@@ -136,12 +144,26 @@ Task<SavedPlan> make_plan(Call& call, PlanRequest request) {
              {"var_files", request.var_files},
              {"shown", std::move(shown)}};
   record_ephemeral(call, all, about);
-  co_return keep_plan(call, made, std::move(about));
+  SavedPlan kept = keep_plan(call, made, std::move(about));
+  if (needs_recorded_json(all)) {
+    write_file_atomically(kept.json_file(), dump_json(all));
+  }
+  co_return kept;
 }
 
 Task<Json> show_plan(Call& call, const SavedPlan& plan) {
+  if (std::filesystem::exists(plan.json_file())) {
+    co_return parse_json(read_file(plan.json_file(), kLargestPlan), "the record of a saved plan");
+  }
   tool::Command command = command_of(call, {"show", "-json", plan.file().string()});
-  co_return co_await read_json(call, std::move(command));
+  try {
+    co_return co_await read_json(call, std::move(command));
+  } catch (Error& error) {
+    if (error.code == Code::terraform_stale) {
+      error.hint = plan.about.is_null() ? "to plan again, run: runbook resume" : plan_again(plan);
+    }
+    throw;
+  }
 }
 
 Function plan_function() {

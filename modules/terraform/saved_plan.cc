@@ -14,7 +14,6 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::size_t kLargestPlan = std::size_t{1} << 30;
 constexpr std::chrono::days kOldest{14};
 constexpr const char* kUntilEnd = "until_end";  // the engine removes it when the run has ended
 constexpr const char* kPrefix = "terraform-";   // of our files there
@@ -77,6 +76,15 @@ fs::path SavedPlan::file() const {
   return run / kUntilEnd / (kPrefix + id());
 }
 
+fs::path SavedPlan::json_file() const {
+  return file().concat(".json");
+}
+
+void SavedPlan::remove_files() const {
+  fs::remove(file());
+  fs::remove(json_file());
+}
+
 std::string SavedPlan::end() const {
   const std::string lines = fs::exists(end_file()) ? read_file(end_file()) : "";
   return tool::last_line(lines);
@@ -106,7 +114,7 @@ SavedPlan new_plan(Call& call) {
   const std::string name = own_name(call);
   for (const SavedPlan& plan : saved_plans(call)) {
     if (!call.is_dry_run() && plan.about.at("call") == name) {
-      fs::remove(plan.file());
+      plan.remove_files();
     }
   }
   SavedPlan made{.folder = plans_folder(call) / ("new-" + to_hex(sha256(name)).substr(0, 12)),
@@ -130,7 +138,7 @@ SavedPlan keep_plan(Call& call, const SavedPlan& made, Json about) {
   }
   for (const SavedPlan& plan : saved_plans(call)) {
     if (is_stale(plan, kept)) {
-      fs::remove(plan.file());
+      plan.remove_files();
     }
   }
   remove_old_plans(call.host().run_folder.parent_path());

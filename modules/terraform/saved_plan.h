@@ -9,6 +9,8 @@
 
 namespace runbook::terraform {
 
+constexpr std::size_t kLargestPlan = std::size_t{1} << 30U;
+
 /// A saved plan.
 struct SavedPlan {
   std::filesystem::path folder;
@@ -21,6 +23,10 @@ struct SavedPlan {
   std::string id() const { return folder.filename(); }
   /// Returns the file that terraform has written.
   std::filesystem::path file() const;
+  /// Returns the file with the output of `show -json`, if make_plan() has recorded it.
+  std::filesystem::path json_file() const;
+  /// Removes file() and json_file(), which contain secrets.
+  void remove_files() const;
   /// Returns the file that says how the apply ended.
   std::filesystem::path end_file() const { return folder / "end"; }
   /// Returns the result of the primitive `plan`.

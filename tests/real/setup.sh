@@ -14,7 +14,7 @@ cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age ansible arm64 aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
 keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released safe sops ssh
-terraform terraform012 terraform15 terraform012_providers tofu vault'
+terraform terraform012 terraform013 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
 lack() {
