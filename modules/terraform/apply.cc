@@ -12,6 +12,7 @@
 #include "modules/terraform/apply_probe.h"
 #include "modules/terraform/approval.h"
 #include "modules/terraform/known_state.h"
+#include "modules/terraform/lineage.h"
 #include "modules/terraform/plan.h"
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/plan_variables.h"
@@ -94,7 +95,8 @@ Task<void> refuse_former_paths(Call& call, const SavedPlan& plan) {
 /// `applied`: the plan that terraform is given, if it changes something; null: there is none.
 Intent intent_of(Call& call, const SavedPlan& asked, const SavedPlan* applied) {
   const Json& shown = asked.shown();
-  const bool is_empty = applied == nullptr || applied->shown().at("empty") == true;
+  const bool is_empty = applied == nullptr || (applied->shown().at("empty") == true &&
+                                               !applied->about.value("uncounted_outputs", false));
   const std::string counts =
       fmt::format("{} to add, {} to change, {} to destroy", shown.at("add").dump(),
                   shown.at("change").dump(), shown.at("destroy").dump());
@@ -247,6 +249,9 @@ Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
     failure = error;
   }
   co_await end_state_change(call);
+  if (!has_recorded_lineage(call) && !plan.was_killed()) {
+    co_await update_lineage(call);  // the first apply creates the state
+  }
   if (!failure) {
     co_return warnings.summary();
   }

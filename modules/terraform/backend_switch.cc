@@ -8,6 +8,7 @@
 
 #include "engine/base/hash.h"
 #include "modules/terraform/configuration.h"
+#include "modules/terraform/lineage.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {
@@ -72,21 +73,22 @@ Task<Json> delete_workspace(Call& call, std::string workspace, Task<Json> comman
   throw Error(*failure);
 }
 
-Task<std::string> backend_as_target(Call& call) {
+Task<BackendTarget> backend_as_target(Call& call) {
   if (const Json former = call.recall(Memory::run, deletion_key(call, call.text("workspace")));
       former.is_string()) {
-    co_return former.get<std::string>();
+    co_return BackendTarget{former.get<std::string>(), ""};
   }
   co_await watch_backend_block(call);
   const std::string key = switch_key(call);
   const Json record = call.recall(Memory::run, key);
-  std::string backend = string_field(record, "first");
+  BackendTarget target{string_field(record, "first"), ""};
   if (record.is_null() || record.at("block") != backend_block_digest(call)) {
-    co_await initialise_once(call);
-    backend = backend_of(call);
+    co_await initialise_backend(call);
+    target.backend = backend_of(call);
+    target.other_state = co_await lineage_difference(call);
   }
-  call.host().of_session<SeenBackends>().targets.try_emplace(key, backend);
-  co_return backend;
+  call.host().of_session<SeenBackends>().targets.try_emplace(key, target.backend);
+  co_return target;
 }
 
 }  // namespace runbook::terraform

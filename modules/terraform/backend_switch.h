@@ -16,8 +16,13 @@ Task<void> watch_backend_block(Call& call);
 /// REQUIRES: make_ready().
 Task<Json> delete_workspace(Call& call, std::string workspace, Task<Json> command);
 
+struct BackendTarget {
+  std::string backend;
+  std::string other_state;  ///< lineage_difference()
+};
+
 /// Initializes the directory, and returns backend_of(). If the run itself has written the present
 /// backend block or deleted the workspace, returns the first backend instead, without `init`.
-Task<std::string> backend_as_target(Call& call);
+Task<BackendTarget> backend_as_target(Call& call);
 
 }  // namespace runbook::terraform

@@ -53,6 +53,8 @@ constexpr Row other_workspace(std::string_view words) {
 }
 constexpr std::string_view kBackendChanged =
     "the backend configuration has changed since this directory was initialised";
+constexpr std::string_view kLockOutdated =
+    "the lock file has another provider version than the configuration requires";
 constexpr Row moved(std::string_view words) {
   return {words, Code::terraform_backend, kBackendChanged,
           "to copy the state to the new backend, run: {terraform} init -migrate-state; to switch "
@@ -92,6 +94,9 @@ constexpr std::array kRows{
     unset("Invalid value for variable", "the value of a variable failed validation"),
     Row{"No configuration files", Code::terraform_config, "the directory has no .tf files",
         "set the cwd option to the directory that contains the .tf files"},
+    Row{"does not match configured version constraint", Code::terraform_provider, kLockOutdated,
+        "run: {terraform} init -upgrade -backend=false, then runbook resume\nor call terraform.run "
+        "{ 'init', '-upgrade' } in a step before the handle is created"},
     missing("Failed to query available provider"),
     missing("Failed to install provider"),
     missing("Inconsistent dependency lock file"),
@@ -261,6 +266,9 @@ Error diagnose(const tool::Failure& failure) {
     Error error(row->code, fmt::format("{}: {}", row->sentence, said), std::string(row->hint));
     if (row->sentence == kBackendChanged) {
       error.detail["backend_changed"] = true;
+    }
+    if (row->sentence == kLockOutdated) {
+      error.detail["needs_upgrade"] = true;
     }
     return tool::with_prospect(std::move(error), row->prospect);
   }

@@ -27,6 +27,16 @@ bool has_backend_record(Call& call) {
   return fs::exists(active_data_folder(call) / "terraform.tfstate");
 }
 
+bool lacks_backend(Call& call) {
+  return !has_backend_record(call) && !read_configuration(folder_of(call)).backend.empty();
+}
+
+/// A `cloud` block rejects any other workspace, and checks TF_WORKSPACE itself.
+bool is_initialised_directly(Call& call) {
+  return call.text("workspace") == kDefault || call.flag("create") ||
+         read_configuration(folder_of(call)).has_cloud_block;
+}
+
 std::vector<std::string> workspaces_in(const std::string& out) {
   std::vector<std::string> names;
   std::istringstream lines(out);
@@ -63,14 +73,9 @@ Task<tool::Output> run_init(Call& call, std::string workspace, std::vector<std::
   co_return co_await run_with_variables(call, std::move(command));
 }
 
-/// A provider cache that several directories share supports only one init at a time.
 Task<tool::Output> run_leased_init(Call& call, std::string workspace,
                                    std::vector<std::string> words) {
-  std::string lease = "terraform/init";
-  if (call.host().shared_store != nullptr) {
-    lease += "/" + host_name();  // each host has its own cache
-  }
-  co_await call.lease(std::move(lease), std::chrono::minutes(10));
+  co_await lease_provider_cache(call);
   tool::Output ran = co_await run_init(call, std::move(workspace), std::move(words));
   call.give_back_leases();
   co_return ran;
@@ -101,14 +106,8 @@ Task<tool::Output> run_sandboxed_init(Call& call, std::string workspace,
 /// backend is configured by then, so its workspaces can be listed.
 Task<bool> init_in(Call& call, std::string workspace, bool tolerates_absence) {
   std::vector<std::string> words{"init", "-input=false", "-no-color"};
-  for (const auto& [key, value] : backend_options(call).items()) {
-    if (value.is_structured()) {
-      refuse(Code::option_invalid,
-             fmt::format("backend: {} must be a string, a number or a boolean", key));
-    }
-    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
-    words.push_back(fmt::format("-backend-config={}={}", key, text));
-  }
+  const std::vector<std::string> settings = backend_flags(call);
+  words.insert(words.end(), settings.begin(), settings.end());
   const auto init = call.is_dry_run() ? run_sandboxed_init : run_leased_init;
   const tool::Output ran = co_await init(call, std::move(workspace), std::move(words));
   if (ran.exit != 0 && !(tolerates_absence && lacks_workspace(ran.err))) {
@@ -184,15 +183,34 @@ struct Initialised {
 
 }  // namespace
 
+std::vector<std::string> backend_flags(const Call& call) {
+  std::vector<std::string> words;
+  for (const auto& [key, value] : backend_options(call).items()) {
+    if (value.is_structured()) {
+      refuse(Code::option_invalid,
+             fmt::format("backend: {} must be a string, a number or a boolean", key));
+    }
+    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+    words.push_back(fmt::format("-backend-config={}={}", key, text));
+  }
+  return words;
+}
+
+Task<void> lease_provider_cache(Call& call) {
+  std::string lease = "terraform/init";
+  if (call.host().shared_store != nullptr) {
+    lease += "/" + host_name();  // each host has its own cache
+  }
+  co_await call.lease(std::move(lease), std::chrono::minutes(10));
+}
+
 Task<void> initialise(Call& call) {
   if (call.is_dry_run()) {
     co_await initialise_in_dry_run(call);
     co_return;
   }
   const std::string wanted = call.text("workspace");
-  // A `cloud` block rejects any other workspace, and checks TF_WORKSPACE itself.
-  if (wanted == kDefault || call.flag("create") ||
-      read_configuration(folder_of(call)).has_cloud_block) {
+  if (is_initialised_directly(call)) {
     co_await init_in(call, wanted, false);
     co_return;
   }
@@ -216,6 +234,21 @@ Task<void> initialise_once(Call& call) {
   if (!done.contains(key) || done.at(key) != digest) {
     co_await initialise(call);
     done[key] = digest;
+  }
+}
+
+Task<void> initialise_backend(Call& call) {
+  try {
+    co_await initialise_once(call);
+    co_return;
+  } catch (const Error& error) {
+    if (!error.detail.contains("needs_upgrade") || call.is_dry_run() || lacks_backend(call)) {
+      throw;
+    }
+  }
+  if (!is_initialised_directly(call)) {
+    const std::vector<std::string> there = co_await list_workspaces(call);
+    require_workspace(call, there);
   }
 }
 

@@ -12,6 +12,7 @@
 #include "modules/declaration.h"
 #include "modules/terraform/approval.h"
 #include "modules/terraform/diagnosis.h"
+#include "modules/terraform/lineage.h"
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/plan_variables.h"
 #include "modules/terraform/state.h"
@@ -91,11 +92,30 @@ Task<tool::Output> run_plan(Call& call, const SavedPlan& made, const PlanRequest
   co_return ran;
 }
 
+bool is_planned_by(const Json& shown, std::string_view range) {
+  const std::string version = first_version(string_field(shown, "terraform_version"));
+  return !version.empty() && VersionRange::parse(range).value().contains(version);
+}
+
 /// Old versions cannot show a plan once the state has changed, as it has after a partial apply.
 /// Other plans get no copy, which would bypass tofu's encryption.
 bool needs_recorded_json(const Json& shown) {
-  const std::string version = first_version(string_field(shown, "terraform_version"));
-  return !version.empty() && VersionRange::parse(">=0.13,<1.2").value().contains(version);
+  return is_planned_by(shown, ">=0.13,<1.2");
+}
+
+Json output_values(const Json& holder) {
+  const Json outputs = holder.contains("outputs") ? holder.at("outputs") : Json::object();
+  Json values = Json::object();
+  for (const auto& [name, output] : outputs.items()) {
+    values[name] = output.value("value", Json());
+  }
+  return values;
+}
+
+/// In 0.12, a plan that changes only outputs counts as empty, but only its apply stores them.
+bool has_uncounted_outputs(const Json& shown, const Json& state) {
+  return is_planned_by(shown, "<0.13") &&
+         output_values(shown.value("planned_values", Json())) != output_values(state);
 }
 
 bool is_empty_plan(const Json& plan) {
@@ -125,8 +145,10 @@ Task<SavedPlan> make_plan(Call& call, PlanRequest request) {
   require_state_key(call.host().shared_store, "a saved terraform plan");
   require_variable_files(call, request.variables.files);
   co_await store_unsaved_state(call);
-  const Json before = co_await state_version(call);
+  const Json state = co_await read_state(call);
+  const Json before = version_of_state(state);
   require_state(call, before, request);
+  co_await record_lineage(call, state);
   const SavedPlan made = new_plan(call);
   const std::string at = format_timestamp(call.host().loop.clock().now());
   Warnings warnings;
@@ -140,6 +162,7 @@ Task<SavedPlan> make_plan(Call& call, PlanRequest request) {
   shown.update(diffs_for_approval(call, all));
   Json about{{"workspace", workspace_key(call)},
              {"before", before},
+             {"uncounted_outputs", has_uncounted_outputs(all, state)},
              {"arguments", request.arguments},
              {"var_files", request.var_files},
              {"shown", std::move(shown)}};

@@ -14,10 +14,14 @@ namespace runbook::terraform {
 namespace {
 
 Task<Json> connect(Call& call) {
-  const std::string backend = co_await backend_as_target(call);
-  co_return Json{{"program", call.text("program")},
-                 {"backend", backend},
-                 {"workspace", call.text("workspace")}};
+  const BackendTarget target = co_await backend_as_target(call);
+  Json result{{"program", call.text("program")},
+              {"backend", target.backend},
+              {"workspace", call.text("workspace")}};
+  if (!target.other_state.empty()) {
+    result["other_state"] = target.other_state;
+  }
+  co_return result;
 }
 
 /// A part of a sensitive output.
@@ -102,7 +106,9 @@ Function connect_function() {
           .options = with_variables({}),
           .returns = table_with({{"program", "string"},
                                  {"backend", "string", "such as \"s3 states/infra.tfstate\""},
-                                 {"workspace", "string"}}),
+                                 {"workspace", "string"},
+                                 {"other_state", "string?",
+                                  "how the state differs from the one that the run has used"}}),
           .errors = with_errors({}),
           .run = connect,
           .reverts_nothing = true};

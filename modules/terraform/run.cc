@@ -8,6 +8,7 @@
 #include "modules/terraform/backend_switch.h"
 #include "modules/terraform/diagnosis.h"
 #include "modules/terraform/known_state.h"
+#include "modules/terraform/lineage.h"
 #include "modules/terraform/preview.h"
 #include "modules/terraform/unsaved_state.h"
 #include "modules/terraform/variables.h"
@@ -36,27 +37,39 @@ Task<Json> pass_and_record(Call& call, const tool::Tool& tool, tool::Command com
   if (failure) {
     std::rethrow_exception(failure);
   }
+  co_await update_lineage(call);  // `state push` can replace the state
   co_return result;
 }
 
-/// Like make_ready(), but accepts a changed backend if the command is there to deal with it.
-Task<void> make_ready_for_command(Call& call) {
-  try {
-    co_await make_ready(call);
-  } catch (const Error& error) {
-    if (error.code != Code::terraform_backend ||
-        !tool::has_argument(call, {"-reconfigure", "-migrate-state", "-force-copy"})) {
-      throw;
-    }
+/// Runs the recipe's own init. Terraform also exits with 0 if it knows no backend to migrate from.
+Task<Json> pass_init(Call& call, const tool::Tool& tool, tool::Command command) {
+  co_await watch_backend_block(call);
+  co_await lease_provider_cache(call);
+  const Json result = co_await tool::pass(call, tool, std::move(command));
+  call.give_back_leases();
+  const bool migrates = tool::has_argument(
+      call, {"-migrate-state", "--migrate-state", "-force-copy", "--force-copy"});
+  if (migrates && result.at("code") == 0) {
+    require_durable_state(call);
+    co_await require_migrated_state(call);
+    co_await require_known_state(call);
+    co_await end_state_change(call);
   }
+  co_return result;
 }
 
 Task<Json> run_other(Call& call) {
-  co_await make_ready_for_command(call);
   auto argv = call.options().at("argv").get<std::vector<std::string>>();
   if (argv.empty()) {
     refuse(Code::option_missing, "terraform run: no command is specified",
            "infra:run { \"import\", … }");
+  }
+  const bool replaces_init = argv.front() == "init" && !call.is_dry_run();
+  if (replaces_init) {
+    const std::vector<std::string> settings = backend_flags(call);
+    argv.insert(argv.begin() + 1, settings.begin(), settings.end());  // the recipe's flags win
+  } else {
+    co_await make_ready(call);
   }
   const Variables variables = co_await variables_for(call, argv);
   // Terraform 1.15.5 reports a bad variables file, continues with the defaults, and exits with 0.
@@ -81,6 +94,9 @@ Task<Json> run_other(Call& call) {
       throw tool.diagnose({name, "", ran.err, 0});
     }
   };
+  if (replaces_init) {
+    co_return co_await pass_init(call, tool, std::move(command));
+  }
   Task<Json> work = pass_and_record(call, tool, std::move(command));
   if (deleted.empty()) {
     co_return co_await std::move(work);

@@ -6,6 +6,7 @@
 
 #include "engine/base/file.h"
 #include "engine/base/utf8.h"
+#include "modules/terraform/state_file.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {
@@ -32,8 +33,10 @@ std::string plan_id(const fs::path& file) {
 /// It was never begun, and the state that it was made for was written since: terraform refuses it.
 bool is_stale(const SavedPlan& plan, const SavedPlan& newer) {
   const Json& before = plan.about.at("before");  // { lineage, serial }; null, where there was none
+  const Json& now = newer.about.at("before");
+  // The option `env` can select another state for the same workspace key.
   return plan.end().empty() && plan.about.at("workspace") == newer.about.at("workspace") &&
-         before < newer.about.at("before");
+         before != now && is_at_least(now, before);
 }
 
 /// Of all runs: nobody may ever go on with those that were left in the middle.

@@ -56,10 +56,14 @@ Task<Json> read_state(Call& call) {
 
 Task<Json> state_version(Call& call) {
   const Json state = co_await read_state(call);
+  co_return version_of_state(state);
+}
+
+Json version_of_state(const Json& state) {
   if (state.is_null()) {
-    co_return nullptr;
+    return nullptr;
   }
-  co_return Json{{"lineage", state.at("lineage")}, {"serial", state.at("serial")}};
+  return {{"lineage", state.at("lineage")}, {"serial", state.at("serial")}};
 }
 
 }  // namespace runbook::terraform

@@ -14,5 +14,7 @@ Task<Json> read_state(Call& call);
 /// Returns { lineage, serial }, which identify the state and its revision, or null if there is no
 /// state. Throws as read_json(). REQUIRES: make_ready().
 Task<Json> state_version(Call& call);
+/// Does the same for a result of read_state().
+Json version_of_state(const Json& state);
 
 }  // namespace runbook::terraform

@@ -1,5 +1,5 @@
 -- Beside the primitives: a handle for a workspace, which declares its state as a target of the run, and approves plans.
--- luacheck: read globals gate log
+-- luacheck: read globals gate log target
 local M, handles = ...
 
 --- @class terraform.WorkspaceOptions
@@ -199,9 +199,21 @@ function M.output(options)
   return result.values
 end
 
---- Returns a workspace handle and records its state as a target of the run. The run cannot be resumed against a
---- different state. If a step writes the .tf
---- files, create the handle after that step.
+--- @param options table
+--- @param name string the target's name
+--- @return table target
+local function read_target(options, name)
+  local found = M.connect(options)
+  if type(found) == 'table' and type(found.other_state) == 'string' then
+    handles.report_other_state(name, found.other_state)
+    found.other_state = nil
+  end
+  return found
+end
+
+--- Returns a workspace handle and records its backend as a target of the run. The run cannot be resumed against a
+--- different backend, nor, in edition 2, against a state with another lineage. If a step writes the .tf files, create
+--- the handle after that step.
 --- Errors: RB3503 no such workspace · RB3511 the backend has changed · RB1209 the target has changed
 --- ```lua
 --- local terraform = require 'terraform'
@@ -211,7 +223,11 @@ end
 --- @param options? terraform.WorkspaceOptions
 --- @return terraform.Workspace
 function M.workspace(options)
-  return handles.targeted(Workspace, 'infrastructure', options, M.connect)
+  local name, known = handles.named('infrastructure', options)
+  target(name, function()
+    return read_target(known, name)
+  end)
+  return setmetatable({ name = name, options = known }, Workspace)
 end
 
 return M

@@ -155,6 +155,10 @@ fs::path data_folder(Call& call) {
     const std::string hash = to_hex(sha256(backend.dump())).substr(0, 8);
     return folder_of(call) / ".terraform" / ("runbook-" + hash);
   }
+  const Json chosen = call.options().value(Json::json_pointer("/env/TF_DATA_DIR"), Json());
+  if (chosen.is_string() && call.host().edition >= 2) {  // it changes the recorded target
+    return folder_of(call) / chosen.get<std::string>();
+  }
   const char* own = std::getenv("TF_DATA_DIR");
   return folder_of(call) / (own == nullptr ? ".terraform" : own);
 }

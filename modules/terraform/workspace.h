@@ -53,6 +53,11 @@ std::string typed(Call& call);
 /// lock.
 std::string lock_timeout(const Call& call);
 
+/// Returns init's flags for the option `backend`. Throws Error(option_invalid) for a nested table.
+std::vector<std::string> backend_flags(const Call& call);
+/// A provider cache that several directories share supports only one init at a time.
+Task<void> lease_provider_cache(Call& call);
+
 /// Runs terraform init, and verifies that the workspace exists. It never moves or abandons a state.
 /// Throws Error: terraform_backend if the recipe has backend settings and the .tf files have no
 /// backend; option_invalid if a setting is a table; terraform_workspace if the workspace is missing
@@ -60,6 +65,9 @@ std::string lock_timeout(const Call& call);
 Task<void> initialise(Call& call);
 /// Calls initialise() once per session, and again if the variables that init reads have changed.
 Task<void> initialise_once(Call& call);
+/// Like initialise_once(), but accepts an outdated lock file, because a step may be about to run
+/// `init -upgrade`. Any other call repeats the init, and reports that error.
+Task<void> initialise_backend(Call& call);
 /// Calls initialise_once(), require_current_configuration() and require_known_state().
 Task<void> make_ready(Call& call);
 

@@ -233,6 +233,13 @@ return function(declared, in_lua, module_name)
     host.record_warning(kind, text)
   end
 
+  --- Reports that a target has its recorded settings, but holds another state. Stops the session or warns.
+  --- @param name string the target's name
+  --- @param difference string
+  function M.report_other_state(name, difference)
+    host.report_other_state(name, difference)
+  end
+
   --- Waits inside a call, for example before it repeats a request. Unlike `sleep`, this is not a step.
   --- @param seconds number
   function M.pause(seconds)

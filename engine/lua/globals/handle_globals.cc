@@ -16,6 +16,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/lua/globals/handle_sites.h"
+#include "engine/lua/globals/targets.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {
@@ -91,6 +92,16 @@ int host_report_setting(Globals& globals, lua_State* L) {
   });
 }
 
+// report_other_state(target, difference)
+int host_report_other_state(Globals& globals, lua_State* L) {
+  const std::string name = name_in_run(globals.caller, luaL_checkstring(L, 1));
+  const std::string text = luaL_checkstring(L, 2);
+  return globals.scheduler.await(L, [&globals, name, text](Scope& scope) -> Task<Scheduler::Push> {
+    co_await confirm_other_state(globals, scope, name, text);
+    co_return Scheduler::Push{};
+  });
+}
+
 // run_purpose(): { recipe, once_for }. `once_for` is empty if the run has no such value.
 int host_run_purpose(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&globals](lua_State* state) {
@@ -138,10 +149,15 @@ int host_pause(Globals& globals, lua_State* L) {
 }  // namespace
 
 std::vector<HostFunction> handle_functions() {
-  return {{"handle_number", host_handle_number},   {"tool_variables", host_tool_variables},
-          {"tool_file", host_tool_file},           {"report_setting", host_report_setting},
-          {"run_purpose", host_run_purpose},       {"edition", host_edition},
-          {"record_warning", host_record_warning}, {"pause", host_pause}};
+  return {{"handle_number", host_handle_number},
+          {"tool_variables", host_tool_variables},
+          {"tool_file", host_tool_file},
+          {"report_setting", host_report_setting},
+          {"run_purpose", host_run_purpose},
+          {"edition", host_edition},
+          {"record_warning", host_record_warning},
+          {"pause", host_pause},
+          {"report_other_state", host_report_other_state}};
 }
 
 }  // namespace runbook::lua

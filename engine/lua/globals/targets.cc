@@ -160,6 +160,34 @@ Task<void> check_target(Globals& globals, Target target) {
   }
 }
 
+Task<void> confirm_other_state(Globals& globals, const Scope& scope, std::string name,
+                               std::string difference) {
+  Session& session = globals.session;
+  if (!session.state().targets.contains(name) || session.state().sessions <= 1) {
+    co_return;
+  }
+  const std::string message = fmt::format("{}: {}", name, difference);
+  const bool is_excused = std::ranges::count(globals.hooks.excused_targets, name) > 0;
+  if (is_excused || session.dry_run != nullptr ||
+      !must_stop("other_state", session.settings.stops)) {
+    session.record_warning("", "other_state", message);
+    co_return;
+  }
+  Error refusal(Code::target_unconfirmed, message,
+                "restore the environment that selected the run's state, then repeat the command");
+  if (!session.state().cancel && !session.settings.replay_only) {
+    refusal.hint +=
+        "\nto continue with this state: " +
+        command_text("resume", {session.journal.run()}, "--may-change " + shell_word(name));
+  }
+  const SessionStop stop(RunPhase::interrupted, refusal);
+  if (!session.confirm) {
+    throw SessionStop(stop);
+  }
+  const std::vector<std::string> lines{message + ". Continue?"};
+  co_await session.confirm(scope, stop, lines);
+}
+
 Task<void> check_target_finally(Globals& globals, Target target) {
   Session& session = globals.session;
   if (!session.state().targets.contains(target.name)) {

@@ -16,6 +16,10 @@ Task<void> declare_target(Globals& globals, Scope& scope, Target target);
 /// recorded.
 Task<void> check_target(Globals& globals, Target target);
 
+/// Applies the stop `other_state` to a recorded target of a resumed run. Throws SessionStop.
+Task<void> confirm_other_state(Globals& globals, const Scope& scope, std::string name,
+                               std::string difference);
+
 /// Calls the target's final check, and reports its warning if it returns one. Throws as
 /// check_target(). Does nothing if the target is not recorded. REQUIRES: it has a final check.
 Task<void> check_target_finally(Globals& globals, Target target);
