@@ -12,6 +12,7 @@
 #include "modules/hardhat/pending.h"
 #include "modules/hardhat/program.h"
 #include "modules/hardhat/proxy.h"
+#include "modules/hardhat/rocketh.h"
 #include "modules/hardhat/sender.h"
 #include "modules/hardhat/sent_transactions.h"
 
@@ -25,15 +26,18 @@ constexpr const char* kCorrectTheFiles =
     "correct the address or the artifact in the file NAME.json of each listed deployment, and in "
     "the script that saves it";
 
-/// Others have neither the tasks nor the files of hardhat-deploy 1.
+/// Hardhat 2 works with hardhat-deploy 1, and Hardhat 3 with hardhat-deploy 2.
+bool uses_rocketh(Call& call) {
+  return hardhat_version(call).starts_with("3.");
+}
+
 void check_version(Call& call) {
   const std::string version = hardhat_version(call);
-  if (!version.empty() && !version.starts_with("2.")) {
+  if (!version.empty() && !version.starts_with("2.") && !uses_rocketh(call)) {
     refuse(Code::tool_version,
-           fmt::format("hardhat.deploy needs Hardhat 2 with hardhat-deploy 1; {} is Hardhat {}",
-                       hardhat_of(call), version),
-           "deploy an Ignition module with hardhat.ignition_deploy, or run another deploy task "
-           "with hardhat.task");
+           fmt::format("hardhat.deploy needs Hardhat 2 or 3; {} is Hardhat {}", hardhat_of(call),
+                       version),
+           "run the deploy task with hardhat.task");
   }
 }
 
@@ -90,6 +94,7 @@ void refuse_stale(const HardhatNetwork& network, const Chain& chain,
 
 Task<Intent> prepare(Call& call) {
   check_version(call);
+  forget_network(call);
   const HardhatNetwork network = co_await network_of(call);
   Chain chain(call, network.url);
   co_await chain.identify();
@@ -181,6 +186,9 @@ Task<Output> run_deploy(Call& call, Chain& chain, HardhatNetwork network) {
   std::optional<Error> failure;  // a coroutine cannot wait inside a handler
   try {
     Program program = task_program(call, task_of(call));
+    if (uses_rocketh(call)) {
+      program.argv.emplace_back("--skip-prompts");
+    }
     observe_sends(call, program);
     const Output ran = co_await run_program(call, std::move(program));
     co_await chain.require_block(newest_observed_block(call, chain.id()));
@@ -207,6 +215,19 @@ Task<Output> run_deploy(Call& call, Chain& chain, HardhatNetwork network) {
   throw Error(judged);
 }
 
+Task<void> finish_earlier_deploy(Call& call, Chain& chain, const DeploymentsFolder& folder) {
+  const std::chrono::milliseconds patience = call.duration_or("patience", kPatience);
+  if (uses_rocketh(call)) {
+    co_await await_rocketh_pending(call, chain, folder, patience);
+    co_return;
+  }
+  const bool was_cut = call.intent().value("again", false) || !folder.pending().empty();
+  co_await settle_pending(call, chain, folder, patience);
+  if (was_cut) {
+    co_await complete_proxies(chain, folder);
+  }
+}
+
 Task<Json> deploy_to(Call& call, HardhatNetwork network) {
   const DeploymentsFolder folder(network.deployments);
   Chain chain(call, network.url);
@@ -223,12 +244,7 @@ Task<Json> deploy_to(Call& call, HardhatNetwork network) {
   if (call.intent().at("stale") == true) {
     warnings.push_back("moved the stale deployments to " + folder.move_aside().string());
   }
-  const std::chrono::milliseconds patience = call.duration_or("patience", kPatience);
-  const bool was_cut = call.intent().value("again", false) || !folder.pending().empty();
-  co_await settle_pending(call, chain, folder, patience);
-  if (was_cut) {
-    co_await complete_proxies(chain, folder);
-  }
+  co_await finish_earlier_deploy(call, chain, folder);
   co_await note_nonces(call, chain, network);
   const auto before = addresses_of(folder.read());
   const Output ran = co_await run_deploy(call, chain, network);
@@ -325,7 +341,7 @@ Function deploy_function() {
       .name = "deploy",
       .effect = Effect::once,
       .summary =
-          "Runs hardhat deploy (hardhat-deploy). Resolves the pending transactions of an "
+          "Runs hardhat deploy (hardhat-deploy 1 or 2). Resolves the pending transactions of an "
           "interrupted deploy first, and verifies the deployments against the chain afterwards.",
       .options = deploy_options(),
       .returns = table_with(

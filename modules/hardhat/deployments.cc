@@ -7,6 +7,7 @@
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "modules/hardhat/raw_transaction.h"
+#include "modules/hardhat/rocketh.h"
 
 namespace runbook::hardhat {
 
@@ -100,17 +101,19 @@ std::vector<Deployment> DeploymentsFolder::read() const {
              fmt::format("{} contains no address", (path_ / file).string()),
              "remove or restore the file");
     }
+    deployment.content = from_rocketh_deployment(std::move(deployment.content));
     found.push_back(std::move(deployment));
   }
   return found;
 }
 
 std::optional<std::string> DeploymentsFolder::chain_id() const {
-  const std::filesystem::path file = path_ / ".chainId";
+  const bool is_rocketh = std::filesystem::exists(path_ / ".chain");
+  const std::filesystem::path file = path_ / (is_rocketh ? ".chain" : ".chainId");
   if (!std::filesystem::exists(file)) {
     return std::nullopt;
   }
-  std::string text = read_file(file);
+  std::string text = is_rocketh ? string_field(read_json(file), "chainId") : read_file(file);
   text.erase(std::remove_if(text.begin(), text.end(), [](char c) { return c < '0' || c > '9'; }),
              text.end());
   constexpr std::size_t kDigitsThatFit = 18;
@@ -121,6 +124,9 @@ std::optional<std::string> DeploymentsFolder::chain_id() const {
 }
 
 Json DeploymentsFolder::pending() const {
+  if (std::filesystem::exists(path_ / kRockethPendingFile)) {
+    return from_rocketh_pending(read_json(path_ / kRockethPendingFile));
+  }
   const std::filesystem::path file = path_ / ".pendingTransactions";
   if (!std::filesystem::exists(file)) {
     return Json::object();

@@ -230,7 +230,11 @@ struct Phrase {
   std::string_view message;
   std::string_view hint;
 };
-constexpr std::array<Phrase, 5> kPhrases{{
+constexpr std::array<Phrase, 6> kPhrases{{
+    {"the deploy task is missing", Code::tool_version,
+     "with Hardhat 3, hardhat.deploy needs hardhat-deploy 2",
+     "deploy an Ignition module with hardhat.ignition_deploy, or run another deploy task with "
+     "hardhat.task"},
     {"previous deployment, please check your node", Code::hardhat_deployment_missing,
      "the deployments directory is for a chain that no longer exists",
      "remove the directory, or set stale = \"remove\""},

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/hardhat/ignition_recovery.h"
 #include "modules/hardhat/observed_sends.h"
@@ -83,6 +84,7 @@ std::filesystem::path ignition_directory(const Call& call, const HardhatNetwork&
 
 Task<Intent> prepare_ignition(Call& call) {
   check_ignition_parameters(call);
+  forget_network(call);
   const HardhatNetwork network = co_await network_of(call);
   Chain chain(call, network.url);
   co_await chain.identify();
@@ -158,6 +160,28 @@ Task<Output> run_ignition(Call& call, Chain& chain, const HardhatNetwork& networ
   }
 }
 
+/// Ignition records a future's arguments before it simulates it, and then rejects a correction.
+std::optional<std::string> wipe_hint(Call& call, const std::filesystem::path& directory) {
+  const std::string cwd = project_of(call).lexically_proximate(call.host().root).string();
+  const std::string config =
+      call.has("config") ? " --config " + shell_word(call.text("config")) : "";
+  std::vector<std::string> commands;
+  for (const std::string& id : IgnitionJournal(directory).unsent_futures()) {
+    commands.push_back(fmt::format("npx hardhat{} ignition wipe {} {}", config,
+                                   shell_word(directory.filename().string()), shell_word(id)));
+  }
+  if (commands.empty()) {
+    return std::nullopt;
+  }
+  if (cwd != ".") {
+    commands.insert(commands.begin(), "cd " + shell_word(cwd));
+  }
+  return fmt::format(
+      "fix the cause, then runbook resume\nif the fix changes a future that has sent nothing yet, "
+      "first run: {}",
+      fmt::join(commands, " && "));
+}
+
 Task<Json> deploy_module(Call& call, Chain& chain, const HardhatNetwork& network) {
   if (!chain.is_chain_of(call.intent())) {
     refuse(Code::chain_mismatch, chain.difference_from(call.intent()));
@@ -192,9 +216,12 @@ Task<Json> deploy_module(Call& call, Chain& chain, const HardhatNetwork& network
     failure = error;
   }
   Task<Outcome> examination = examine_ignition(call);
-  const Error judged = co_await judge_failure(*failure, std::move(examination));
+  Error judged = co_await judge_failure(*failure, std::move(examination));
   if (judged.effect == EffectDone::none && IgnitionJournal(directory).exists()) {
     co_await request_recheck(call);  // the next attempt may not have the journal
+    if (judged.code == Code::hardhat_failed) {
+      judged.hint = wipe_hint(call, directory).value_or(judged.hint);
+    }
   }
   throw Error(judged);
 }

@@ -125,6 +125,17 @@ Json IgnitionJournal::addresses() const {
   return all;
 }
 
+std::vector<std::string> IgnitionJournal::unsent_futures() const {
+  std::vector<std::string> ids;
+  for (const auto& [id, future] : futures_) {
+    if (string_field(future.request, "type") == "ONCHAIN_INTERACTION" && !future.nonce &&
+        future.confirmed.empty()) {
+      ids.push_back(id);
+    }
+  }
+  return ids;
+}
+
 Task<Outcome> IgnitionJournal::reconcile_future(Chain& chain, std::string id, std::uint64_t nonce) {
   const Interaction future = futures_.at(id);
   const std::string what =

@@ -18,6 +18,8 @@ class IgnitionJournal {
   std::uint64_t newest_block() const { return newest_block_; }
   /// Returns the addresses by future ID.
   Json addresses() const;
+  /// Returns the IDs of the futures that have prepared a transaction, but have not sent it.
+  std::vector<std::string> unsent_futures() const;
 
   /// Looks up each unconfirmed transaction, and adopts one with the same nonce and content: its
   /// hash was lost, or it is a speed-up. Returns not_done if Ignition can continue safely after

@@ -55,11 +55,16 @@ std::filesystem::path or_default(const Json& told, const char* key, std::filesys
   return value.is_string() ? std::filesystem::path(value.get<std::string>()) : std::move(path);
 }
 
+std::string network_key(const Call& call) {
+  return call.options().dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
 Task<Json> cached_network(Call& call) {
   auto& known = call.host().of_session<KnownNetworks>().by_options;
-  const std::string key = call.options().dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::string key = network_key(call);
   if (!known.contains(key)) {
-    std::string wanted = call.has("tags") ? "tags" : "paths";
+    const char* paths = call.has("module") ? "paths" : "deploy";
+    std::string wanted = call.has("tags") ? "tags" : paths;
     Json network = co_await read_network(call, std::move(wanted));
     known[key] = std::move(network);
   }
@@ -102,14 +107,20 @@ Task<Json> read_network(Call& call, std::string wanted) {
   }
 }
 
+void forget_network(Call& call) {
+  call.host().of_session<KnownNetworks>().by_options.erase(network_key(call));
+}
+
 std::filesystem::path deployments_of(Call& call) {
   return project_of(call) / "deployments" / call.text("network");
 }
 
 Task<HardhatNetwork> network_of(Call& call) {
   Json told = Json::object();
-  const bool checks_tags = call.has("tags") && !hardhat_version(call).empty();
-  if (!call.has("url") || !call.has("sender") || call.has("module") || checks_tags) {
+  const std::string version = hardhat_version(call);
+  const bool needs_paths = call.has("module") || version.starts_with("3.");
+  const bool checks_tags = call.has("tags") && !version.empty();
+  if (!call.has("url") || !call.has("sender") || needs_paths || checks_tags) {
     told = co_await cached_network(call);
   }
   if (!call.has("url") && !told.value("url", Json()).is_string()) {

@@ -20,16 +20,20 @@ struct HardhatNetwork {
 };
 
 /// Loads hardhat.config in a process of its own, and returns its network's URL, accounts and paths.
-/// `wanted` is "paths", or "tags" to add those of the deploy scripts. For "nonces" it returns
-/// { nonces = { ACCOUNT = { mined, sent } } } or { problem }, and neither for an in-process
-/// network. Throws as run_program(), with no effect.
+/// `wanted` is "paths" for Ignition, "deploy" for hardhat-deploy, or "tags" to add its scripts'
+/// tags. For "nonces" it returns { nonces = { ACCOUNT = { mined, sent } } } or { problem }, and
+/// neither for an in-process network. Throws as run_program(), with no effect.
 Task<Json> read_network(Call& call, std::string wanted);
 
 /// Returns the network that the option `network` names. Asks Hardhat for its configuration, which
-/// takes a second, once per session. A deploy with `url` and `sender` and without `tags` uses the
-/// default directories instead. Throws as read_network(), Error(Code::hardhat_network_unknown) for
-/// an in-process network, and Error(Code::address_invalid) for an invalid `sender`.
+/// takes a second, until forget_network(). With Hardhat 2, a deploy with `url` and `sender` and
+/// without `tags` uses the default directories instead. Throws as read_network(),
+/// Error(Code::hardhat_network_unknown) for an in-process network, and Error(Code::address_invalid)
+/// for an invalid `sender`.
 Task<HardhatNetwork> network_of(Call& call);
+
+/// Makes the next network_of() read the configuration again, which a step may have changed.
+void forget_network(Call& call);
 
 /// Returns deployments/<network> of the project, without asking anybody.
 std::filesystem::path deployments_of(Call& call);

@@ -118,10 +118,22 @@ Task<void> wait_until_it_answers(Call& call, Chain& chain) {
   }
 }
 
+/// Another node would respond before Hardhat has failed to listen, and be taken for the new one.
+Task<void> require_no_other_node(Call& call, Chain& chain) {
+  const bool is_taken = co_await answers(chain);
+  if (is_taken) {
+    refuse(Code::service_running, "another node is already listening on " + url_of(call),
+           "stop that node, or set port = \"auto\"; then runbook resume");
+  }
+}
+
 Task<Json> start(Call& call) {
   ServiceSpec spec = spec_of(call, call.intent().at("port").get<int>());
-  co_await services_of(call).start(std::move(spec));
   Chain chain(call, url_of(call));
+  if (call.options().value("port", Json()).is_number()) {
+    co_await require_no_other_node(call, chain);
+  }
+  co_await services_of(call).start(std::move(spec));
   co_await wait_until_it_answers(call, chain);
   co_return result_of(call, chain);
 }

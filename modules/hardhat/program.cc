@@ -69,15 +69,21 @@ Error diagnose_task(Call& call, const std::string& task, const tool::Failure& fa
                    .exit = failure.exit});
 }
 
+std::string prompt_hint(const Program& program, const std::string& question) {
+  if (question.find("Confirm deploy") != std::string::npos) {
+    return "use hardhat.ignition_deploy, or set env = { HARDHAT_IGNITION_CONFIRM_DEPLOYMENT = "
+           "\"true\" }";
+  }
+  const bool is_rocketh =
+      program.name == "deploy" && question.find("gas price") != std::string::npos;
+  return is_rocketh ? "use hardhat.deploy, or pass --skip-prompts" : "";
+}
+
 Error prompt_error(const Program& program, const std::string& question) {
-  const bool is_ignition = question.find("Confirm deploy") != std::string::npos;
   return Error(Code::hardhat_prompted,
                fmt::format("hardhat {} prompted for input and did nothing: {}", program.name,
                            question),
-               is_ignition ? "use hardhat.ignition_deploy, or set env = { "
-                             "HARDHAT_IGNITION_CONFIRM_DEPLOYMENT = \"true\" }"
-                           : "",
-               {{"command", program.argv}})
+               prompt_hint(program, question), {{"command", program.argv}})
       .with_effect(EffectDone::none);
 }
 

@@ -91,7 +91,7 @@ Function deployments_function() {
                       {"abi", Type::boolean, Required::no, "include the ABI of each contract"},
                       kCwdOption},
           .returns =
-              table_with({{"chain_id", "integer?", "nil if there is no .chainId file"},
+              table_with({{"chain_id", "integer?", "nil if there is no .chain or .chainId file"},
                           {"contracts", "table<string, table>",
                            "deployments keyed by name: { address, transaction_hash, block, args, "
                            "libraries, abi }"},

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "modules/hardhat/raw_transaction.h"
+#include "modules/hardhat/rocketh.h"
 
 namespace runbook::hardhat {
 
@@ -176,6 +177,14 @@ Task<Outcome> examine_account(Chain& chain, const DeployRecords& records, Noted 
   co_return Outcome::cannot_tell(fmt::format("{} {}", account, fmt::join(found, ", ")));
 }
 
+std::string open_call_text(const DeployRecords& records, const std::string& hash) {
+  if (std::filesystem::exists(records.directory / kRockethPendingFile)) {
+    return fmt::format("{} is in {}", hash, kRockethPendingFile);
+  }
+  return hash +
+         " is in .pendingTransactions, and is sent until it is mined or removed from that file";
+}
+
 }  // namespace
 
 DeployRecords read_deploy_records(const DeploymentsFolder& folder, bool are_calls_guarded) {
@@ -244,9 +253,7 @@ Task<Outcome> examine_accounts(Call& call, Chain& chain, DeployRecords records) 
   for (const std::string& hash : records.open_calls) {
     const Json receipt = co_await chain.receipt(hash);
     if (receipt.is_null() || (found.empty() && receipt.at("status") == 1)) {
-      found.push_back(
-          hash +
-          " is in .pendingTransactions, and is sent until it is mined or removed from that file");
+      found.push_back(open_call_text(records, hash));
     }
   }
   if (found.empty()) {

@@ -67,7 +67,7 @@ async function compare(t, connect, row) {
 const directory = new URL('equivalence/', import.meta.url);
 const tables = await Promise.all(readdirSync(directory).map((file) => import(new URL(file, directory))));
 
-for (const [system, start] of Object.entries(SYSTEMS)) {
+for (const [system, start] of Object.entries(Object.assign(SYSTEMS, ...tables.map((table) => table.systems)))) {
   const rows = tables.flatMap((table) => Object.entries(table[system] ?? {})).filter(([name]) => selected.test(name));
   if (rows.length === 0) continue;
   test(system, async (t) => {

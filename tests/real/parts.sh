@@ -141,6 +141,7 @@ prove_crib_published_contracts() { node --test tests/recipes/crib/published_cont
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
 prove_hardhat_campaign() { offline node tests/modules/hardhat/campaign_test.mjs; }
+prove_hardhat_deploy2() { offline node tests/modules/hardhat/rocketh_test.mjs; }
 prove_hardhat_endpoints() { offline node tests/modules/hardhat/endpoints_test.mjs; }
 prove_hardhat_sends() { offline node tests/modules/hardhat/sends_test.mjs; }
 prove_hardhat_recovery() { offline node tests/modules/hardhat/recovery_test.mjs; }

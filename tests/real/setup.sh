@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age ansible arm64 aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
-keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released safe sops ssh
+hardhat_deploy2 keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released safe sops ssh
 terraform terraform012 terraform013 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -63,6 +63,9 @@ fetch_hardhat() { fetch_npm_packages hardhat package.json; }
 
 have_hardhat3() { have_npm_packages hardhat3 hardhat3/package.json; }
 fetch_hardhat3() { (PATH=$cache/conda/node22/bin:$PATH && fetch_npm_packages hardhat3 hardhat3/package.json); }
+
+have_hardhat_deploy2() { have_npm_packages hardhat_deploy2 hardhat_deploy2/package.json; }
+fetch_hardhat_deploy2() { (PATH=$cache/conda/node22/bin:$PATH && fetch_npm_packages hardhat_deploy2 hardhat_deploy2/package.json); }
 
 have_cast() { have_npm_packages cast cast/package.json && [ -x "$cache/bin/cast" ]; }
 fetch_cast() {
@@ -321,7 +324,7 @@ fetch_keystone_contracts() {
 seconds_for() {
   case $1 in
     age | cfssl | cgroup_v1 | nginx | nix | registry | ssh) echo 5 ;;
-    cast | containerd | docker | eslint | hardhat3 | postgres) echo 20 ;;
+    cast | containerd | docker | eslint | hardhat3 | hardhat_deploy2 | postgres) echo 20 ;;
     ansible | clang | cue | keystone_contracts | pyinfra | safe) echo 40 ;;
     arm64 | browser | debian | debian_image | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;

@@ -15,6 +15,7 @@ members_of() {
       ;;
     images) echo arm64 crane registry ssh ;;
     hardhat3) echo node22 hardhat3 ;;
+    hardhat_deploy2) echo node22 hardhat_deploy2 ;;
     hosts) echo compose docker hardhat nginx ssh ;;
     infrastructure) echo terraform terraform15 tofu provider terraform012 terraform012_providers ;;
     kms) echo aws1 cast ;;

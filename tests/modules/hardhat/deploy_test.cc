@@ -148,13 +148,13 @@ TEST_CASE("Without a url the network is what hardhat.config says", "[hardhat_mod
   CHECK(project.once_error("deploy", options).code == Code::hardhat_network_unknown);
 }
 
-TEST_CASE("A Hardhat that hardhat-deploy 1 does not work with is named", "[hardhat_module]") {
+TEST_CASE("A Hardhat that hardhat-deploy does not work with is named", "[hardhat_module]") {
   DeployingProject project;
-  project.write("node_modules/hardhat/package.json", R"({"version":"3.1.0"})");
+  project.write("node_modules/hardhat/package.json", R"({"version":"4.1.0"})");
   const Error error = project.deploy_error();
   CHECK(error.code == Code::tool_version);
-  CHECK_THAT(error.message, ContainsSubstring("needs Hardhat 2 with hardhat-deploy 1") &&
-                                ContainsSubstring("is Hardhat 3.1.0"));
+  CHECK_THAT(error.message,
+             ContainsSubstring("needs Hardhat 2 or 3") && ContainsSubstring("is Hardhat 4.1.0"));
   CHECK_FALSE(project.was_called());
   project.write("node_modules/hardhat/package.json", R"({"version":"2.29.1"})");
   CHECK_NOTHROW(project.deploy());
