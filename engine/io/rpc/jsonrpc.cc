@@ -9,6 +9,7 @@
 #include "engine/base/json_exchange.h"
 #include "engine/base/log.h"
 #include "engine/base/shown_text.h"
+#include "engine/io/http/http_headers.h"
 #include "engine/io/http/http_text.h"
 #include "engine/io/rpc/jsonrpc_methods.h"
 #include "engine/io/rpc/node_answer.h"
@@ -51,7 +52,9 @@ HttpRequest to_request(const JsonRpcEndpoint& endpoint, std::string body, bool o
   request.url = endpoint.url;
   request.headers.reserve(endpoint.headers.size() + 1);
   request.headers = endpoint.headers;
-  request.headers.emplace_back("Content-Type", "application/json");
+  if (!has_header(request.headers, "content-type")) {
+    request.headers.emplace_back("Content-Type", "application/json");
+  }
   request.body = std::move(body);
   request.timeout = endpoint.timeout;
   request.max_bytes = endpoint.max_bytes;
