@@ -21,7 +21,7 @@ runbook_library(runbook_base HOT
     installed.cc library_error.cc log.cc memory_file.cc network_filesystem.cc suggested_commands.cc shared_lease.cc
     state_keys.cc suggestion.cc temporary_directory.cc text_file.cc url.cc value_outline.cc version_range.cc formats/csv.cc
     formats/hcl_text.cc formats/toml.cc formats/yaml_question_marks.cc formats/yaml_quote.cc
-    formats/yaml_reader.cc formats/yaml_scalar.cc
+    formats/yaml_reader.cc formats/yaml_scalar.cc formats/source_tree.cc formats/text_edit.cc formats/value_path.cc
     formats/yaml_writer.cc secrets/secret_file.cc
   LINK dependency_json dependency_fmt
   PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)

@@ -20,6 +20,7 @@ local CHECKS = {
   require 'check.texts',
   require 'check.results',
   require 'check.string_results',
+  require 'check.rewrites',
   probes,
   require 'check.replay.conflicts',
 }

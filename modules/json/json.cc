@@ -1,5 +1,6 @@
 // JSON text and values.
 
+#include "engine/base/formats/text_edit.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 
@@ -21,29 +22,47 @@ Json decode(Call& call) {
   return parse_json(call.text("text"), call.text_or("name", "text"));
 }
 
+Json set_json_value(Call& call) {
+  return set_in_json(call.text("text"), call.options().at("path"), call.options().at("value"));
+}
+
 }  // namespace
 
 Module json_module() {
-  return {.name = "json",
-          .summary = "JSON encoding and decoding.",
-          .functions = {
-              {.name = "encode",
-               .summary = "Encodes a value as JSON, with sorted keys.",
-               .options = {positional({"value", Type::data, Required::yes,
-                                       "any value that can be recorded in the journal"}),
-                           {"pretty", Type::boolean, Required::no,
-                            "true: write one field per line, indented by two spaces"}},
-               .returns = {"string", "JSON text"},
-               .errors = {Code::value_not_data},
-               .compute = encode},
-              {.name = "decode",
-               .summary = "Decodes JSON. Integers beyond 2^53 are returned as strings of digits.",
-               .options = {positional({"text", Type::string, Required::yes, "JSON text"}),
-                           {"name", Type::string, Required::no,
-                            "name of the input, used in error messages"}},
-               .returns = {"any", kDecoded},
-               .errors = {Code::json_invalid},
-               .compute = decode}}};
+  return {
+      .name = "json",
+      .summary = "JSON encoding and decoding.",
+      .functions = {
+          {.name = "encode",
+           .summary = "Encodes a value as JSON, with sorted keys.",
+           .options = {positional({"value", Type::data, Required::yes,
+                                   "any value that can be recorded in the journal"}),
+                       {"pretty", Type::boolean, Required::no,
+                        "true: write one field per line, indented by two spaces"}},
+           .returns = {"string", "JSON text"},
+           .errors = {Code::value_not_data},
+           .compute = encode},
+          {.name = "decode",
+           .summary = "Decodes JSON. Integers beyond 2^53 are returned as strings of digits.",
+           .options = {positional({"text", Type::string, Required::yes, "JSON text"}),
+                       {"name", Type::string, Required::no,
+                        "name of the input, used in error messages"}},
+           .returns = {"any", kDecoded},
+           .errors = {Code::json_invalid},
+           .compute = decode},
+          {.name = "set",
+           .summary = "Sets one value in a JSON text. The layout, the order of keys and the "
+                      "spelling of other values are kept.",
+           .options =
+               {positional({"text", Type::string, Required::yes, "JSON text"}),
+                positional(
+                    {"path", Type::data, Required::yes,
+                     "keys and list positions, which start at 1: \"containers.1.image\", or a list "
+                     "such as { \"labels\", \"example.com/team\" }. Missing keys are added"}),
+                positional({"value", Type::data, Required::yes, "the new value; not nil or null"})},
+           .returns = {"string", "the edited text"},
+           .errors = {Code::json_invalid, Code::option_invalid, Code::value_not_data},
+           .compute = set_json_value}}};
 }
 
 }  // namespace runbook

@@ -1,5 +1,6 @@
 // YAML text and values.
 
+#include "engine/base/formats/text_edit.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/formats/yaml_writer.h"
 #include "modules/declaration.h"
@@ -29,6 +30,15 @@ Json decode_all(Call& call) {
   return parse_yaml_documents(call.text("text"), call.text_or("name", "text"));
 }
 
+Json set_yaml_value(Call& call) {
+  std::optional<std::int64_t> document;
+  if (call.has("document")) {
+    document = call.integer_or("document", 1);
+  }
+  const Json& options = call.options();
+  return set_in_yaml(call.text("text"), options.at("path"), options.at("value"), document);
+}
+
 const Option kText = positional({"text", Type::string, Required::yes,
                                  "YAML text; parsed with the YAML 1.2 core schema, so `yes` and "
                                  "`no` are strings, not booleans"});
@@ -48,13 +58,28 @@ std::vector<Function> writers() {
            .options = {positional({"values", Type::list, Required::yes, "the documents"})},
            .returns = {"string", "YAML text"},
            .errors = {Code::value_not_data, Code::yaml_invalid},
-           .compute = encode_all}};
+           .compute = encode_all},
+          {.name = "set",
+           .summary = "Sets one value in a YAML text. Comments, the order of keys and the spelling "
+                      "of other values are kept.",
+           .options =
+               {positional({"text", Type::string, Required::yes, "YAML text"}),
+                positional(
+                    {"path", Type::data, Required::yes,
+                     "keys and list positions, which start at 1: \"containers.1.image\", or a list "
+                     "such as { \"labels\", \"example.com/team\" }. Missing keys are added"}),
+                positional({"value", Type::data, Required::yes, "the new value; not nil or null"}),
+                {"document", Type::integer, Required::no,
+                 "number of the document, from 1; required if the text has several"}},
+           .returns = {"string", "the edited text"},
+           .errors = {Code::yaml_invalid, Code::option_invalid, Code::value_not_data},
+           .compute = set_yaml_value}};
 }
 
 std::vector<Function> readers() {
   return {{.name = "decode",
            .summary = "Decodes one YAML document. Rejects features that parsers handle "
-                      "inconsistently: duplicate keys, merge keys and unknown tags. Integers that "
+                      "inconsistently: duplicate keys and unknown tags. Integers that "
                       "have a leading zero (012) or exceed 2^53 are returned as strings.",
            .options = {kText, kName},
            .returns = {"any",

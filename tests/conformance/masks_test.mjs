@@ -20,7 +20,7 @@ const WRITES = {
   'objects[1].data.url': `k:apply { objects = { { data = { url = 'db://app:(redacted)@db' } } } }`,
   'data.a, data.b, data.c': `local encode = require('crypto').base64_encode
     k:apply { text = ('data: {a: %s, b: %s, c: %s}'):format(encode '(redacted)', encode ':(redacted)', encode 'u:(redacted)') }`,
-  'line 2': `k:apply { text = 'a: &a {}\\nb: {<<: *a, c: (redacted)}' }`,
+  'line 2': `k:apply { text = 'a: !own {}\\nb: {c: (redacted)}' }`,
   'patch.data.a': `k:patch { 'configmap/app', patch = { data = { a = '(redacted)' } } }`,
   'annotations.a': `k:annotate { 'configmap/app', annotations = { a = '(redacted)' } }`,
   'data.word': `k:create_secret('copy', { word = '(redacted)' })`,

@@ -25,6 +25,31 @@ void restore_question_marks(YAML::Node node) {
   }
 }
 
+/// Adds the entries that `map` lacks from a map, or from a list of maps.
+void merge_yaml_entries(YAML::Node map, const YAML::Node& source) {
+  for (const auto& entry : source) {
+    if (source.IsSequence()) {
+      merge_yaml_entries(map, entry);
+    } else if (!std::as_const(map)[entry.first.Scalar()]) {
+      map.force_insert(entry.first, entry.second);
+    }
+  }
+}
+
+void expand_merge_keys(YAML::Node node) {
+  for (const auto& entry : node) {
+    const YAML::Node& item = entry;
+    expand_merge_keys(node.IsMap() ? entry.second : item);
+  }
+  for (const auto& entry : node) {
+    if (node.IsMap() && entry.first.Scalar() == "<<" && entry.first.Tag() == "?") {
+      node.remove(entry.first);
+      merge_yaml_entries(node, entry.second);
+      return;
+    }
+  }
+}
+
 }  // namespace
 
 std::string with_inner_question_marks_replaced(std::string text) {
@@ -45,6 +70,7 @@ std::string with_question_marks_restored(std::string text) {
 YAML::Node load_yaml_tree(std::string text) {
   YAML::Node tree = YAML::Load(with_inner_question_marks_replaced(std::move(text)));
   restore_question_marks(tree);
+  expand_merge_keys(tree);
   return tree;
 }
 

@@ -11,7 +11,7 @@ namespace runbook {
 std::string with_inner_question_marks_replaced(std::string text);
 std::string with_question_marks_restored(std::string text);
 
-/// YAML::Load() with this workaround.
+/// YAML::Load() with this workaround, and with merge keys expanded.
 /// REQUIRES: parse_yaml() has accepted the text, which limits its nesting and aliases.
 YAML::Node load_yaml_tree(std::string text);
 

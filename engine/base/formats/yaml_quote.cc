@@ -23,7 +23,8 @@ std::size_t skip_properties(std::string_view text, std::size_t at) {
   return text.size();
 }
 
-/// The byte behind the quote that closes the one at `at`; npos if there is none.
+}  // namespace
+
 std::size_t end_of_quote(std::string_view text, std::size_t at) {
   const char quote = text[at];
   for (++at; at < text.size(); ++at) {
@@ -36,8 +37,6 @@ std::size_t end_of_quote(std::string_view text, std::size_t at) {
   }
   return std::string_view::npos;
 }
-
-}  // namespace
 
 std::string_view quote_problem(std::string_view text, std::size_t begin) {
   begin = skip_properties(text, begin);

@@ -12,6 +12,9 @@
 
 namespace runbook {
 
+/// Returns the position after the quote that closes the one at `at`; npos if there is none.
+std::size_t end_of_quote(std::string_view text, std::size_t at);
+
 /// Returns what is wrong with the quotes of the scalar that begins at this byte, be it with a tag
 /// or an anchor: "a quote is not closed". Empty if nothing is, or if it has no quotes.
 std::string_view quote_problem(std::string_view text, std::size_t begin);

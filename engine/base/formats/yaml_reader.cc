@@ -143,7 +143,9 @@ class Reader final : public YAML::EventHandler {
     const std::string text = with_question_marks_restored(scanned);
     last_quoted_ = tag == "?" ? std::nullopt : std::optional(mark);
     if (wants_key() && tag == "?" && text == "<<") {
-      refuse(mark, "merge keys (<<) are not part of YAML 1.2; write out the fields");
+      open_.back().key = text;
+      open_.back().is_merging = true;
+      return;
     }
     if (wants_key() && tag == "?" && text.starts_with("\xC2\xA0")) {
       refuse(mark,
@@ -197,6 +199,8 @@ class Reader final : public YAML::EventHandler {
     Size size;
     std::optional<std::string> key;
     bool is_block = false;
+    bool is_merging = false;            ///< `key` is a merge key
+    Json merged = Json::value_t::null;  ///< the list of maps that a merge key has named
   };
 
   bool wants_key() const {
@@ -238,6 +242,9 @@ class Reader final : public YAML::EventHandler {
   void close() {
     Open done = std::move(open_.back());
     open_.pop_back();
+    for (const Json& map : done.merged) {
+      done.value.insert(map.begin(), map.end());  // existing keys win
+    }
     add(done.mark, std::move(done.value), done.size, done.anchor);
   }
 
@@ -258,8 +265,23 @@ class Reader final : public YAML::EventHandler {
     if (!parent.key) {
       refuse(mark, "a value has no key");
     }
-    parent.value[*parent.key] = std::move(value);
+    if (std::exchange(parent.is_merging, false)) {
+      set_merged(mark, std::move(value));
+    } else {
+      parent.value[*parent.key] = std::move(value);
+    }
     parent.key.reset();
+  }
+
+  void set_merged(const YAML::Mark& mark, Json value) {
+    Json& maps = open_.back().merged;
+    if (!maps.is_null()) {
+      refuse(mark, "a map has two merge keys; write <<: [*first, *second]");
+    }
+    maps = value.is_array() ? std::move(value) : Json::array({std::move(value)});
+    if (!std::all_of(maps.begin(), maps.end(), [](const Json& map) { return map.is_object(); })) {
+      refuse(mark, "a merge key (<<) needs a map or a list of maps");
+    }
   }
 
   Json scalar(const YAML::Mark& mark, const std::string& tag, const std::string& text) const {

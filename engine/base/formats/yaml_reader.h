@@ -1,6 +1,6 @@
 #pragma once
 // Reads YAML as data, by the core schema of YAML 1.2: `no` is a string. It refuses what yaml-cpp
-// lets pass.
+// lets pass, and expands merge keys.
 
 #include <string_view>
 #include <vector>
@@ -11,7 +11,7 @@ namespace runbook {
 
 /// Returns the only document of the text; null if there is none. Which numbers stay text is said at
 /// resolve_plain_scalar(). Throws Error(yaml_invalid), which names `what`, line and column: for
-/// what is no YAML, keys that are doubled, merged, null or no scalars, tags beyond the core ones,
+/// what is no YAML, keys that are doubled, null or no scalars, tags beyond the core ones,
 /// infinity and NaN, nesting deeper than 128, and aliases that contain themselves or expand to more
 /// than a million nodes or 64 MiB. For several documents it names `what` alone.
 Json parse_yaml(std::string_view text, std::string_view what);

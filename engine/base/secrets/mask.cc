@@ -49,7 +49,7 @@ void clear_prose(const std::string& name, Json& value) {
   }
 }
 
-/// For text that the tool may accept although our parser does not, such as YAML with merge keys.
+/// For text that the tool may accept although our parser does not, such as YAML with unknown tags.
 std::vector<std::string> masked_lines(const std::string& text) {
   std::vector<std::string> found;
   std::istringstream lines(text);

@@ -95,7 +95,7 @@ TEST_CASE("Aliases are expanded, also as keys", "[yaml]") {
 TEST_CASE("What programs read differently is refused, with line and column", "[yaml]") {
   CHECK(refusal("a: 1\nb: 2\na: 3\n") == "x.yaml:3:1: the key \"a\" appears twice");
   CHECK(refusal("1: a\n\"1\": b\n") == "x.yaml:2:1: the key \"1\" appears twice");
-  CHECK_THAT(refusal("a: &a {n: 1}\nb:\n  <<: *a\n"), ContainsSubstring("x.yaml:3:3: merge keys"));
+  CHECK_THAT(refusal("a: &a 1\nb:\n  <<: *a\n"), ContainsSubstring("x.yaml:3:7: a merge key"));
   CHECK(read("\"<<\": 1") == Json{{"<<", 1}});
   CHECK_THAT(refusal("a: .inf"), ContainsSubstring("x.yaml:1:4"));
   CHECK_THAT(refusal("a: .nan"), ContainsSubstring(".nan"));

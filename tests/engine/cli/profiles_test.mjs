@@ -231,7 +231,7 @@ test('mistakes name the line or key, and never the value', async (t) => {
 test("another tool's runbook.yaml is ignored with a note, unless a profile is requested", async (t) => {
   const project = new Project(t);
   project.write('r.lua', 'output { a = 1 }');
-  for (const text of ['version: "3.8"\nservices: {}\n', 'a: &a {}\nb: { <<: *a }\n', '']) {
+  for (const text of ['version: "3.8"\nservices: {}\n', 'a: !own {}\n', '']) {
     project.write('runbook.yaml', text);
     const output = await project.exits(0, 'run', 'r.lua');
     assert.equal(output.match(/note: runbook.yaml is ignored: it does not have "version: 1"/g)?.length, 1, output);

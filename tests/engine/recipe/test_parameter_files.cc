@@ -98,9 +98,8 @@ TEST_CASE("A file that cannot be read is named once, with the line and the reaso
   };
   CHECK(problem("latin1.yaml", "region: eu\nowner: Z\xFCrich\n") ==
         "cannot be read: line 2 is not UTF-8; save the file as UTF-8");
-  CHECK(problem("merge.yaml", "base: &b { region: eu }\n<<: *b\n") ==
-        "is not valid YAML at line 2: merge keys (<<) are not part of YAML 1.2; write out the "
-        "fields");
+  CHECK(problem("merge.yaml", "base: &b eu\n<<: *b\n") ==
+        "is not valid YAML at line 2: a merge key (<<) needs a map or a list of maps");
   CHECK(problem("tab.yaml", "region: eu\n\tsize: 3\n") ==
         "is not valid YAML at line 2: this line is indented with a tab; YAML allows only spaces");
   CHECK(problem("blank.yaml", "region:\n  eu: 1\n\xC2\xA0\xC2\xA0size: 3\n") ==
