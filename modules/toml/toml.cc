@@ -19,15 +19,14 @@ Module toml_module() {
   return {
       .name = "toml",
       .summary = "TOML decoding.",
-      .functions = {
-          {.name = "decode",
-           .summary = "Decodes TOML. Dates and times are returned as strings, exactly as written.",
-           .options = {positional({"text", Type::string, Required::yes, "TOML text"}),
-                       {"name", Type::string, Required::no,
-                        "name of the input, used in error messages"}},
-           .returns = {"table", "the decoded document"},
-           .errors = {Code::toml_invalid},
-           .compute = decode}}};
+      .functions = {{.name = "decode",
+                     .summary = "Decodes TOML. Dates and times are returned as RFC 3339 strings.",
+                     .options = {positional({"text", Type::string, Required::yes, "TOML text"}),
+                                 {"name", Type::string, Required::no,
+                                  "name of the input, used in error messages"}},
+                     .returns = {"table", "the decoded document"},
+                     .errors = {Code::toml_invalid},
+                     .compute = decode}}};
 }
 
 }  // namespace runbook
