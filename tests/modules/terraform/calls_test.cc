@@ -131,6 +131,7 @@ TEST_CASE("The address of a backend is shown without its login, and need not be 
         std::pair("https://me:hunter2@consul.test/x?y=z",
                   "consul https://consul.test:443/x/infra")}) {
     TerraformCalls calls;
+    calls.play_state("state", state(3));
     const Json backend{{"type", "consul"}, {"config", {{"address", address}, {"path", "infra"}}}};
     std::filesystem::create_directory(calls.path(".terraform"));
     write_file_atomically(calls.path(".terraform/terraform.tfstate"),

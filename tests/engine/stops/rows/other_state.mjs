@@ -1,4 +1,5 @@
 // The environment selects another Terraform state for the same backend settings.
+import assert from 'node:assert/strict';
 
 const TERRAFORM = `case $1 in
   init) mkdir -p .terraform; echo '{ "backend": { "type": "http" } }' >.terraform/terraform.tfstate ;;
@@ -17,6 +18,11 @@ export default {
       project.write('remote.tfstate', JSON.stringify({ lineage: isHarmful ? 'production' : 'staging', serial: 2 }));
       return args;
     },
-    answers: [/--may-change infrastructure/],
+    answers: [/^resume RUN/],
+    correct: (project) => project.write('remote.tfstate', JSON.stringify({ lineage: 'staging', serial: 1 })),
+    async otherAnswer(project) {
+      assert.match(await project.exits(12, 'resume'), /--may-change infrastructure/);
+      await project.exits(0, 'resume', '--may-change', 'infrastructure');
+    },
   },
 };
