@@ -21,6 +21,7 @@ local CHECKS = {
   require 'check.results',
   require 'check.string_results',
   require 'check.shell_scripts',
+  require 'check.rewrites',
   probes,
   require 'check.replay.conflicts',
 }

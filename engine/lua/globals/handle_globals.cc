@@ -19,6 +19,7 @@
 #include "engine/journal/records/replay_warning.h"
 #include "engine/lua/command_options.h"
 #include "engine/lua/globals/handle_sites.h"
+#include "engine/lua/globals/targets.h"
 #include "engine/lua/values.h"
 #include "engine/step/fingerprint.h"
 
@@ -91,6 +92,16 @@ int host_report_setting(Globals& globals, lua_State* L) {
                                .needs_confirmation = lua_toboolean(L, 3) != 0};
   return globals.scheduler.await(L, [&globals, setting](Scope& scope) -> Task<Scheduler::Push> {
     co_await globals.hooks.report_setting(scope, setting);
+    co_return Scheduler::Push{};
+  });
+}
+
+// report_other_state(target, difference)
+int host_report_other_state(Globals& globals, lua_State* L) {
+  const std::string name = name_in_run(globals.caller, luaL_checkstring(L, 1));
+  const std::string text = luaL_checkstring(L, 2);
+  return globals.scheduler.await(L, [&globals, name, text](Scope& scope) -> Task<Scheduler::Push> {
+    co_await confirm_other_state(globals, scope, name, text);
     co_return Scheduler::Push{};
   });
 }
@@ -201,7 +212,8 @@ std::vector<HostFunction> handle_functions() {
           {"pause", host_pause},
           {"session", host_session},
           {"command_options", host_command_options},
-          {"step_flag", host_step_flag}};
+          {"step_flag", host_step_flag},
+          {"report_other_state", host_report_other_state}};
 }
 
 }  // namespace runbook::lua
