@@ -15,11 +15,11 @@
 #include "engine/base/installed.h"
 #include "engine/base/shown_text.h"
 #include "engine/cluster/missing_inputs.h"
+#include "engine/files/tracked_files.h"
 #include "engine/io/loop.h"
 #include "engine/io/process/process.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
-#include "engine/lua/edits/tracked_files.h"
 #include "engine/lua/lexer.h"
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/titles_file.h"
@@ -43,7 +43,7 @@ class FileSelection {
       : context_(context), cluster_(cluster), root_(context.project.root) {}
 
   void add_tracked() {
-    if (lua::git_work_tree(root_).empty()) {
+    if (git_work_tree(root_).empty()) {
       context_.print(
           "note: the project is not a Git checkout, so the job gets only the recipe's sources and "
           "the files listed in include:");
@@ -56,7 +56,7 @@ class FileSelection {
 
   /// Names the files that are neither selected nor ignored, because `git add` is easy to forget.
   void note_untracked(const FileArchive& files) const {
-    if (lua::git_work_tree(root_).empty()) {
+    if (git_work_tree(root_).empty()) {
       return;
     }
     std::vector<std::string> names = list_with_git({"--others", "--exclude-standard"});
@@ -133,7 +133,7 @@ class FileSelection {
       refuse(Code::cluster_files,
              "Git does not list the files of a checkout that belongs to another user",
              "if you trust it: git config --global --add safe.directory " +
-                 shell_word(lua::git_work_tree(root_).string()));
+                 shell_word(git_work_tree(root_).string()));
     }
     if (result.exit != 0) {
       refuse(Code::cluster_files, "git ls-files failed: " + one_line(result.err),

@@ -16,7 +16,7 @@
 #include "engine/base/file.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
-#include "engine/lua/edits/tracked_files.h"
+#include "engine/files/tracked_files.h"
 
 namespace runbook {
 namespace {
@@ -82,7 +82,7 @@ void list_installed_names(const fs::path& root, const FileArchive& files) {
   for (const auto& file : files) {
     names += file.first + '\0';
   }
-  write_file_atomically(root / lua::kInstalledNamesFile, names);
+  write_file_atomically(root / kInstalledNamesFile, names);
 }
 
 using ArchiveChanges = std::map<std::string, std::string_view>;
@@ -120,7 +120,7 @@ void install_files(const fs::path& root, const std::string& blob,
     install_files(root, read_file(unfinished), load, true);  // so that the differences are known
   }
   const std::string installed = fs::exists(marker) ? read_file(marker) : "";
-  if (installed == blob && fs::exists(root / lua::kInstalledNamesFile)) {
+  if (installed == blob && fs::exists(root / kInstalledNamesFile)) {
     return;
   }
   const FileArchive before = installed.empty() ? FileArchive() : load(installed);

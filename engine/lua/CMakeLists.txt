@@ -9,16 +9,16 @@ add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
 runbook_warnings(compile_lua)
 runbook_library(runbook_lua HOT
-  SOURCES scheduler.cc calls/file_recorder.cc calls/file_state.cc calls/adapter.cc calls/arguments.cc calls/effect_calls.cc
+  SOURCES scheduler.cc calls/file_recorder.cc calls/adapter.cc calls/arguments.cc calls/effect_calls.cc
     calls/escaped_secrets.cc calls/call_stack.cc calls/incomplete_outputs.cc calls/stream_options.cc calls/live_credentials.cc
     calls/live_call.cc calls/made_secrets.cc calls/outcome.cc calls/outside.cc calls/passing.cc calls/permissions.cc
     calls/plain_fields.cc calls/plain_hint.cc calls/primitive.cc calls/secret_fields.cc calls/secret_numbers.cc
     calls/unusable.cc calls/call_description.cc calls/traced_calls.cc globals/globals.cc globals/step_arguments.cc
     globals/step_globals.cc
-  COLD_SOURCES session_end.cc calls/file_saver.cc calls/kept_fingerprints.cc calls/kept_secrets.cc calls/recorded_intents.cc
+  COLD_SOURCES session_end.cc calls/kept_fingerprints.cc calls/kept_secrets.cc calls/recorded_intents.cc
     calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/resumed_secrets.cc
-    calls/planned_calls.cc edits/directory_watch.cc edits/edit_recorder.cc edits/edit_scanner.cc edits/file_version.cc
-    edits/saved_edits.cc edits/tracked_files.cc globals/question_globals.cc globals/run_globals.cc globals/note_options.cc
+    calls/planned_calls.cc calls/edit_recorder.cc
+    globals/question_globals.cc globals/run_globals.cc globals/note_options.cc
     globals/secret_sources.cc globals/handle_globals.cc globals/handle_numbers.cc globals/situation.cc globals/targets.cc
     globals/value_globals.cc globals/rollout_globals.cc globals/child_globals.cc calls/child_recipe.cc calls/lua_previews.cc
     calls/partial_load.cc globals/handle_sites.cc globals/misspelled_options.cc globals/on_fail.cc

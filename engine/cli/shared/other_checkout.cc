@@ -15,7 +15,7 @@
 #include "engine/base/utf8.h"
 #include "engine/cli/shared/outdated_run.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/lua/edits/tracked_files.h"
+#include "engine/files/tracked_files.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/location/move_decision.h"
 #include "engine/session/run_search.h"
@@ -38,8 +38,8 @@ std::string first_remote_url(const std::filesystem::path& checkout) {
 /// Returns whether both roots are the same directory of two clones. Clones have the same remote,
 /// or else the same recipe.
 bool is_other_clone(const std::filesystem::path& root, const RunPlace& other) {
-  const std::filesystem::path checkout = lua::git_work_tree(root);
-  const std::filesystem::path other_checkout = lua::git_work_tree(other.root);
+  const std::filesystem::path checkout = git_work_tree(root);
+  const std::filesystem::path other_checkout = git_work_tree(other.root);
   if (checkout.empty() || other_checkout.empty() || is_same_location(checkout, other_checkout) ||
       root.lexically_relative(checkout) != other.root.lexically_relative(other_checkout)) {
     return false;

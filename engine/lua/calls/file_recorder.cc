@@ -19,7 +19,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/lua/edits/edit_recorder.h"
+#include "engine/lua/calls/edit_recorder.h"
 
 namespace runbook::lua {
 namespace {

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/calls/file_saver.h"
-#include "engine/lua/calls/file_state.h"
+#include "engine/files/file_saver.h"
+#include "engine/files/file_state.h"
 #include "engine/lua/calls/primitive.h"
 #include "engine/lua/module.h"
 #include "engine/step/session.h"

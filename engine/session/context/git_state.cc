@@ -19,8 +19,8 @@
 #include "engine/base/log.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
+#include "engine/files/tracked_files.h"
 #include "engine/io/process/process.h"
-#include "engine/lua/edits/tracked_files.h"
 #include "engine/session/context/terraform_inputs.h"
 
 namespace runbook {
@@ -139,7 +139,7 @@ class GitInspection {
     for (const auto& entry : status.modes) {
       const fs::path path = tree / entry.first;
       std::string content;
-      if (entry.second == "160000" && lua::git_work_tree(path) == path) {
+      if (entry.second == "160000" && git_work_tree(path) == path) {
         const GitState submodule = co_await inspect(path);
         content = submodule.commit + submodule.changes.value_or("");
       } else {
@@ -214,7 +214,7 @@ Task<void> await_git_state(Loop& loop, fs::path root, GitState& git) {
 GitState read_git_head(const fs::path& root) {
   constexpr std::string_view kLink = "gitdir: ";
   constexpr std::string_view kSymbolic = "ref: ";
-  const fs::path tree = lua::git_work_tree(root);
+  const fs::path tree = git_work_tree(root);
   if (tree.empty()) {
     return {};
   }
@@ -234,7 +234,7 @@ GitState read_git_head(const fs::path& root) {
 
 Task<GitState> inspect_git(Loop& loop, fs::path root, std::chrono::milliseconds limit,
                            CancelPtr cancel) {
-  if (const fs::path tree = lua::git_work_tree(root); !tree.empty()) {
+  if (const fs::path tree = git_work_tree(root); !tree.empty()) {
     try {
       GitInspection inspection(loop, limit, std::move(cancel));
       co_return co_await inspection.inspect(tree);

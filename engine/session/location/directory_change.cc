@@ -12,11 +12,11 @@
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
+#include "engine/files/file_state.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/submission.h"
-#include "engine/lua/calls/file_state.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/reachable_sources.h"
 #include "engine/session/repeated_command.h"
@@ -43,7 +43,7 @@ std::string file_list(std::vector<std::string> lines, std::string_view separator
   return fmt::format("{}", fmt::join(lines, separator));
 }
 
-std::string_view file_difference(const lua::FileState& here, const Json& recorded) {
+std::string_view file_difference(const FileState& here, const Json& recorded) {
   if (here.type == "absent") {
     return "is missing";
   }
@@ -192,12 +192,12 @@ void DirectoryChange::check_files() {
     if (recorded == nullptr || would_restore(file)) {
       continue;
     }
-    const lua::FileState here = lua::read_file_state(run_.parts.host.root / file);
+    const FileState here = read_file_state(run_.parts.host.root / file);
     if (writers.steps.empty() && !writers.is_probed && here.type == "absent") {
       continue;  // the command creates it again
     }
-    if (!lua::matches_file_record(here, *recorded, vault)) {
-      differing_[file] = lua::file_record(here, recorded->contains("hash") ? nullptr : &vault);
+    if (!matches_file_record(here, *recorded, vault)) {
+      differing_[file] = file_record(here, recorded->contains("hash") ? nullptr : &vault);
       lines.push_back(fmt::format("{} {}{}", file, file_difference(here, *recorded),
                                   writers_text(writers.steps)));
     } else if (here.is_partial) {

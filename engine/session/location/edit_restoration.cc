@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 constexpr const char* kNotSavedReason = "the run has no copy, because of a size limit or an error";
 
 /// The other permissions depend on the umask of the checkout.
-bool is_equivalent(const lua::FileVersion& one, const lua::FileVersion& other) {
+bool is_equivalent(const FileVersion& one, const FileVersion& other) {
   return one.has_same_content(other) && ((one.mode ^ other.mode) & S_IXUSR) == 0;
 }
 
@@ -59,7 +59,7 @@ const CallState* killed_command(const RunState& state) {
   return state.session_open && call != state.calls.end() ? &*call : nullptr;
 }
 
-void delete_file(const fs::path& root, const lua::FileEdit& edit) {
+void delete_file(const fs::path& root, const FileEdit& edit) {
   fs::path path = root / edit.name;
   if (fs::is_directory(fs::symlink_status(path))) {
     ::rmdir(path.c_str());  // files that the run does not know stay
@@ -80,7 +80,7 @@ EditRestoration::EditRestoration(const RunOptions& options, const RunState& stat
   if (!has_moved && !may_restore_) {
     return;
   }
-  checkout_ = options.submission == 0 ? lua::git_work_tree(options.root) : fs::path();
+  checkout_ = options.submission == 0 ? git_work_tree(options.root) : fs::path();
   if (checkout_.empty()) {
     checkout_ = options.root;
   }
@@ -108,14 +108,14 @@ void EditRestoration::compare_all(const RunState& state, const std::string& run)
     return;
   }
   const fs::path run_folder = options_.state_folder / "runs" / run;
-  const lua::SavedEdits saved(run_folder);
+  const SavedEdits saved(run_folder);
   if (recorded.kept.upper_bound(saved.last()) != recorded.kept.end()) {
     warnings.push_back("steps have edited project files, but the copies are missing from " +
                        run_folder.string());
   }
   const std::map<std::string, LeftFile> left = left_files(state, options_.rerun);
   for (const auto& [name, history] : saved.histories()) {
-    const lua::EditHistory::Choice kept = history.latest_of(recorded.kept);
+    const EditHistory::Choice kept = history.latest_of(recorded.kept);
     if (is_in_left_file(left, name)) {
       compare(history, *history.edits.back());
     } else if (kept.edit != nullptr) {
@@ -126,9 +126,9 @@ void EditRestoration::compare_all(const RunState& state, const std::string& run)
   }
 }
 
-void EditRestoration::compare(const lua::EditHistory& history, const lua::FileEdit& edit) {
+void EditRestoration::compare(const EditHistory& history, const FileEdit& edit) {
   const fs::path path = options_.root / edit.name;
-  const lua::FileVersion here = lua::read_snapshot(path).version;
+  const FileVersion here = read_snapshot(path).version;
   if (here == edit.result.version) {
     return;
   }
@@ -145,7 +145,7 @@ void EditRestoration::compare(const lua::EditHistory& history, const lua::FileEd
         edit.name);
     return;
   }
-  const bool has_later_edit = std::ranges::any_of(history.edits, [&](const lua::FileEdit* other) {
+  const bool has_later_edit = std::ranges::any_of(history.edits, [&](const FileEdit* other) {
     return is_equivalent(here, other->result.version);
   });
   if (!has_later_edit && edit.result.version != edit.origin) {
@@ -154,9 +154,9 @@ void EditRestoration::compare(const lua::EditHistory& history, const lua::FileEd
 }
 
 /// Returns whether the file has the content that it had at some time before the edit.
-bool EditRestoration::precedes(const lua::FileVersion& here, const lua::EditHistory& history,
-                               const lua::FileEdit& edit) {
-  const auto is_earlier_edit = [&](const lua::FileEdit* other) {
+bool EditRestoration::precedes(const FileVersion& here, const EditHistory& history,
+                               const FileEdit& edit) {
+  const auto is_earlier_edit = [&](const FileEdit* other) {
     return other->number < edit.number && other->origin == edit.origin &&
            here.has_same_content(other->result.version);
   };
@@ -170,7 +170,7 @@ bool EditRestoration::precedes(const lua::FileVersion& here, const lua::EditHist
   // applies a filter or uses SHA-256.
   if (!tracked_) {
     try {
-      tracked_ = lua::list_tracked_files(options_.root);
+      tracked_ = list_tracked_files(options_.root);
     } catch (const Error& error) {  // the other files can still be restored
       tracked_.emplace();
       warnings.push_back("cannot compare edited files with Git's index: " + error.message);

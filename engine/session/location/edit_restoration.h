@@ -1,5 +1,5 @@
 #pragma once
-// Gives a working directory the edits that the run has saved (engine/lua/edits), or reports which
+// Gives a working directory the edits that the run has saved (engine/files), or reports which
 // of them it lacks.
 
 #include <filesystem>
@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "engine/files/saved_edits.h"
+#include "engine/files/tracked_files.h"
 #include "engine/journal/run_state.h"
-#include "engine/lua/edits/saved_edits.h"
-#include "engine/lua/edits/tracked_files.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {
@@ -35,15 +35,14 @@ class EditRestoration {
 
  private:
   void compare_all(const RunState& state, const std::string& run);
-  void compare(const lua::EditHistory& history, const lua::FileEdit& edit);
-  bool precedes(const lua::FileVersion& here, const lua::EditHistory& history,
-                const lua::FileEdit& edit);
+  void compare(const EditHistory& history, const FileEdit& edit);
+  bool precedes(const FileVersion& here, const EditHistory& history, const FileEdit& edit);
 
   const RunOptions& options_;
   const bool may_restore_;
   std::filesystem::path checkout_;  ///< no file outside it is changed
-  std::optional<lua::TrackedFiles> tracked_;
-  std::map<std::string, lua::FileEdit> restored_;  ///< by name
+  std::optional<TrackedFiles> tracked_;
+  std::map<std::string, FileEdit> restored_;  ///< by name
 };
 
 }  // namespace runbook

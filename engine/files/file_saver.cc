@@ -1,4 +1,4 @@
-#include "engine/lua/calls/file_saver.h"
+#include "engine/files/file_saver.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -13,7 +13,7 @@
 #include "engine/base/library_error.h"
 #include "engine/base/path.h"
 
-namespace runbook::lua {
+namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
@@ -222,4 +222,4 @@ std::vector<std::string> FileSaver::descriptions() {
   return names;
 }
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -1,4 +1,4 @@
-#include "engine/lua/edits/saved_edits.h"
+#include "engine/files/saved_edits.h"
 
 #include <optional>
 #include <string_view>
@@ -8,7 +8,7 @@
 #include "engine/base/file.h"
 #include "engine/base/json.h"
 
-namespace runbook::lua {
+namespace runbook {
 namespace {
 
 constexpr std::string_view kEditSetPrefix = "files/edits-";
@@ -154,4 +154,4 @@ std::filesystem::path SavedEdits::path_of(std::uint32_t number) const {
   return run_folder_ / (std::string(kEditSetPrefix) + std::to_string(number));
 }
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -9,7 +9,7 @@
 
 #include "engine/store/saved_files.h"
 
-namespace runbook::lua {
+namespace runbook {
 
 inline constexpr std::uint64_t kMostEditedFileBytes = std::uint64_t{16} << 20;
 
@@ -33,4 +33,4 @@ struct FileSnapshot {
 /// Does not follow a link, and does not read the entries of a directory. Throws no Error.
 FileSnapshot read_snapshot(const std::filesystem::path& path);
 
-}  // namespace runbook::lua
+}  // namespace runbook

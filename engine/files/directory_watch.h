@@ -9,7 +9,7 @@
 
 #include "engine/base/file.h"
 
-namespace runbook::lua {
+namespace runbook {
 
 class DirectoryWatch {
  public:
@@ -30,4 +30,4 @@ class DirectoryWatch {
   std::map<int, std::string> watched_;  ///< by watch descriptor
 };
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -1,4 +1,4 @@
-#include "engine/lua/edits/edit_recorder.h"
+#include "engine/lua/calls/edit_recorder.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -8,7 +8,7 @@
 #include "engine/base/ci_variable.h"
 #include "engine/base/error.h"
 #include "engine/base/library_error.h"
-#include "engine/lua/edits/tracked_files.h"
+#include "engine/files/tracked_files.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook::lua {

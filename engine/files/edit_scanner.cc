@@ -1,4 +1,4 @@
-#include "engine/lua/edits/edit_scanner.h"
+#include "engine/files/edit_scanner.h"
 
 #include <sys/stat.h>
 
@@ -12,7 +12,7 @@
 #include "engine/base/file.h"
 #include "engine/base/path.h"
 
-namespace runbook::lua {
+namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
@@ -226,4 +226,4 @@ void EditScanner::check(const std::string& name, Known& known, std::vector<FileE
   }
 }
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -1,4 +1,4 @@
-#include "engine/lua/edits/tracked_files.h"
+#include "engine/files/tracked_files.h"
 
 #include <chrono>
 #include <cstddef>
@@ -13,7 +13,7 @@
 #include "engine/io/loop.h"
 #include "engine/io/process/process.h"
 
-namespace runbook::lua {
+namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
@@ -131,4 +131,4 @@ TrackedFiles list_installed_files(const fs::path& root) {
   return files;
 }
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -11,7 +11,7 @@ namespace runbook {
 class SecretVault;
 }
 
-namespace runbook::lua {
+namespace runbook {
 
 struct FileState {
   std::string type;  ///< "absent", "file", "directory", "link" or "other"
@@ -33,4 +33,4 @@ Json file_record(const FileState& state, const SecretVault* vault);
 /// Returns whether file_record() has made `record` of this state, with or without the vault.
 bool matches_file_record(const FileState& state, const Json& record, const SecretVault& vault);
 
-}  // namespace runbook::lua
+}  // namespace runbook

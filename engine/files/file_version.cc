@@ -1,4 +1,4 @@
-#include "engine/lua/edits/file_version.h"
+#include "engine/files/file_version.h"
 
 #include <sys/stat.h>
 
@@ -11,7 +11,7 @@
 #include "engine/base/file.h"
 #include "engine/base/git_blob.h"
 
-namespace runbook::lua {
+namespace runbook {
 namespace {
 
 FileSnapshot snapshot_of_content(SavedFile::Type type, int mode, std::string content) {
@@ -52,4 +52,4 @@ FileSnapshot read_snapshot(const std::filesystem::path& path) {
   }
 }
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -1,4 +1,4 @@
-#include "engine/lua/edits/directory_watch.h"
+#include "engine/files/directory_watch.h"
 
 #include <sys/inotify.h>
 #include <unistd.h>
@@ -12,7 +12,7 @@
 
 #include "engine/base/path.h"
 
-namespace runbook::lua {
+namespace runbook {
 
 DirectoryWatch::DirectoryWatch(std::filesystem::path root, std::set<std::string> directories)
     : root_(std::move(root)),
@@ -66,4 +66,4 @@ std::optional<std::set<std::string>> DirectoryWatch::take_changes() {
   return paths;
 }
 
-}  // namespace runbook::lua
+}  // namespace runbook

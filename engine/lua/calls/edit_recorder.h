@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "engine/files/edit_scanner.h"
+#include "engine/files/saved_edits.h"
 #include "engine/journal/locations/left_files.h"
-#include "engine/lua/edits/edit_scanner.h"
-#include "engine/lua/edits/saved_edits.h"
 #include "engine/lua/module.h"
 #include "engine/step/first_action.h"
 #include "engine/step/session.h"

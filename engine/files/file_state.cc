@@ -1,4 +1,4 @@
-#include "engine/lua/calls/file_state.h"
+#include "engine/files/file_state.h"
 
 #include <fcntl.h>
 #include <fmt/core.h>
@@ -16,7 +16,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/sha256_stream.h"
 
-namespace runbook::lua {
+namespace runbook {
 namespace {
 
 class FileHasher {
@@ -141,4 +141,4 @@ bool matches_file_record(const FileState& state, const Json& record, const Secre
   return record == file_record(state, record.contains("fingerprint") ? &vault : nullptr);
 }
 
-}  // namespace runbook::lua
+}  // namespace runbook

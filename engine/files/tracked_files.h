@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace runbook::lua {
+namespace runbook {
 
 /// In the working directory of a cluster job: the names of its archive's files, each ended by NUL.
 inline constexpr const char* kInstalledNamesFile = ".runbook/installed-names";
@@ -27,4 +27,4 @@ TrackedFiles list_installed_files(const std::filesystem::path& root);
 /// caches. Throws Error or std::filesystem::filesystem_error.
 std::vector<std::string> list_present_files(const std::filesystem::path& root, bool is_job);
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -12,12 +12,12 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/edits/directory_watch.h"
-#include "engine/lua/edits/file_version.h"
-#include "engine/lua/edits/saved_edits.h"
-#include "engine/lua/edits/tracked_files.h"
+#include "engine/files/directory_watch.h"
+#include "engine/files/file_version.h"
+#include "engine/files/saved_edits.h"
+#include "engine/files/tracked_files.h"
 
-namespace runbook::lua {
+namespace runbook {
 
 class EditScanner {
  public:
@@ -65,4 +65,4 @@ class EditScanner {
   std::set<std::string> polled_;  ///< the files that are checked without an event of `watch_`
 };
 
-}  // namespace runbook::lua
+}  // namespace runbook

@@ -12,7 +12,7 @@
 #include "engine/base/hash.h"
 #include "engine/store/saved_files.h"
 
-namespace runbook::lua {
+namespace runbook {
 
 class FileSaver {
  public:
@@ -51,4 +51,4 @@ class FileSaver {
   std::set<std::string> key_markers_;  ///< also of keys that have been downloaded
 };
 
-}  // namespace runbook::lua
+}  // namespace runbook

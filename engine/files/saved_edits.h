@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/edits/file_version.h"
+#include "engine/files/file_version.h"
 
-namespace runbook::lua {
+namespace runbook {
 
 struct FileEdit {
   std::string name;      ///< relative to the project
@@ -67,4 +67,4 @@ class SavedEdits {
   std::uint64_t bytes_ = 0;
 };
 
-}  // namespace runbook::lua
+}  // namespace runbook

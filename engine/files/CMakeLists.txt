@@ -1,0 +1,4 @@
+runbook_library(runbook_files HOT
+  SOURCES file_state.cc
+  COLD_SOURCES directory_watch.cc edit_scanner.cc file_saver.cc file_version.cc saved_edits.cc tracked_files.cc
+  LINK runbook_journal)
