@@ -1,4 +1,5 @@
 runbook_library(runbook_files HOT
-  SOURCES file_state.cc
+  SOURCES file_state.cc input_tracker.cc
   COLD_SOURCES directory_watch.cc edit_scanner.cc file_saver.cc file_version.cc saved_edits.cc tracked_files.cc
+    argument_files.cc input_changes.cc
   LINK runbook_journal)

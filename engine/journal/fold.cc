@@ -177,14 +177,14 @@ class Fold {
                    .primitive = std::move(begun.primitive),
                    .fingerprint = std::move(begun.fingerprint),
                    .resource = std::move(begun.resource),
-                   .arguments = std::move(begun.arguments)};
+                   .arguments = std::move(begun.arguments),
+                   .description = std::move(begun.description)};
     call.intents.push_back(std::move(begun.intent));
     state_.calls.push_back(std::move(call));
     state_.call_index.emplace(event_.sequence, index);
     state_.open_calls.push_back(index);
     step.calls.push_back(index);
   }
-
   void operator()(event::CallAmended& amended) {
     state_.calls[open_call(amended.call)].intents.push_back(std::move(amended.intent));
   }

@@ -119,7 +119,7 @@ Error looks_moved(std::string_view step, const CallState& call) {
       fmt::format("step \"{}\" is about to repeat a call that step \"{}\" {} before the recipe was "
                   "edited: {} {}",
                   step, call.step, call.end == CallState::End::ok ? "made" : "may have made",
-                  call.primitive, arguments_text(call)),
+                  call.primitive, call_description(call)),
       fmt::format("if the call was moved:      runbook resume --same {0}\nif it is a different "
                   "call:  runbook resume --new {0}",
                   shell_word(step)),

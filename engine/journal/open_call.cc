@@ -12,6 +12,17 @@ constexpr std::size_t kLongestText = 400;
 constexpr std::size_t kLongestArguments = 120;
 constexpr std::size_t kNamed = 3;
 
+/// For a call without a description, which a function in Lua or an older version has made.
+std::string recorded_command_line(const CallState& call) {
+  std::string command = string_field(call.arguments, "script");
+  if (call.arguments.contains("argv")) {
+    for (const Json& argument : call.arguments.at("argv")) {
+      command += (command.empty() ? "" : " ") + shell_word(value_text(argument));
+    }
+  }
+  return one_line(command, kLongestText);
+}
+
 }  // namespace
 
 std::string intent_text(const CallState& call) {
@@ -25,7 +36,10 @@ std::string intent_text(const CallState& call) {
 }
 
 std::string open_call_text(const CallState& call) {
-  const std::string text = intent_text(call);
+  std::string text = intent_text(call);  // has what is needed to find the call, such as its hash
+  if (text.empty()) {
+    text = call_description(call);
+  }
   return fmt::format("{} in {}{}{}", call.primitive, call.step, text.empty() ? "" : ": ", text);
 }
 
@@ -51,16 +65,22 @@ std::string arguments_text(const CallState& call) {
                   kLongestArguments);
 }
 
-std::string call_command(const CallState& call) {
-  if (const std::string text = intent_text(call); !text.empty()) {
-    return fmt::format("{} ({})", call.primitive, one_line(text, kLongestArguments));
-  }
-  std::string command = string_field(call.arguments, "script");
-  if (call.arguments.contains("argv")) {
-    for (const Json& argument : call.arguments.at("argv")) {
-      command += (command.empty() ? "" : " ") + shell_word(value_text(argument));
+std::string call_description(const CallState& call) {
+  for (const std::string& text :
+       {call.description, intent_text(call), recorded_command_line(call)}) {
+    if (!text.empty()) {
+      return text;
     }
   }
+  return call.arguments.empty() ? "" : arguments_text(call);
+}
+
+std::string call_command(const CallState& call) {
+  if (const std::string text = intent_text(call); !text.empty() && call.description.empty()) {
+    return fmt::format("{} ({})", call.primitive, one_line(text, kLongestArguments));
+  }
+  const std::string command =
+      call.description.empty() ? recorded_command_line(call) : call.description;
   return command.empty() ? call.primitive : "`" + one_line(command, kLongestArguments) + "`";
 }
 

@@ -20,7 +20,10 @@ std::string left_out_text(const CallState& call);
 std::string open_payments_text(const RunState& state);
 /// Returns the call's arguments on one line, cut if they are long; a single one without its name.
 std::string arguments_text(const CallState& call);
-/// Returns the call's command line in backquotes, or else its primitive and the text of its intent.
+/// Returns the call as a plan shows it, or else the closest text that was recorded. May be empty.
+std::string call_description(const CallState& call);
+/// Returns a short form for a sentence: the command in backquotes, or else its primitive and the
+/// text of its intent.
 std::string call_command(const CallState& call);
 /// Joins the first three names with commas, and says whether there are more.
 std::string listed_calls(const std::vector<std::string>& names);

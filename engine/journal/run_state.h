@@ -37,6 +37,7 @@ struct CallState {
   std::vector<Json> intents;  ///< the first, then each amendment
   RawJson result;             ///< if ok
   Json error;                 ///< if failed
+  std::string description{};  ///< read it through call_description()
 };
 
 /// An answer, mark or skip that ended a question, and what the question showed at that time.

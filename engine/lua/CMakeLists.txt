@@ -12,7 +12,7 @@ runbook_library(runbook_lua HOT
   SOURCES scheduler.cc calls/file_recorder.cc calls/adapter.cc calls/arguments.cc calls/effect_calls.cc
     calls/escaped_secrets.cc calls/call_stack.cc calls/incomplete_outputs.cc calls/stream_options.cc calls/live_credentials.cc
     calls/live_call.cc calls/made_secrets.cc calls/outcome.cc calls/outside.cc calls/passing.cc calls/permissions.cc
-    calls/plain_fields.cc calls/plain_hint.cc calls/primitive.cc calls/secret_fields.cc calls/secret_numbers.cc
+    calls/call_inputs.cc calls/plain_fields.cc calls/plain_hint.cc calls/primitive.cc calls/secret_fields.cc calls/secret_numbers.cc
     calls/unusable.cc calls/call_description.cc calls/traced_calls.cc globals/globals.cc globals/step_arguments.cc
     globals/step_globals.cc
   COLD_SOURCES session_end.cc calls/kept_fingerprints.cc calls/kept_secrets.cc calls/recorded_intents.cc

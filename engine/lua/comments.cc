@@ -78,6 +78,8 @@ bool read_fact(std::string_view line, Annotations& into) {
     into.executes_in_dry_run = true;
   } else if (line == "Replay: reverts nothing") {
     into.reverts_nothing = true;
+  } else if (line.rfind(' ') == line.find(' ') && behind("Input: ")) {  // not a sentence
+    into.inputs.emplace_back(line);
   } else if (behind("Program: ")) {
     into.programs.emplace_back(line);
   } else if (behind("Check ")) {

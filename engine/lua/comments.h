@@ -41,6 +41,7 @@ struct Annotations {
   std::string evidence;               ///< after "Evidence: "
   bool executes_in_dry_run = false;   ///< it has the line "Dry run: execute"
   bool reverts_nothing = false;       ///< it has the line "Replay: reverts nothing"
+  std::vector<std::string> inputs;    ///< after "Input: "
   std::vector<std::string> programs;  ///< behind "Program: "
   std::vector<std::string> checks;    ///< behind "Check "
   std::string result;                 ///< behind @return: "type help"

@@ -275,6 +275,10 @@ class Declarations {
         function.options.back().positional = true;
       }
     }
+    for (Option& option : function.options) {
+      option.is_input =
+          option.name == "stdin_file" || std::ranges::count(said.inputs, option.name) > 0;
+    }
     const auto takes = [&function](std::string_view option) {
       return std::ranges::find(function.options, option, &Option::name) != function.options.end();
     };

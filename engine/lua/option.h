@@ -53,7 +53,15 @@ struct Option {
   OptionReach (*reaches)(const Json& value) = nullptr;
   /// As with Type::secret, a probe runs without the option if one of its secrets is missing.
   bool is_credential = false;
+  bool is_input = false;  ///< see as_input()
 };
+
+/// Declares that the call reads the files or directories that the option names, so that a resume
+/// notices their changes. A relative path starts at the call's `cwd` or `folder`, if it has one.
+inline Option as_input(Option option) {
+  option.is_input = true;
+  return option;
+}
 
 /// Lets a call produce secrets: `keep = "name"`, or `keep = { name = "/pointer/into/value" }` with
 /// `*` and `-` as kept_secrets.h says, or a list of pointers. The adapter takes them out of the

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/stops/conflict_answers.h"
 #include "engine/session/conflict_report.h"
@@ -21,13 +22,28 @@ struct ConflictKey {
   std::vector<std::string> RunOptions::*steps;
 };
 
-/// No answer has the key r: three of the words start with it, and a single key counts after a
+/// No answer has the key r: most of the words start with it, and a single key counts after a
 /// pause.
-constexpr std::array<ConflictKey, 4> kConflictKeys{
+constexpr std::array<ConflictKey, 5> kConflictKeys{
     {{"--reuse", 'u', "re[u]se", &RunOptions::reuse},
      {"--repeat", 'p', "re[p]eat", &RunOptions::repeat},
      {"--new", 'w', "ne[w]", &RunOptions::as_new},
+     {"rewind", 'd', "rewin[d]", &RunOptions::rerun},
      {"--rerun", 'o', "[o] rerun", &RunOptions::rerun}}};
+
+const ConflictKey& key_of_answer(const ConflictAnswer& answer) {
+  return *std::ranges::find(kConflictKeys, std::string_view(answer.name), &ConflictKey::flag);
+}
+
+void apply_conflict_answer(const OpenConflict& conflict, const ConflictAnswer& answer,
+                           RunOptions& next) {
+  if (answer.reruns.empty()) {
+    (next.*key_of_answer(answer).steps).push_back(conflict.step);
+    return;
+  }
+  next.rerun.insert(next.rerun.end(), answer.reruns.begin(), answer.reruns.end());
+  next.approve.clear();  // a gate that asks again shows other values
+}
 
 Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
   Prompt prompt;
@@ -42,15 +58,14 @@ Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
   prompt.lines.push_back("To fix the recipe, " + conflict_prevention(conflict.kind) + ".");
   prompt.lines.push_back(conflict_advice(conflict));
   for (const ConflictAnswer& answer : conflict_answers(parts.session.state(), conflict)) {
-    if (!answer.is_flag()) {
+    if (!answer.is_selectable()) {
       prompt.lines.push_back(
           "Or leave, and run: " + conflict_command(conflict, answer, parts.run_id) + "  # " +
           answer.meaning);
       continue;
     }
-    const ConflictKey& key =
-        *std::ranges::find(kConflictKeys, std::string_view(answer.name), &ConflictKey::flag);
-    prompt.choices.push_back({key.key, key.word, answer.meaning});
+    const ConflictKey& key = key_of_answer(answer);
+    prompt.choices.push_back({key.key, key.word, answer.shown_meaning()});
   }
   prompt.choices.push_back({'x', "[x] leave", "decide later; the state is saved"});
   return prompt;
@@ -67,9 +82,9 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
   } catch (const Cancelled&) {
     co_return !dialog.parts.session.is_stopping();  // otherwise, marked or skipped elsewhere
   }
-  for (const ConflictKey& key : kConflictKeys) {
-    if (typed == std::string(1, key.key)) {
-      (next.*key.steps).push_back(conflict.step);
+  for (const ConflictAnswer& answer : conflict_answers(dialog.parts.session.state(), conflict)) {
+    if (answer.is_selectable() && typed == std::string(1, key_of_answer(answer).key)) {
+      apply_conflict_answer(conflict, answer, next);
       co_return true;
     }
   }
@@ -88,6 +103,12 @@ Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const R
   RunOptions next = options_after_question(options, session.state());
   bool has_answer = false;
   for (const OpenConflict& conflict : conflicts) {
+    const auto covers = [&conflict](const std::string& step) {
+      return is_under(conflict.step, step);
+    };
+    if (std::ranges::any_of(next.rerun, covers)) {
+      continue;
+    }
     const bool is_answered = co_await ask_about_conflict(dialog, conflict, next);
     if (!is_answered) {
       break;

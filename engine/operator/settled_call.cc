@@ -38,7 +38,7 @@ const CallState* call_meant(const RunState& state, const StepState& step) {
 
 std::string sentence_of(const CallState& call, const CallVerdict& word) {
   std::string text = fmt::format("Marked {} in {} as {}: {}", call.primitive, call.step,
-                                 word.done ? "done" : "not done", arguments_text(call));
+                                 word.done ? "done" : "not done", call_description(call));
   if (!call.resource.empty()) {
     return text + fmt::format(
                       "\nBecause the call uses {}, the next session checks the call's outcome "
@@ -51,10 +51,11 @@ std::string sentence_of(const CallState& call, const CallVerdict& word) {
            "reads and idempotent calls, but not its finished non-idempotent calls.";
   }
   text += "\nThe step continues after the call.";
-  return word.result.is_null() ? text +
-                                     " The call has no result: if the recipe uses one, repeat "
-                                     "this command with --result."
-                               : text;
+  return word.result.is_null()
+             ? text +
+                   " The call returns nil: if the recipe reads its result, repeat this command "
+                   "with --result JSON, or with --result '{}' if no field matters."
+             : text;
 }
 
 [[noreturn]] void refuse_settling(const StepState& step, std::string hint) {

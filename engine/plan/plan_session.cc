@@ -34,6 +34,15 @@ void end_with_error(const DryRun& dry_run, RunReport report, Plan& plan) {
   }
 }
 
+void note_changed_inputs(Session& session, Plan& plan) {
+  for (std::string& note : session.inputs.compare()) {
+    plan.notes.push_back(std::move(note));
+  }
+  for (const auto& [file, steps] : InputHistory(session.state()).outdated_steps()) {
+    plan.notes.push_back(changed_input_text(file, steps) + ". This plan keeps that work.");
+  }
+}
+
 Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops, Plan& plan) {
   EngineParts& parts = run.parts;
   const RunState& state = parts.journal.state();
@@ -55,6 +64,7 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
     for (std::string& warning : kept_approval_warnings(state, parts.run_id)) {
       plan.notes.push_back(std::move(warning));
     }
+    note_changed_inputs(parts.session, plan);
     lua::Ref recipe = run.loader.load_recipe();
     co_await parts.scheduler.run(std::move(recipe), parts.session.root, {}, {});
     if (!state.open_calls.empty()) {  // of a step that the recipe no longer has

@@ -129,7 +129,8 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   for (const auto& [name, value] : rows) {
     report.facts.emplace_back(name, source.text.line(value));
   }
-  for (const NextStep& step : titled_commands(source.titles, suggested_steps(state, facts))) {
+  for (const NextStep& step :
+       titled_commands(source.titles, printed_steps(suggested_steps(state, facts)))) {
     report.next.emplace_back(source.text.line(facts.state_option.put_into(step.command), 4000),
                              source.text.line(step.meaning));
   }

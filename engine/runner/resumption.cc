@@ -17,6 +17,7 @@
 #include "engine/lua/globals/targets.h"
 #include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
+#include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/finished_work.h"
 #include "engine/store/run_cursor.h"
 
@@ -48,6 +49,7 @@ Task<void> check_finished_work(PreparedRun& run) {
     co_return;
   }
   std::vector<OutdatedWork> findings;
+  find_changed_inputs(session, findings);
   resolve_outdated_work(session, std::move(findings));
 }
 

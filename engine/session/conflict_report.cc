@@ -46,11 +46,13 @@ std::vector<std::string> unused_answers(std::vector<std::string> names, const Ru
 }
 
 std::string conflict_hint(const EngineParts& parts, const OpenConflict& conflict,
-                          const std::string& resume) {
+                          const std::string& resume, const std::string& rerun) {
   std::string hint;
   for (const ConflictAnswer& answer : conflict_answers(parts.session.state(), conflict)) {
-    hint += fmt::format("{}{}  # {}", hint.empty() ? "" : "\n",
-                        conflict_command(conflict, answer, parts.run_id, resume), answer.meaning);
+    hint += fmt::format(
+        "{}{}  # {}", hint.empty() ? "" : "\n",
+        conflict_command(conflict, answer, parts.run_id, answer.reruns.empty() ? resume : rerun),
+        answer.shown_meaning());
   }
   return hint;
 }
@@ -106,17 +108,23 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
   }
   if (options.dry_run != nullptr) {  // nothing is recorded, so every option is needed again
     error.message = conflicts.front().shown_text() + indented_details(conflicts.front().details);
-    error.hint =
-        options.run.empty()
-            ? conflict_prevention(conflicts.front().kind)
-            : conflict_hint(parts, first, repeated_command(options, parts.run_id, "--dry-run"));
+    const std::string command =
+        options.run.empty() ? "" : repeated_command(options, parts.run_id, "--dry-run");
+    error.hint = options.run.empty() ? conflict_prevention(conflicts.front().kind)
+                                     : conflict_hint(parts, first, command, command);
     return conflicts;
   }
-  const std::string flags = remaining_flags(options_after_question(options, parts.session.state()));
+  RunOptions next = options_after_question(options, parts.session.state());
+  const std::string flags = remaining_flags(next);
   error.detail["flags"] = flags;
-  error.hint = conflict_hint(
-      parts, first,
-      command_text(options.purpose == Purpose::undo ? "undo" : "resume", {parts.run_id}, flags));
+  next.approve.clear();  // a gate that asks again shows other values
+  const std::string rerun_flags = remaining_flags(next);
+  if (stop_row(first.kind).is_about_finished_work) {
+    error.detail["rerun_flags"] = rerun_flags;
+  }
+  const char* command = options.purpose == Purpose::undo ? "undo" : "resume";
+  error.hint = conflict_hint(parts, first, command_text(command, {parts.run_id}, flags),
+                             command_text(command, {parts.run_id}, rerun_flags));
   return conflicts;
 }
 

@@ -46,6 +46,7 @@ SessionSettings settings_of(const RunOptions& options, const std::filesystem::pa
   settings.consented_sessions = options.consented_sessions;
   settings.has_mocks = options.call_answers != nullptr;
   settings.run_folder = run_folder;
+  settings.root = options.base();
   if (resumed) {
     settings.reuse = options.reuse;
     settings.repeat = options.repeat;
@@ -156,7 +157,6 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   if (options.epilogue.empty()) {  // a test file is never resumed
     session.settings.trace_folder = options.state_folder / "runs" / run_id;
   }
-  session.settings.root = host.root;
   const int edition = run.file.header ? run.file.header->edition : 1;
   host.edition =
       journal.state().sessions == 0 ? edition : recorded_edition(journal.state(), kDefaultsEdition);

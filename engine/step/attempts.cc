@@ -83,8 +83,8 @@ void warn_of_bypassed_failures(Session& session, const Attempt& attempt) {
     if (call->end == CallState::End::failed && call->attempt < attempt.number) {
       session.warn(fmt::format(
           "warning: step \"{}\" finished without retrying a call that had failed, and whose work "
-          "may be incomplete: {} {}",
-          attempt.path, call->primitive, arguments_text(*call)));
+          "may be incomplete: {}",
+          attempt.path, call_command(*call)));
     }
   }
 }
@@ -225,6 +225,7 @@ AttemptEnd AttemptRunner::end_by(std::exception_ptr thrown, bool timed_out) cons
     ended.error = error;
   } catch (const Skipped& skipped) {
     ended.value = RawJson("null");
+    session.inputs.end_attempt(*session.state().find_step(path), State::skipped);
     session.journal.append(
         event::StepSkipped{.reason = skipped.reason, .actor = {}, .value = *ended.value}, path,
         number);

@@ -146,7 +146,8 @@ Task<Json> CallRunner::run_once() {
                          .resource = intent.resource,
                          .occurrence = request.occurrence,
                          .arguments = spec.arguments,
-                         .intent = std::move(recorded)};
+                         .intent = std::move(recorded),
+                         .description = spec.description};
   record_unattended();
   const Sequence call = session.journal.append(std::move(begun), attempt.path, attempt.number);
   attempt.claimed.insert(call);

@@ -57,6 +57,7 @@ struct CallSpec {
   /// that says.
   bool asks_at_once = false;
   TracedSpec traced{};
+  std::string description{};  ///< for call.begun
 
   /// Returns the hash by which the journal finds an equal call.
   std::string fingerprint() const;

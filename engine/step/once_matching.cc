@@ -85,7 +85,7 @@ CallAction OnceMatcher::decide(const CallRequest& request) const {
                                      "removed step \"{}\" {}: {} {}",
                                      request.step, former->step,
                                      former->end == CallState::End::ok ? "made" : "may have made",
-                                     former->primitive, arguments_text(*former))));
+                                     former->primitive, call_description(*former))));
   }
   record_rename(session, request.step, std::string(former->step));
   scope.attempt->once_index = {};

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "engine/base/secrets/secret.h"
+#include "engine/files/input_tracker.h"
 #include "engine/io/loop.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/journal.h"
@@ -114,6 +115,7 @@ struct Session {
   Attempt top;
   Scope root;  ///< the recipe's top level
   StepLogs logs;
+  InputTracker inputs{journal, vault, {settings.root, settings.run_folder.parent_path()}};
   const std::shared_ptr<WaitingSteps> waiting = std::make_shared<WaitingSteps>();
 
   // Set by the recipe runner. Each may be empty, except `notice` and `warn`.

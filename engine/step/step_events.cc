@@ -39,6 +39,14 @@ void add_earlier_error(const StepState& step, Error& question) {
   }
 }
 
+void record_attempt_end(Session& session, const std::string& path, std::uint32_t number,
+                        event::StepFinished end) {
+  const StepState& step = *session.state().find_step(path);
+  session.inputs.end_attempt(step, end.state);
+  session.journal.append(std::move(end), path, number);
+  session.logs.close(step.index + 1);
+}
+
 }  // namespace
 
 std::uint32_t record_begin(Session& session, const std::string& path, const StepSpec& spec) {
@@ -66,17 +74,14 @@ RawJson record_result(Session& session, const std::string& path, std::uint32_t n
     record_error(session, path, number, State::failed, error);
     throw error;
   }
-  session.journal.append(event::StepFinished{.state = State::ok, .value = value}, path, number);
-  session.logs.close(session.state().find_step(path)->index + 1);
+  record_attempt_end(session, path, number, {.state = State::ok, .value = value});
   return value;
 }
 
 void record_error(Session& session, const std::string& path, std::uint32_t number, State state,
                   const Error& error) {
   const Json value = recordable(session.vault, error.to_json());
-  session.journal.append(event::StepFinished{.state = state, .value = valid_json(value)}, path,
-                         number);
-  session.logs.close(session.state().find_step(path)->index + 1);
+  record_attempt_end(session, path, number, {.state = state, .value = valid_json(value)});
 }
 
 void record_rename(Session& session, const std::string& path, const std::string& from) {

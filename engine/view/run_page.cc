@@ -16,6 +16,7 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/earlier_decisions.h"
@@ -145,12 +146,10 @@ std::string open_call_lines(const RunState& state, Timestamp now, const StepTitl
   std::string text;
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
-    const bool shows_arguments = intent_text(call).empty() && !call.arguments.empty();
-    text += fmt::format(
-        "  {}{}  started {} ({}){}{}\n", titled_message(titles, open_call_text(call)),
-        shows_arguments ? ": " + arguments_text(call) : "", date_and_time(call.begun_time),
-        ago(call.begun_time, now), call.resource.empty() ? "" : "  consumes " + call.resource,
-        what_became_of_its_step(state, call));
+    text += fmt::format("  {}  started {} ({}){}{}\n", titled_message(titles, open_call_text(call)),
+                        date_and_time(call.begun_time), ago(call.begun_time, now),
+                        call.resource.empty() ? "" : "  consumes " + call.resource,
+                        what_became_of_its_step(state, call));
   }
   return text;
 }
@@ -370,9 +369,12 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
   }
   add_section(page, "Outputs", aligned(outputs, "  "));
   std::string next;
-  for (const NextStep& step : titled_commands(titles, suggested_steps(state, facts))) {
+  const std::vector<NextStep> choices = titled_commands(titles, suggested_steps(state, facts));
+  const bool explains =
+      printed_steps(choices).size() < choices.size() || !unanswered_conflicts(state).empty();
+  for (const NextStep& step : choices) {
     next += "  " + facts.state_option.put_into(step.command);
-    next += step.repeats_calls ? "  # " + step.meaning + "\n" : "\n";
+    next += explains || step.repeats_calls ? "  # " + step.meaning + "\n" : "\n";
   }
   add_section(page, "Next", next);
   return plain_text(page);

@@ -6,6 +6,7 @@
 
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/open_requests.h"
@@ -22,7 +23,7 @@ std::string lines_of(std::string_view title, const std::vector<const CallState*>
   std::string text = calls.empty() ? "" : std::string(title) + "\n";
   for (const CallState* call : calls) {
     text += fmt::format("  {}  {}  {}\n      {}\n", titles.shown(call->step), call->primitive,
-                        date_and_time(call->begun_time), one_line(call->arguments.dump()));
+                        date_and_time(call->begun_time), call_description(*call));
   }
   return text;
 }

@@ -192,8 +192,10 @@ struct CallBegun {
   std::string primitive, fingerprint, resource;
   std::uint32_t occurrence = 0;
   Json arguments, intent;
+  std::string description{};  ///< as in a plan, with secrets masked; may be empty
 };
-RB_EVENT(CallBegun, "call.begun", primitive, fingerprint, resource, occurrence, arguments, intent);
+RB_EVENT(CallBegun, "call.begun", primitive, fingerprint, resource, occurrence, arguments, intent,
+         description);
 
 struct CallAmended {
   Sequence call = 0;

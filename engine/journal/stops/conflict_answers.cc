@@ -3,12 +3,14 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/stops/input_answers.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
 
@@ -27,24 +29,66 @@ void add_start_over(const RunState& state, const OpenConflict& conflict,
   if (std::ranges::none_of(state.steps, is_inside)) {
     return;  // it was renamed
   }
+  if (rewinds) {
+    answers.push_back(rewind_answer(state, path));
+    if (!stop_row(conflict.kind).is_about_finished_work) {
+      answers.back().reruns.clear();
+    }
+    return;
+  }
+  const std::string repeated = repetition_clause(state, path, false);
+  answers.push_back({"--rerun", "starts the step over" + repeated, !repeated.empty()});
+}
+
+/// Returns none if a call is open: `rewind` rejects that, but --rerun would abandon the call.
+std::vector<std::string> reruns_for_rewind(const RunState& state, const std::string& to) {
+  if (!state.open_calls.empty()) {
+    return {};
+  }
+  std::vector<std::string> reruns{to};
+  std::set<std::string, std::less<>> covered{to};
+  for (const std::string& path : forgotten_by_rewind(state, to)) {
+    std::string_view outer = path;
+    while (!outer.empty() && !covered.contains(outer)) {
+      outer = parent_path(outer);
+    }
+    if (outer.empty() && !is_under(to, path)) {
+      reruns.push_back(path);
+      covered.insert(path);
+    }
+  }
+  return reruns;
+}
+
+void add_input_answers(const RunState& state, std::vector<ConflictAnswer>& answers) {
+  std::vector<ConflictAnswer> more = answers_for_changed_inputs(state);
+  if (!more.empty() && more.front().is_recommended) {
+    answers.insert(answers.begin(), more.front());  // the larger rewind is not needed
+  } else {
+    answers.insert(answers.end(), more.begin(), more.end());
+  }
+}
+
+}  // namespace
+
+std::string repetition_clause(const RunState& state, const std::string& path, bool rewinds) {
   const std::vector<std::string> forgotten =
       rewinds ? forgotten_by_rewind(state, path) : forgotten_by_rerun(state, path);
   std::vector<std::string> repeated;
   for (const CallState* call : calls_made_again(state, path, forgotten)) {
     repeated.push_back(call_command(*call));
   }
-  ConflictAnswer answer{"--rerun", "starts the step over"};
-  if (rewinds) {
-    answer = {"rewind", "lets a resume start over from " + path};
-  }
-  if (!repeated.empty()) {
-    answer.meaning += ", which can repeat " + listed_calls(repeated);
-    answer.repeats_calls = true;
-  }
-  answers.push_back(answer);
+  return repeated.empty() ? "" : ", which can repeat " + listed_calls(repeated);
 }
 
-}  // namespace
+ConflictAnswer rewind_answer(const RunState& state, const std::string& path) {
+  const std::string repeated = repetition_clause(state, path, true);
+  return {.name = "rewind",
+          .meaning = "lets a resume start over from " + path + repeated,
+          .repeats_calls = !repeated.empty(),
+          .rewind_to = path,
+          .reruns = reruns_for_rewind(state, path)};
+}
 
 std::vector<ConflictAnswer> conflict_answers(const RunState& state, const OpenConflict& conflict) {
   const StopRow& wording = stop_row(conflict.kind);
@@ -65,6 +109,11 @@ std::vector<ConflictAnswer> conflict_answers(const RunState& state, const OpenCo
   }
   if (conflict.kind == "repeated_work" || conflict.kind == "partial_load") {
     answers.push_back(cancel);
+  } else if (conflict.kind == kRemovedItem) {
+    answers.insert(answers.begin(), cancel);
+  } else if (conflict.kind == kChangedInput) {
+    add_input_answers(state, answers);
+    answers.push_back(cancel);
   } else {
     add_start_over(state, conflict, answers);
   }
@@ -74,10 +123,20 @@ std::vector<ConflictAnswer> conflict_answers(const RunState& state, const OpenCo
 std::string conflict_command(const OpenConflict& conflict, const ConflictAnswer& answer,
                              const std::string& run, const std::string& resume) {
   if (answer.is_flag()) {
-    return fmt::format("{} {} {}", resume, answer.name, shell_word(conflict.step));
+    std::string command = resume;
+    for (const std::string& step :
+         answer.reruns.empty() ? std::vector{conflict.step} : answer.reruns) {
+      const std::string flag = fmt::format(" {} {}", answer.name, shell_word(step));
+      if ((resume + " ").find(flag + " ") == std::string::npos) {
+        command += flag;
+      }
+    }
+    return command;
   }
   if (answer.name == "rewind") {
-    return command_text("rewind", {run}, "--to " + shell_word(conflict.rewind_to));
+    return command_text(
+        "rewind", {run},
+        "--to " + shell_word(answer.rewind_to) + (answer.is_recommended ? " --yes" : ""));
   }
   return command_text(answer.name, {run});
 }

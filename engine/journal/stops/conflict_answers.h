@@ -14,11 +14,22 @@ struct ConflictAnswer {
   std::string name;
   std::string meaning;
   bool repeats_calls = false;  ///< it repeats finished once calls, which `meaning` names
+  bool is_recommended = false;
+  std::string rewind_to{};  ///< of "rewind"
+  /// The steps whose --rerun gives this answer. It lets a prompt or a form offer a rewind.
+  std::vector<std::string> reruns{};
 
   bool is_flag() const { return name.starts_with("--"); }
+  bool is_selectable() const { return is_flag() || !reruns.empty(); }
+  std::string shown_meaning() const { return is_recommended ? "recommended: " + meaning : meaning; }
 };
 
-/// Returns the answers in the order in which they are suggested. Starting over is always last.
+/// Returns ", which can repeat CALLS" for a rewind or a --rerun; empty if it repeats no once call.
+std::string repetition_clause(const RunState& state, const std::string& path, bool rewinds);
+ConflictAnswer rewind_answer(const RunState& state, const std::string& path);
+
+/// Returns the answers in the order in which they are suggested. Starting over is first only if it
+/// is recommended.
 std::vector<ConflictAnswer> conflict_answers(const RunState& state, const OpenConflict& conflict);
 /// Returns the command line of an answer. A flag is appended to `resume`.
 std::string conflict_command(const OpenConflict& conflict, const ConflictAnswer& answer,

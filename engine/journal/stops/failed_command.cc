@@ -80,7 +80,8 @@ event::CallBegun copy_for_mark(const CallState& failed) {
           .fingerprint = failed.fingerprint,
           .occurrence = failed.occurrence,
           .arguments = failed.arguments,
-          .intent = std::move(intent)};
+          .intent = std::move(intent),
+          .description = failed.description};
 }
 
 const CallState& as_marked(const RunState& state, const CallState& call) {

@@ -108,6 +108,24 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .condition = "Another clone with this state directory has an unfinished run of the recipe. "
                   "`run --continue` always stops for this",
      .answers = "`resume RUN`, `--fresh`"},
+    {.kind = "changed_input",
+     .on_replay = Policy::waives,
+     .is_about_finished_work = true,
+     .condition = "A project file has changed between sessions, after a finished step used it",
+     .answers = "`rewind`, `--rerun`, `--reuse`",
+     .reuse = "keeps all work that used the earlier content",
+     .advice = "Choose reuse only if the finished work does not need the change.",
+     .prevention =
+         "set on_replay = 'reuse' on a step whose result stays valid when its files change"},
+    {.kind = "removed_item",
+     .is_about_finished_work = true,
+     .condition = "After a step has read its files again, a finished item has left a loop's list, "
+                  "and another is about to start",
+     .answers = "`--reuse`, after a `skip` of any renamed item",
+     .reuse = "if no new item repeats that work: runs the remaining items",
+     .advice = "If an item has only a new key, restore the old key in the file, or first use skip "
+               "--allow-unknown-step for the new item.",
+     .prevention = "give the loop a key that a correction does not change"},
     {.kind = "changed_variable",
      .code = Code::target_unconfirmed,
      .without_edition = When::at_terminal,

@@ -11,6 +11,7 @@
 
 #include "engine/lua/calls/arguments.h"
 #include "engine/lua/calls/call_answers.h"
+#include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/lua/calls/effect_calls.h"
 #include "engine/lua/calls/escaped_secrets.h"
@@ -229,6 +230,7 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
     options = read_arguments(L, primitive.name, function, host.root);
     traced.inherit_reads(function, options);
     check_input(primitive, options);
+    track_inputs(L, session, scheduler.scope(), primitive, options);
   } catch (const Error& error) {
     refused = error;
   }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <exception>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 #include <lua.hpp>
 
 #include "engine/base/secrets/secret_name.h"
+#include "engine/base/shown_text.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/stream_options.h"
 
@@ -94,6 +96,26 @@ std::string describe_call(const Primitive& primitive, Call& call) {
     }
   }
   return fmt::format("{} {}", primitive.name, in_braces(parts));
+}
+
+std::string journal_description(Session& session, Host& host, const Primitive& primitive,
+                                const Json& options) {
+  constexpr std::size_t kLongestDescription = 400;
+  if (session.dry_run != nullptr || declared_effect(*primitive.function, options) != Effect::once) {
+    return {};
+  }
+  // Secrets are replaced before the description quotes or shortens them.
+  const Json concealed = session.journal.protect(session.vault.conceal(options));
+  LiveCall call(session, nullptr, host, concealed, nullptr, {}, {});
+  std::string text = string_field(concealed, "script");
+  if (text.find('\n') == std::string::npos) {  // a plan shows several lines as a here-document
+    try {
+      text = describe_call(primitive, call);
+    } catch (const std::exception&) {  // the call itself reports an invalid option
+      return {};
+    }
+  }
+  return one_line(session.redactor.redact(text), kLongestDescription);
 }
 
 std::shared_ptr<ShownCall> CallPrompts::track(lua_State* L, const Primitive& primitive,

@@ -19,6 +19,11 @@ namespace runbook::lua {
 /// `call` have placeholders in place of secrets.
 std::string describe_call(const Primitive& primitive, Call& call);
 
+/// Returns that description for the journal: masked, and on one line of limited length. It is empty
+/// except for a once call of a real run.
+std::string journal_description(Session& session, Host& host, const Primitive& primitive,
+                                const Json& options);
+
 /// A call that --step asks about.
 struct ShownCall {
   const Primitive& primitive;

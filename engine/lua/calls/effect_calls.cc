@@ -111,6 +111,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   if (primitive.name == "process.run") {  // it affects only how a status is judged
     spec.arguments.erase("remote");
   }
+  spec.description = name.empty() ? journal_description(session_, host_, primitive, options) : "";
   check_partial_load(session_, scope, spec);
   Json with_numbers = options_with_numbers(vault, function, options);
   if (session_.before_call && spec.effect != Effect::read && spec.effect != Effect::pure) {
@@ -220,11 +221,10 @@ void EffectCalls::tell_test(Asked& asked, Effect effect, bool is_real) const {
 
 ToldCall EffectCalls::begin_body(const Scope& scope, const Primitive& primitive,
                                  const Json& options) const {
-  const Function& function = *primitive.function;
   ToldCall told{.name = primitive.name,
                 .step = scope.path,
                 .options = masked_for_test(session_.vault, session_.vault.reveal(options)),
-                .effect = declared_effect(function, options),
+                .effect = declared_effect(*primitive.function, options),
                 .is_body = true};
   host_.answers->begins(told);
   return told;

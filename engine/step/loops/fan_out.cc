@@ -17,6 +17,7 @@
 #include "engine/step/loops/item_failures.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
+#include "engine/step/replay/changed_inputs.h"
 #include "engine/step/steps.h"
 
 namespace runbook {
@@ -351,6 +352,9 @@ Task<std::vector<RawJson>> run_items(Session& session, Scope& outer, FanOutSpec 
                                      std::vector<FanOutItem> items) {
   Scope scope = open_group(session, outer, spec.segment, spec.renamed_from);
   settle_names(session, scope.path, items);
+  if (may_have_removed_items(session, scope.path)) {
+    co_await check_removed_items(session, scope.path, items.size());
+  }
   const std::string any_item = join_path(scope.path, "*");
   if (!session.settings.replay_only && !spec.keep_going && !spec.rollout &&
       session.state().closed.contains(scope.path)) {

@@ -12,16 +12,21 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
+#include "engine/view/errors/changed_files.h"
 #include "engine/view/errors/loop_commands.h"
 #include "engine/view/errors/missing_file.h"
 #include "engine/view/errors/missing_result.h"
 #include "engine/view/errors/repeating_commands.h"
+#include "engine/view/errors/ways_back.h"
 
 namespace runbook {
 
 namespace {
+
+using Rank = NextStep::Rank;
 
 /// Whether the next session attempts this failed step again. The recipe may have gone on after it,
 /// or after a step around it; an `on_fail` belongs to its session.
@@ -111,10 +116,6 @@ NextStep first_after_failure(const RunState& state, const std::string& run,
   return way_on(state, run, failed);
 }
 
-Error error_of_step(const StepState& step) {
-  return Error::from_json(step.value.empty() ? Json() : step.value.parse());
-}
-
 /// Marking or skipping such a step would override the approver, so neither is suggested.
 bool is_unapproved_gate(const StepState& failed) {
   const Code code = error_of_step(failed).code;
@@ -140,6 +141,7 @@ void add_undo(std::vector<NextStep>& steps, const RunState& state, const std::st
          "rolls back " + (done.size() == 1
                               ? shown_step(state, done.front()->path)
                               : fmt::format("the {} steps that support undo", done.size()))});
+    steps.back().rank = Rank::alternative;
   }
 }
 
@@ -182,38 +184,6 @@ std::vector<NextStep> steps_if_caught(const RunState& state, const std::string& 
   return steps;
 }
 
-/// Returns whether a plain resume has not helped, or cannot help.
-bool is_stuck(const RunState& state, const StepState& failed) {
-  const bool was_resumed = !state.starts.empty() && failed.first_started < state.starts.back();
-  return was_resumed || error_of_step(failed).detail.contains("needs_rewind");
-}
-
-/// Returns the rewinds for a failure whose fix may belong to an earlier step.
-std::vector<NextStep> ways_back(const RunState& state, const std::string& run,
-                                const StepState& failed) {
-  std::vector<NextStep> steps;
-  if (!state.open_calls.empty()) {
-    return steps;  // rewind rejects an unknown outcome
-  }
-  if (is_stuck(state, failed) || partly_done_call(state, failed) != nullptr) {
-    for (const std::string& path : preceding_work(state, failed, is_stuck(state, failed) ? 3 : 1)) {
-      steps.push_back(rewind_suggestion(
-          state, run, path, "if " + shown_step(state, path) + " must run again; then resume"));
-    }
-  }
-  const NextSession next = next_session(state);
-  for (const StepState* kept : next.nested) {
-    if (const std::string& outer = enclosing_step(state, *kept)->path;
-        is_under(failed.path, outer)) {
-      steps.push_back(rewind_suggestion(
-          state, run, outer,
-          "if the kept work was reverted: starts " + shown_step(state, outer) + " over"));
-      break;
-    }
-  }
-  return steps;
-}
-
 /// Returns the choices after a module's own rollback, at which a resume would only stop.
 std::vector<NextStep> steps_if_rolled_back(const RunState& state, const std::string& run) {
   for (const Rollback& rollback : open_rollbacks(state)) {
@@ -244,7 +214,18 @@ std::vector<NextStep> steps_if_failed_again(const RunState& state, const std::st
        "ends the run, whose finished steps keep their results; a new run starts over"},
       {continue_command(state, run), "if you have changed the recipe or the cause of its failure"}};
   add_undo(steps, state, run);
+  add_steps_for_changed_files(steps, state, run);
   return steps;
+}
+
+NextStep call_done_suggestion(const std::string& run, const StepState& failed) {
+  return {command_text("mark", {run, failed.path, "call-done"}, kReason),
+          "if its work is done: a resume continues after the command"};
+}
+
+bool offers_call_done(const RunState& state, const StepState& failed) {
+  const CallState* call = failed_command(state, failed);
+  return call != nullptr && call->resource.empty() && !failed.marked && !is_failed_check(failed);
 }
 
 /// Returns the answers for a failed command that was not repeated.
@@ -254,8 +235,7 @@ std::vector<NextStep> steps_for_unconfirmed(const RunState& state, const std::st
   std::vector<NextStep> steps{
       {continue_command(state, run, looks_done ? "--repeat " + shell_word(failed.path) : ""),
        "if it is safe to repeat: runs the failed command again from its start"},
-      {command_text("mark", {run, failed.path, "call-done"}, kReason),
-       "if its work is done: a resume continues after the command"},
+      call_done_suggestion(run, failed),
       {command_text("cancel", {run}), "ends the run without repeating anything"}};
   if (looks_done) {
     std::swap(steps[0], steps[1]);
@@ -285,13 +265,18 @@ void add_alternatives(std::vector<NextStep>& steps, const RunState& state, const
   }
   append_new_commands(steps, rewinds);
   if (!is_failed_check(failed)) {
-    append_new_commands(steps, steps_for_failed(failed, run));
+    std::vector<NextStep> marks = steps_for_failed(failed, run);
+    if (offers_call_done(state, failed)) {
+      marks.front().rank = Rank::unlisted;  // it would omit the rest of the step
+    }
+    append_new_commands(steps, marks);
     if (is_stuck(state, failed) && !rewinds.empty()) {
       steps.pop_back();  // `skip` would continue with the earlier step's broken result
     }
   }
   if (is_stuck(state, failed)) {
-    append_new_commands(steps, {{command_text("cancel", {run}), "cancels the run"}});
+    append_new_commands(
+        steps, {ranked(Rank::alternative, {command_text("cancel", {run}), "cancels the run"})});
   }
 }
 
@@ -328,9 +313,10 @@ NextStep forced_end(const std::string& run) {
 }
 
 std::vector<NextStep> steps_for_failed(const StepState& step, const std::string& run) {
-  return {{command_text("mark", {run, step.path, "done"}, kReason),
-           "if you completed the step manually"},
-          {command_text("skip", {run, step.path}, kReason), "skips the step"}};
+  return {ranked(Rank::alternative, {command_text("mark", {run, step.path, "done"}, kReason),
+                                     "if you completed the step manually"}),
+          ranked(Rank::last_resort,
+                 {command_text("skip", {run, step.path}, kReason), "skips the step"})};
 }
 
 std::vector<NextStep> steps_after_failure(const RunState& state, const std::string& run) {
@@ -384,6 +370,10 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
   if (is_of_recipe) {
     add_retry_of_items(steps, state, run);
     add_undo(steps, state, run);
+    add_steps_for_changed_files(steps, state, run);
+  }
+  if (failed != nullptr && is_of_recipe && offers_call_done(state, *failed)) {
+    steps.push_back(call_done_suggestion(run, *failed));
   }
   return steps;
 }

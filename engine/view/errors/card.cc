@@ -110,6 +110,8 @@ void Card::say(std::string_view sentence) {
 
 void Card::next(std::vector<NextStep> steps) {
   close();
+  const std::size_t all = steps.size();
+  steps = printed_steps(std::move(steps));
   if (steps.empty()) {
     return;
   }
@@ -134,6 +136,9 @@ void Card::next(std::vector<NextStep> steps) {
       text_ += "  " + step.command + "\n";
     }
     lead = {};
+  }
+  if (all > steps.size()) {
+    say("The status command lists more choices.");
   }
 }
 

@@ -32,7 +32,7 @@ class Card {
   void advice(const Error& error);
   /// Adds a sentence below all that.
   void say(std::string_view sentence);
-  /// Adds what to type next.
+  /// Adds the printed_steps() among these.
   void next(std::vector<NextStep> steps);
 
   /// Returns the card, behind an empty line, once.

@@ -22,15 +22,16 @@ std::span<const OpenConflict> shown_conflicts(const std::vector<OpenConflict>& c
 /// Returns one command for each kind of answer, with its flag for every step that accepts it.
 std::vector<NextStep> answer_commands(const RunState& state, const std::string& run,
                                       const std::vector<OpenConflict>& conflicts) {
-  const std::string resume =
-      continue_command(state, run, string_field(state.error.at("detail"), "flags"));
+  const Json& detail = state.error.at("detail");
   std::vector<NextStep> steps;
   std::map<std::string, std::size_t> positions;
   for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
     for (const ConflictAnswer& answer : conflict_answers(state, conflict)) {
       const auto [position, is_first] = positions.try_emplace(answer.name, steps.size());
       if (is_first) {
-        steps.push_back({resume, answer.meaning});
+        const std::string& flags =
+            string_field(detail, answer.reruns.empty() ? "flags" : "rerun_flags");
+        steps.push_back({continue_command(state, run, flags), answer.shown_meaning()});
       } else if (!answer.is_flag()) {
         continue;
       }

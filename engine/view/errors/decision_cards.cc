@@ -33,18 +33,8 @@ const StepState* unknown_step(const RunState& state, const std::string& named) {
 void add_intent(Card& card, const CallState& call) {
   card.block("intended", fmt::format("{}, started {} in attempt {}", call.primitive,
                                      date_and_time(call.begun_time), call.attempt));
-  if (call.arguments.is_object()) {
-    for (const auto& argument : call.arguments.items()) {
-      if (argument.key() == "keep" || argument.key() == "check") {
-        continue;  // they concern the result, not what the call does
-      }
-      if (argument.key() == "argv") {
-        card.block("", one_line(failed_command_text(argument.value()), kLongestValue));
-        continue;
-      }
-      card.block("", fmt::format("{} = {}", argument.key(),
-                                 one_line(value_text(argument.value()), kLongestValue)));
-    }
+  if (const std::string description = call_description(call); description != intent_text(call)) {
+    card.block("", description);
   }
   if (!call.intents.empty() && !call.intents.back().empty()) {
     const std::string text = intent_text(call);

@@ -26,12 +26,12 @@ std::vector<NextStep> steps_for_tolerated(const RunState& state, const std::stri
     return {{command_text("resume", {run}), "finishes the run"}};
   }
   const std::string& first = items.front()->path;
-  return {
-      {command_text("resume", {run}, "--retry-failed"),
-       "retries " + retried_items_text(state, items)},
-      {command_text("mark", {run, first, "done"}, kReason), "if you completed the item manually"},
-      {command_text("skip", {run, first}, kReason), "skips the item"},
-      {command_text("cancel", {run}), "ends the run without a retry, and runs its cleanup"}};
+  return {{command_text("resume", {run}, "--retry-failed"),
+           "retries " + retried_items_text(state, items)},
+          ranked(NextStep::Rank::alternative, {command_text("mark", {run, first, "done"}, kReason),
+                                               "if you completed the item manually"}),
+          {command_text("skip", {run, first}, kReason), "skips the item"},
+          {command_text("cancel", {run}), "ends the run without a retry, and runs its cleanup"}};
 }
 
 std::vector<NextStep> steps_for_unmatched_limit(const RunState& state, const std::string& run) {

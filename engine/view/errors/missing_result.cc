@@ -5,6 +5,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/journal/open_call.h"
 #include "engine/journal/step_titles.h"
 
 namespace runbook {
@@ -30,7 +31,8 @@ std::vector<NextStep> marks_with_result(const RunState& state, const std::string
   const StepState* caller = call == state.calls.rend() ? nullptr : state.find_step(call->step);
   if (caller != nullptr && !has_result(caller->state)) {
     steps.push_back({command_text("mark", {run, caller->path, "call-done"}, kFlags),
-                     "supplies the result of " + call->primitive + ", which is nil; then resume"});
+                     "supplies the result of " + call_command(*call) +
+                         ", which is nil ('{}' if no field matters); then resume"});
   }
   for (std::size_t index = state.steps.size(); index-- > 0;) {
     const StepState& step = state.steps[index];

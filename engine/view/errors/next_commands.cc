@@ -161,7 +161,9 @@ std::vector<NextStep> steps_for_waiting(const RunState& state, const std::string
           {answer_command(question->second, run, step->path), "submits the answer" + who});
     } else {
       steps.push_back({command_text("approve", {run, step->path}), "approves the gate" + who});
-      steps.push_back({command_text("deny", {run, step->path}), "denies the gate: the step fails"});
+      steps.push_back(
+          ranked(steps.size() == 1 ? NextStep::Rank::main : NextStep::Rank::alternative,
+                 {command_text("deny", {run, step->path}), "denies the gate: the step fails"}));
     }
   }
   if (!suspended_waits(state).empty()) {
@@ -339,6 +341,14 @@ std::vector<NextStep> next_steps(const RunState& state, const std::string& run, 
   for (NextStep& step : steps) {
     step.command = with_kept_options(state, run, step.command);
   }
+  return steps;
+}
+
+std::vector<NextStep> printed_steps(std::vector<NextStep> steps) {
+  constexpr std::size_t kPrintedSteps = 3;
+  std::erase_if(steps, [](const NextStep& step) { return step.rank == NextStep::Rank::unlisted; });
+  std::ranges::stable_sort(steps, {}, &NextStep::rank);
+  steps.resize(std::min(steps.size(), kPrintedSteps));
   return steps;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // What a run's state means for the person in front of it: its phase, and what to type.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,7 +22,17 @@ struct NextStep {
   std::string command, meaning;
   /// It repeats a finished once call, which `meaning` names. It is never first, and never in JSON.
   bool repeats_calls = false;
+  /// Decides which commands a stop prints. Only `status` and JSON have those that are `unlisted`.
+  enum class Rank : std::uint8_t { main, alternative, last_resort, unlisted };
+  Rank rank = Rank::main;
 };
+
+inline NextStep ranked(NextStep::Rank rank, NextStep step) {
+  step.rank = rank;
+  return step;
+}
+/// Returns the at most three commands that a stop prints, by rank.
+std::vector<NextStep> printed_steps(std::vector<NextStep> steps);
 
 /// Returns what can be done in this phase at `now`, the best first. Empty if the run goes on by
 /// itself, or nothing is left to do.

@@ -139,6 +139,11 @@ class RunActionReader {
         action_.problems.emplace(field, "This is not the value that the run started with.");
       }
     }
+    if (form_.has("may-change") && !is_answer_action(form_.text("action"))) {
+      for (const std::string& variable : needs.changed_variables) {
+        session.add_option("--may-change", variable);
+      }
+    }
     add_session_options(session, !run_.state.created.mocked.is_null());
   }
 
@@ -210,12 +215,17 @@ class RunActionReader {
       if (!form_.has(field)) {
         continue;
       }
-      if (!form_.text(field).starts_with("--") ||
-          std::ranges::count(conflict_answers(run_.state, conflict), form_.text(field),
-                             &ConflictAnswer::name) == 0) {
+      const std::vector<ConflictAnswer> answers = conflict_answers(run_.state, conflict);
+      const auto answer = std::ranges::find(answers, form_.text(field), &ConflictAnswer::name);
+      if (answer == answers.end() || !answer->is_selectable()) {
         reject(400, "the conflict has no such answer");
       }
-      command().add_option(form_.text(field), conflict.step, run_.text.line(conflict.step));
+      if (answer->reruns.empty()) {
+        command().add_option(answer->name, conflict.step, run_.text.line(conflict.step));
+      }
+      for (const std::string& step : answer->reruns) {
+        command().add_option("--rerun", step, run_.text.line(step));
+      }
     }
   }
 
@@ -243,6 +253,10 @@ class RunActionReader {
     }
     for (const char* name : {"retry-failed", "accept-changes", "accept-files", "host-gone"}) {
       add_checkbox(command(), form_, name);
+    }
+    if (form_.has("repeat")) {
+      const std::string step = unconfirmed_step(run_.state);
+      command().add_option("--repeat", step, run_.text.line(step));
     }
     add_conflict_answers();
     add_session(command(), needs);

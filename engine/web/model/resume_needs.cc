@@ -14,7 +14,9 @@
 
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
+#include "engine/base/normal_form.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/journal/submission.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/recipe/configuration.h"
@@ -101,14 +103,22 @@ void compare_sources(ResumeNeeds& needs, const Site& site, const RunState& state
   }
 }
 
-void warn_of_newer_run(ResumeNeeds& needs, const Site& site, Store& store, const RunRow& row,
-                       const RunPlace& place) {
-  RecipeRuns recipe(site.project, store, place.recipe);
+std::optional<RunRow> newer_successful_run(const Site& site, Store& store, const RunRow& row,
+                                           const std::filesystem::path& path) {
+  RecipeRuns recipe(site.project, store, path);
   const std::optional<RunRow> newer = find_newest_run(
       store, recipe.narrowed({.states = states_of({RunPhase::ok})}), [&](const RunRow& other) {
-        return other.created <= row.created || (other.lock == row.lock && recipe.contains(other));
+        const bool may_share_lock = other.lock.empty() || row.lock.empty() ||
+                                    shared_spelling(other.lock) == shared_spelling(row.lock);
+        return other.created <= row.created || (may_share_lock && recipe.contains(other));
       });
-  if (newer && newer->created > row.created) {
+  return newer && newer->created > row.created ? newer : std::nullopt;
+}
+
+void warn_of_newer_run(ResumeNeeds& needs, const Site& site, Store& store, const RunRow& row,
+                       const RunPlace& place) {
+  if (const std::optional<RunRow> newer = newer_successful_run(site, store, row, place.recipe)) {
+    needs.has_newer_run = true;
     needs.warnings.push_back(fmt::format(
         "run {} started later and has finished, so resuming this run may overwrite its changes",
         newer->id));
@@ -156,11 +166,24 @@ std::vector<ContextDifference> examine_cluster_run(const Site& site, const RunSt
 
 }  // namespace
 
+std::string unconfirmed_step(const RunState& state) {
+  const bool is_unconfirmed =
+      string_field(state.error, "code") == code_text(Code::command_unconfirmed);
+  const StepState* step = state.find_step(string_field(state.error, "path"));
+  return is_unconfirmed && step != nullptr && failed_command(state, *step) != nullptr ? step->path
+                                                                                      : "";
+}
+
 ResumeNeeds resume_needs(const Site& site, Store& store, const RunView& run,
                          std::string_view marked) {
   ResumeNeeds needs;
   AnswerSession session{.marked = marked};
   try {
+    if (runs_on_cluster(run.state)) {
+      needs.has_newer_run =
+          newer_successful_run(site, store, run.facts.row, site.project.root / run.facts.row.recipe)
+              .has_value();
+    }
     session.differences = runs_on_cluster(run.state) ? examine_cluster_run(site, run.state)
                                                      : examine_local_run(needs, site, store, run);
   } catch (const Error& error) {
@@ -174,6 +197,9 @@ ResumeNeeds resume_needs(const Site& site, Store& store, const RunView& run,
   needs.obstacles.insert(needs.obstacles.end(), needs.warnings.begin(), needs.warnings.end());
   for (const ContextDifference& difference : session.differences) {
     needs.warnings.push_back(difference.sentence());
+    if (difference.kind == ContextDifference::Kind::variable && !difference.is_unknown) {
+      needs.changed_variables.push_back(difference.name);
+    }
   }
   needs.sources =
       to_hex(sha256(fmt::format("{}{}", needs.sources, fmt::join(needs.warnings, "\n"))));

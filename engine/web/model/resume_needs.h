@@ -21,10 +21,15 @@ struct ResumeNeeds {
   std::vector<std::string> warnings;   ///< clauses that an operator should read first
   std::vector<std::string> obstacles;  ///< clauses; each keeps an answer from continuing the run
   std::string sources;                 ///< a hash of the recipe, its libraries and the warnings
+  std::vector<std::string> changed_variables;  ///< that select a system
   bool has_changed_sources = false;
+  bool has_newer_run = false;
   bool is_elsewhere = false;    ///< the run last executed in another working directory
   bool is_servers_run = false;  ///< any approver's answer may continue it on the server
 };
+
+/// Returns the step whose failed command the last session did not repeat, or an empty string.
+std::string unconfirmed_step(const RunState& state);
 
 /// `marked` is as in AnswerSession.
 ResumeNeeds resume_needs(const Site& site, Store& store, const RunView& run,

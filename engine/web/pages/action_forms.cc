@@ -208,9 +208,8 @@ Html open_calls_html(const RunView& run, const StepState& step) {
     uncertain.push_back(failed);
   }
   for (const CallState* call : uncertain) {
-    calls +=
-        html("<pre>{}\n{}</pre>", {run.text.line(titled_message(run.titles, open_call_text(*call))),
-                                   run.text.value(call->arguments, 1000)});
+    calls += html("<pre>{}</pre>",
+                  {run.text.line(titled_message(run.titles, open_call_text(*call)), 1000)});
   }
   return html_if("<p>This call may or may not have taken effect:</p>{}", calls);
 }

@@ -11,7 +11,7 @@ namespace {
 
 /// Returns "Reuse" for --reuse.
 std::string conflict_answer_label(const ConflictAnswer& answer) {
-  std::string label = answer.name.substr(2);
+  std::string label = answer.name.substr(answer.is_flag() ? 2 : 0);
   label.front() = static_cast<char>(std::toupper(label.front()));
   return label;
 }
@@ -21,14 +21,14 @@ std::string conflict_answer_label(const ConflictAnswer& answer) {
 Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict) {
   Html buttons;
   for (const ConflictAnswer& answer : conflict_answers(run.state, conflict)) {
-    if (!answer.is_flag()) {
+    if (!answer.is_selectable()) {
       continue;
     }
     const std::string form = page_link({}, {{"run", run.id},
                                             {"action", "resume"},
                                             {"c." + std::to_string(step.index + 1), answer.name}});
-    buttons += html(R"(<button type="button" data-form="{}">{}…</button>)",
-                    {form, conflict_answer_label(answer)});
+    buttons += html(R"(<button type="button" class="{}" data-form="{}">{}…</button>)",
+                    {answer.is_recommended ? "primary" : "", form, conflict_answer_label(answer)});
   }
   return buttons;
 }
@@ -41,7 +41,7 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
     const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
     Html choices;
     for (const ConflictAnswer& answer : conflict_answers(run.state, conflict)) {
-      if (!answer.is_flag()) {
+      if (!answer.is_selectable()) {
         choices += html("<p><code>{}</code> {}.</p>",
                         {run.text.line(conflict_command(conflict, answer, run.id)),
                          run.text.line(answer.meaning)});
@@ -50,7 +50,7 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
       choices += html(
           R"(<label class="choice"><input type="radio" name="{}" value="{}" {}><span><b>{}</b> {}.</span></label>)",
           {name, answer.name, query.text(name) == answer.name ? "checked" : "",
-           conflict_answer_label(answer), run.text.line(answer.meaning)});
+           conflict_answer_label(answer), run.text.line(answer.shown_meaning(), 2000)});
     }
     fields += html(
         R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}<p>{}</p>{}<p class="muted">To fix the recipe, {}.</p></fieldset>)",

@@ -15,6 +15,7 @@
 #include "engine/report/html_text.h"
 #include "engine/view/wording.h"
 #include "engine/web/actions/action.h"
+#include "engine/web/model/resume_needs.h"
 #include "engine/web/pages/action_forms.h"
 #include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/rich_text.h"
@@ -95,7 +96,9 @@ Html decision_buttons(const RunView& run, const User& user, const StepState& ste
                                                      : Html();
     }
   }
-  return step.state == State::unknown ? repair_buttons(run, user, step) : Html();
+  const bool needs_decision =
+      step.state == State::unknown || step.path == unconfirmed_step(run.state);
+  return needs_decision ? repair_buttons(run, user, step) : Html();
 }
 
 Html error_alert(const RunView& run, const User& user, const ReportError& error) {
@@ -111,8 +114,12 @@ Html error_alert(const RunView& run, const User& user, const ReportError& error)
         html(R"(<a href="?run={}&amp;step={}" data-reveal>{}</a>)", {run.id, error.step, title});
     body += open_calls_html(run, step);
     body += html_if(R"(<div class="buttons">{}</div>)", decision_buttons(run, user, step));
-  } else if (const Json detail = run.state.error.value("detail", Json());
-             detail.contains("file") && detail.contains("line")) {
+  } else if (const StepState* named = run.state.find_step(string_field(run.state.error, "path"))) {
+    // The run's error is about finished work, or about one of several failed steps.
+    body += html_if(R"(<div class="buttons">{}</div>)", decision_buttons(run, user, *named));
+  }
+  if (const Json detail = error.step == 0 ? run.state.error.value("detail", Json()) : Json();
+      detail.contains("file") && detail.contains("line")) {
     body += html("<p><code>{}:{}</code></p>",
                  {run.text.value(detail["file"]), run.text.value(detail["line"])});
   }

@@ -81,6 +81,10 @@ Html session_fields(const Site& site, const RunView& run, const ResumeNeeds& nee
                    {secret_fields(needs),
                     checkbox_field("rotated", "These secrets were rotated after the run started")});
   }
+  if (!needs.changed_variables.empty()) {
+    fields += checkbox_field("may-change",
+                             "Accept the server's values of the changed environment variables");
+  }
   std::string hosts;
   for (const SilentHost& host : run.facts.silent_hosts) {
     hosts += (hosts.empty() ? "" : ", ") + host.name;
@@ -103,6 +107,16 @@ Html resume_choices(const RunView& run, const ResumeNeeds& needs) {
     fields +=
         checkbox_field("accept-changes",
                        "Run the server's version of the recipe, under the approvals already given");
+  } else if (needs.has_newer_run) {
+    fields += checkbox_field("accept-changes", "Resume although a later run has succeeded");
+  }
+  if (const std::string step = unconfirmed_step(run.state);
+      !step.empty() && run.state.error.value(Json::json_pointer("/detail/looks_done"), false)) {
+    fields += checkbox_field(
+        "repeat",
+        html(
+            "Run the failed command in <b>{}</b> again, although its probe reports that it is done",
+            {run.title(step)}));
   }
   const bool has_job_rejected_files =
       runs_on_cluster(run.state) &&

@@ -1,0 +1,130 @@
+#include "engine/files/argument_files.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <system_error>
+
+#include "engine/base/file.h"
+#include "engine/base/path.h"
+#include "engine/base/valid_text.h"
+#include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/input_records.h"
+#include "engine/journal/records/kinds.h"
+
+namespace runbook {
+namespace {
+
+/// Finds the latest modification in a file, or among the first entries of a directory.
+class ModificationSearch {
+ public:
+  ModificationSearch(const RunState& state, const ProjectPaths& project)
+      : state_(state), project_(project) {}
+
+  /// Returns nanoseconds, or 0 if the path has no file.
+  std::int64_t latest_in(const std::string& name) const {
+    constexpr int kEntriesOfPath = 2'000;
+    std::int64_t latest = time_of(project_.root / name);
+    std::error_code unreadable;  // as for a regular file
+    std::filesystem::recursive_directory_iterator next(project_.root / name, unreadable);
+    for (int count = 0; !unreadable && next != end(next) && count < kEntriesOfPath; ++count) {
+      const std::string entry = next->path().filename();
+      if (entry == ".git" || entry == ".runbook" || entry == "node_modules") {
+        next.disable_recursion_pending();
+      }
+      latest = std::max(latest, time_of(next->path()));
+      next.increment(unreadable);
+    }
+    return latest;
+  }
+
+ private:
+  std::int64_t time_of(const std::filesystem::path& path) const {
+    constexpr std::int64_t kNanoseconds = 1'000'000'000;
+    const std::string name = project_.name_of(path);
+    struct stat status {};
+    if (name.empty() || records::kSource.exists(state_, name) ||
+        ::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
+      return 0;
+    }
+    return status.st_mtim.tv_sec * kNanoseconds + status.st_mtim.tv_nsec;
+  }
+
+  const RunState& state_;
+  const ProjectPaths& project_;
+};
+
+}  // namespace
+
+std::string ProjectPaths::name_of(const std::filesystem::path& path) const {
+  const std::filesystem::path full = (root / path).lexically_normal();
+  std::string name = full.lexically_relative(root).generic_string();
+  if (name.ends_with('/')) {
+    name.pop_back();
+  }
+  const bool is_own = is_under(name, ".runbook") || (!runs.empty() && lies_below(full, runs));
+  return is_own || is_under(name, "..") || valid_text(name) != name ? std::string() : name;
+}
+
+void ArgumentFiles::add_words(const StepState& step, const std::string& directory,
+                              std::string_view text) {
+  constexpr std::size_t kMostWords = 500;
+  while (!text.empty() && words_.size() < kMostWords) {
+    const std::string_view word = text.substr(0, text.find_first_of(" \t\n'\"=;<|&()"));
+    if (!word.empty() && !word.starts_with('-')) {
+      words_.try_emplace(word.starts_with('/') ? std::string(word) : join_path(directory, word),
+                         step.index);
+    }
+    text.remove_prefix(std::min(word.size() + 1, text.size()));
+  }
+}
+
+void ArgumentFiles::record(const SecretVault& vault) {
+  const RunState& state = journal_.state();
+  const ModificationSearch search(state, project_);
+  std::map<std::string, ArgumentTimes> by_step;
+  if (has_compared_) {  // the changes since then are the run's own
+    for (const auto& entry : records::kArgumentTimes.all(state)) {
+      for (const auto& recorded : entry.value) {
+        by_step[entry.scope][recorded.first] = search.latest_in(recorded.first);
+      }
+    }
+  }
+  for (const auto& [word, index] : words_) {
+    const StepState& step = state.steps[index];
+    const std::string name = project_.name_of(word);
+    if (name.empty() || step.state != State::ok || is_ending(step.path) ||
+        vault.is_masked_in(name)) {
+      continue;
+    }
+    if (const std::int64_t time = search.latest_in(name); time != 0) {
+      by_step[step.path][name] = time;
+    }
+  }
+  for (const auto& [step, times] : by_step) {
+    if (records::kArgumentTimes.find(state, step) != times) {
+      journal_.append(records::kArgumentTimes.event(times), step);
+    }
+  }
+}
+
+void ArgumentFiles::compare() {
+  const RunState& state = journal_.state();
+  const ModificationSearch search(state, project_);
+  for (const auto& entry : records::kArgumentTimes.all(state)) {
+    const StepState* step = state.find_step(entry.scope);
+    if (step == nullptr || was_elsewhere(state, step->started)) {
+      continue;
+    }
+    for (const auto& [name, time] : entry.value) {
+      const std::int64_t present = search.latest_in(name);
+      if (present != 0 && present != time) {
+        journal_.append(records::kChangedArgument.event(name), entry.scope);
+        break;
+      }
+    }
+  }
+  has_compared_ = true;
+}
+
+}  // namespace runbook

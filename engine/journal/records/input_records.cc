@@ -1,0 +1,116 @@
+#include "engine/journal/records/input_records.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <iterator>
+#include <utility>
+
+#include "engine/base/shown_text.h"
+#include "engine/journal/records/kinds.h"
+
+namespace runbook {
+
+void to_json(Json& json, const StepUsage& usage) {
+  json = {{"inputs", usage.inputs}, {"effect", usage.has_effect}, {"keeps", usage.keeps_result}};
+}
+
+void from_json(const Json& json, StepUsage& usage) {
+  json.at("inputs").get_to(usage.inputs);
+  json.at("effect").get_to(usage.has_effect);
+  json.at("keeps").get_to(usage.keeps_result);
+}
+
+const std::string& version_at(const InputVersions& versions, Sequence end) {
+  static const std::string kUnknown;
+  const auto later = versions.upper_bound(end);
+  return later == versions.begin() ? kUnknown : std::prev(later)->second;
+}
+
+InputHistory::InputHistory(const RunState& state) : state_(state) {
+  for (auto& [key, usage] : records::kStepUsage.all(state)) {
+    usages_.emplace(std::strtoull(key.c_str(), nullptr, 10), std::move(usage));
+  }
+  if (usages_.empty()) {
+    return;
+  }
+  for (const auto& write : records::kFileWriter.all(state)) {
+    const StepState* writer = state.find_step(write.scope);
+    const bool has_ended = writer != nullptr && writer->finished != 0;
+    Sequence& last = last_writes_[write.key];
+    last = std::max(last, has_ended ? writer->finished : state.last);
+  }
+}
+
+const StepUsage* InputHistory::usage_of(const StepState& step) const {
+  const auto later = usages_.upper_bound(step.finished);
+  if (later == usages_.begin() || step.marked || only_waits(step.kind)) {
+    return nullptr;
+  }
+  const auto& [recorded, usage] = *std::prev(later);
+  if (step.state != State::ok) {
+    return recorded + 1 == step.finished ? &usage : nullptr;
+  }
+  const auto next_start = std::ranges::upper_bound(state_.starts, recorded);
+  return next_start == state_.starts.end() || step.finished < *next_start ? &usage : nullptr;
+}
+
+bool InputHistory::may_have_effect(const StepState& step) const {
+  if (only_waits(step.kind)) {
+    return step.kind == Kind::manual;
+  }
+  const StepUsage* usage = usage_of(step);
+  return usage == nullptr ? step.attempts > 0 : usage->has_effect;
+}
+
+InputHistory::Steps InputHistory::users_of(const std::string& file) const {
+  Steps users;
+  for (const StepState& step : state_.steps) {
+    const StepUsage* usage = has_result(step.state) ? usage_of(step) : nullptr;
+    if (usage != nullptr && usage->inputs.contains(file) && !is_ending(step.path)) {
+      users.push_back(&step);
+    }
+  }
+  return users;
+}
+
+bool InputHistory::was_overwritten(const std::string& file, const StepState& user) const {
+  const auto write = last_writes_.find(file);
+  return write != last_writes_.end() && write->second >= user.finished;
+}
+
+std::map<std::string, InputHistory::Steps> InputHistory::outdated_steps() const {
+  std::map<std::string, Steps> outdated;
+  for (const auto& [file, versions] : records::kInputVersions.all(state_)) {
+    if (versions.size() < 2) {
+      continue;
+    }
+    for (const StepState* user : users_of(file)) {
+      if (version_at(versions, user->finished) != versions.rbegin()->second &&
+          !usage_of(*user)->keeps_result && !was_overwritten(file, *user)) {
+        outdated[file].push_back(user);
+      }
+    }
+  }
+  return outdated;
+}
+
+std::string listed_steps(const InputHistory::Steps& steps) {
+  constexpr std::size_t kListedSteps = 8;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(steps.size(), kListedSteps); ++i) {
+    text += i == 0 ? "" : ", ";
+    text += steps[i]->path;
+  }
+  if (steps.size() > kListedSteps) {
+    text += fmt::format(" and {} more", steps.size() - kListedSteps);
+  }
+  return text;
+}
+
+std::string changed_input_text(const std::string& file, const InputHistory::Steps& users) {
+  return fmt::format("{} has changed since {} used it", one_line(file), listed_steps(users));
+}
+
+}  // namespace runbook

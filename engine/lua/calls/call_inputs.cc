@@ -1,0 +1,88 @@
+#include "engine/lua/calls/call_inputs.h"
+
+#include <string>
+
+#include "engine/base/path.h"
+#include "engine/lua/calls/call_stack.h"
+#include "engine/step/replay/attempt_replay.h"
+
+namespace runbook::lua {
+namespace {
+
+bool is_call_of_module(const Attempt& attempt) {
+  return attempt.replay && attempt.replay->running_body;
+}
+
+/// A file that is read with `keep` holds credentials. A function in Lua declares its inputs, and
+/// also reads credentials and the files of its tool. A service's `ready` function polls.
+bool reads_no_input(lua_State* L, const Session& session, const Attempt& attempt,
+                    const Primitive& primitive, const Json& options) {
+  return primitive.function->uses_only_names ||
+         (primitive.module->is_local && (options.contains("keep") || is_call_of_module(attempt))) ||
+         (!session.state().services.empty() && is_called_by(L, "polled"));
+}
+
+std::string directory_of_call(const Json& options) {
+  return string_field(options, options.contains("cwd") ? "cwd" : "folder");
+}
+
+void add_declared_inputs(InputTracker& inputs, const StepState& step, const Attempt& attempt,
+                         const Function& function, const Json& options) {
+  const bool keeps_result =
+      attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat;
+  for (const Option& option : function.options) {
+    const auto value = option.is_input ? options.find(option.name) : options.end();
+    if (value == options.end()) {
+      continue;
+    }
+    for (const Json& item : *value) {  // a string is its own only item
+      const auto* path = item.get_ptr<const std::string*>();
+      if (path != nullptr && path->starts_with('/')) {
+        inputs.add_input(step, *path, keeps_result);
+      } else if (path != nullptr && path->find("://") == std::string::npos) {
+        inputs.add_input(step, join_path(directory_of_call(options), *path), keeps_result);
+      }
+    }
+  }
+}
+
+void add_command_words(ArgumentFiles& arguments, const StepState& step, const Json& options) {
+  const auto command = options.find(options.contains("argv") ? "argv" : "script");
+  if (command == options.end()) {
+    return;
+  }
+  const std::string directory = directory_of_call(options);
+  for (const Json& item : *command) {
+    if (const auto* text = item.get_ptr<const std::string*>()) {
+      arguments.add_words(step, directory, *text);
+    }
+  }
+}
+
+}  // namespace
+
+void track_inputs(lua_State* L, Session& session, const Scope& scope, const Primitive& primitive,
+                  const Json& options) {
+  const Function& function = *primitive.function;
+  const Effect effect = declared_effect(function, options);
+  if (effect == Effect::pure || scope.mode != Mode::act || !scope.in_step() ||
+      session.settings.replay_only || session.dry_run != nullptr) {
+    return;
+  }
+  const Attempt& attempt = *scope.attempt;
+  const StepState* step = session.state().find_step(attempt.path);
+  if (step == nullptr) {
+    return;
+  }
+  if (!reads_no_input(L, session, attempt, primitive, options)) {
+    add_declared_inputs(session.inputs, *step, attempt, function, options);
+  }
+  if (effect != Effect::read && !function.reverts_nothing && !function.replay.is_temporary) {
+    session.inputs.add_effect(*step);
+  }
+  if (primitive.module->name == "process" && !is_call_of_module(attempt)) {
+    add_command_words(session.inputs.arguments(), *step, options);
+  }
+}
+
+}  // namespace runbook::lua

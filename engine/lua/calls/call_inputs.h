@@ -1,0 +1,15 @@
+#pragma once
+// Tells the session's InputTracker which files a call reads, and whether it has a side effect.
+
+#include "engine/lua/calls/primitive.h"
+#include "engine/step/session.h"
+
+struct lua_State;
+
+namespace runbook::lua {
+
+/// Must see every call of a primitive before it is made or replayed, including those in Lua.
+void track_inputs(lua_State* L, Session& session, const Scope& scope, const Primitive& primitive,
+                  const Json& options);
+
+}  // namespace runbook::lua
