@@ -149,7 +149,8 @@ function M.sh(script, options)
   if tests_login(script) then
     pool.require_new_login(options)
   end
-  local first, more = script:match '^%s*([^\n]*)(.*)$'
+  local first, more = script:match('^%s*(' .. ('[^\n]*%s*'):rep(5) .. ')(.*)$') -- one line is often just a `cd`
+  first = first:gsub('%s+$', ''):gsub('%s*\n%s*', '; ')
   -- bash reads it as descriptor 3, so that no command in it reads the rest of it.
   local input = 'exec 3<&-; ' .. script .. '\n'
   local words = { 'bash', '-c', 'exec 3<&0 </dev/null; exec bash -euo pipefail /dev/fd/3' }
