@@ -14,9 +14,9 @@
 
 namespace runbook::tool {
 
-inline const Option kStdinFileOption{
-    "stdin_file", Type::path, Required::no,
-    "a local file to use as standard input, of any size and encoding"};
+inline const Option kStdinFileOption =
+    as_input({"stdin_file", Type::path, Required::no,
+              "a local file to use as standard input, of any size and encoding"});
 inline const Option kStdoutFileOption{
     "stdout_file", Type::path, Required::no,
     "a local file that receives all of stdout, if the command succeeds"};

@@ -181,6 +181,7 @@ end
 --- status 0. Each call reruns any service that has exited, such as a migration.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0905 · RB0306
+--- Input: files
 --- @param options compose.up.Options
 --- @return compose.Service[]
 function M.up(options)

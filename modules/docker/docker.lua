@@ -244,6 +244,8 @@ end
 --- Builds an image.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
+--- Input: folder
+--- Input: file
 --- @param folder path build context directory
 --- @param options docker.build.Options
 --- @return string ID of the image

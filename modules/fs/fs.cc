@@ -27,7 +27,7 @@ Function read_function() {
       .effect = Effect::read,
       .summary = "Reads a file.",
       .options =
-          {path_option("path", "the file"),
+          {as_input(path_option("path", "the file")),
            {"bytes", Type::boolean, Required::no,
             "true: read binary data and return it as base64; otherwise the file must be UTF-8"}},
       .returns = {"string", "the file's content"},
@@ -42,7 +42,7 @@ Function rows_function() {
       .name = "rows",
       .effect = Effect::read,
       .summary = "Reads a file of whitespace-separated columns. Blank lines are ignored.",
-      .options = {path_option("path", "the file"),
+      .options = {as_input(path_option("path", "the file")),
                   {"keep", Type::data, Required::no,
                    "fields to treat as secrets, as { name = \"/json/pointer\" }. For example, /*/2 "
                    "selects the third field of every line (indexes start at 0), and /*/- selects "
@@ -60,7 +60,7 @@ Function text_function() {
           .summary =
               "Reads and normalizes a text file: removes any byte-order mark, converts UTF-16 to "
               "UTF-8, and converts line endings to \\n.",
-          .options = {path_option("path", "the file")},
+          .options = {as_input(path_option("path", "the file"))},
           .returns = {"string", "the normalized text"},
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid},
@@ -74,7 +74,7 @@ Function csv_function() {
           .summary =
               "Reads a CSV file, such as a spreadsheet export. The first row contains the column "
               "names. Empty rows are ignored.",
-          .options = {path_option("path", "the file"),
+          .options = {as_input(path_option("path", "the file")),
                       {"separator", Type::string, Required::no,
                        "the cell separator; default: comma, semicolon, | or tab, whichever is most "
                        "frequent in the first row"},
@@ -94,7 +94,7 @@ Function sha256_function() {
   return {.name = "sha256",
           .effect = Effect::read,
           .summary = "Computes the SHA-256 checksum of a file of any size.",
-          .options = {path_option("path", "the file")},
+          .options = {as_input(path_option("path", "the file"))},
           .returns = {"string", "64 lowercase hexadecimal digits, as sha256sum prints them"},
           .errors = {Code::file_not_found, Code::file_unreadable},
           .run = fs_calls::file_sha256,
@@ -190,7 +190,7 @@ Function copy_function() {
       .summary =
           "Copies a file, or a directory recursively. Symbolic links are copied as links. "
           "Other files at the destination are kept.",
-      .options = {path_option("from", "the source path"),
+      .options = {as_input(path_option("from", "the source path")),
                   path_option("to", "the full path of the copy (not the directory to copy into)"),
                   kParents, diff_option()},
       .returns = table_with({{"path", "string", "the destination path"}}),

@@ -226,7 +226,8 @@ std::vector<Option> ignition_options() {
       {"parameters", Type::table, Required::no,
        "parameters keyed by module ID, such as { TokenModule = { supply = 1000 } }; values may be "
        "bigints, but not secrets"},
-      {"parameters_file", Type::path, Required::no, "JSON or JSON5 file with the parameters"},
+      as_input(
+          {"parameters_file", Type::path, Required::no, "JSON or JSON5 file with the parameters"}),
       {"deployment", Type::string, Required::no,
        "deployment ID; default: \"chain-\" and the chain ID"},
       {"strategy",

@@ -166,15 +166,15 @@ void add_flags(const Call& call, std::vector<std::string>& words, bool is_fetchi
 std::vector<Option> with_chart(std::vector<Option> more) {
   return joined(
       {kReleaseOption,
-       positional(
+       positional(as_input(
            {"chart", Type::string, Required::yes,
-            "directory, archive, chart reference such as \"bitnami/nginx\", oci://… or URL"}),
+            "directory, archive, chart reference such as \"bitnami/nginx\", oci://… or URL"})),
        {"version", Type::string, Required::no,
         "chart version; default: the latest version (the selected version is logged)"},
        {"repository", Type::url, Required::no,
         "URL of the chart repository; if set, omit the repository name from the chart option"},
-       {"value_files", Type::strings, Required::no,
-        "values files, relative to the project root; the last one takes precedence"},
+       as_input({"value_files", Type::strings, Required::no,
+                 "values files, relative to the project root; the last one takes precedence"}),
        {"values", Type::table, Required::no,
         "chart values, which override those from the value_files option; may contain secrets"},
        {"reuse_values", Type::boolean, Required::no,

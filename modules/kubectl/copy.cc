@@ -101,8 +101,9 @@ Function cp_function() {
       .options = with_namespace(
           {positional({"object", Type::string, Required::yes, "\"pod/web-1\""}),
            {"path", Type::string, Required::yes, "path in the container"},
-           {"upload", Type::string, Required::no,
-            "local file or directory to copy to the container, relative to the project root"},
+           as_input(
+               {"upload", Type::string, Required::no,
+                "local file or directory to copy to the container, relative to the project root"}),
            {"download", Type::path, Required::no,
             "local destination for the file or directory copied from the container; alternative to "
             "the upload option"},

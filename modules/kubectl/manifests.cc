@@ -20,9 +20,9 @@ namespace fs = std::filesystem;
 
 constexpr std::array<const char*, 4> kSources{"file", "url", "text", "objects"};
 
-const Option kFileOption =
+const Option kFileOption = as_input(
     positional({"file", Type::string, Required::no,
-                "manifest file, directory or kustomize directory, relative to the project root"});
+                "manifest file, directory or kustomize directory, relative to the project root"}));
 const Option kUrlOption{"url", Type::url, Required::no, "URL of a manifest"};
 const Option kTextOption{
     "text", Type::string, Required::no,

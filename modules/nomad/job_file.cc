@@ -241,17 +241,19 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
 std::vector<Option> with_job(std::vector<Option> own) {
   return joined(
       with_submitter_tokens(
-          {positional({"file", Type::path, Required::no,
-                       "job file in HCL, or in the JSON format of nomad job run -output"}),
+          {as_input(
+               positional({"file", Type::path, Required::no,
+                           "job file in HCL, or in the JSON format of nomad job run -output"})),
            {"text", Type::string, Required::no,
             "the job specification as a string; alternative to the file option"},
            {"job", Type::table, Required::no,
             "the job as a table in the API's format; alternative to the file option"},
            {"variables", Type::table, Required::no,
             "values for the job file's variables; may contain secrets"},
-           {"var_files", Type::strings, Required::no,
-            "variable files (HCL or JSON), relative to the project root; later files override "
-            "earlier ones, and the `variables` option overrides all files"},
+           as_input(
+               {"var_files", Type::strings, Required::no,
+                "variable files (HCL or JSON), relative to the project root; later files override "
+                "earlier ones, and the `variables` option overrides all files"}),
            {"keep_counts", Type::boolean, Required::no,
             "preserve the current counts of existing task groups"}}),
       own);

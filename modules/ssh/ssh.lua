@@ -283,6 +283,7 @@ end
 --- Copies a file or directory to a host. Symbolic links are preserved; other files at the destination are kept.
 --- Effect: idempotent
 --- Errors: RB0612 the copy failed · RB0801 · RB1404 the host cannot be reached
+--- Input: from
 --- @param from path the local path, relative to the project root
 --- @param to string the remote path, relative to the home directory
 --- @param options? ssh.copy_to.Options

@@ -68,8 +68,8 @@ Module template_module() {
                     {.name = "render_file",
                      .effect = Effect::read,
                      .summary = "Renders a Mustache template from a file.",
-                     .options = options_after(
-                         positional({"file", Type::path, Required::yes, "the template file"})),
+                     .options = options_after(as_input(
+                         positional({"file", Type::path, Required::yes, "the template file"}))),
                      .returns = {"string", "the rendered text"},
                      .errors = {Code::template_invalid, Code::option_invalid, Code::file_not_found,
                                 Code::file_unreadable, Code::encoding_invalid},

@@ -127,8 +127,8 @@ std::vector<Option> with_workspace(std::vector<Option> own) {
 std::vector<Option> with_variables(std::vector<Option> own) {
   own.push_back({"vars", Type::table, Required::no,
                  "input variables, which override all variables files; may contain secrets"});
-  own.push_back({"var_files", Type::strings, Required::no,
-                 "variables files, relative to the directory given by the cwd option"});
+  own.push_back(as_input({"var_files", Type::strings, Required::no,
+                          "variables files, relative to the directory given by the cwd option"}));
   return with_workspace(std::move(own));
 }
 
