@@ -154,8 +154,8 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
   prompt.step = step.path;
   prompt.lines = {fmt::format("the outcome of {} is unknown", step.path)};
   for (const CallState* call : state.open_calls_of(step.path)) {
-    prompt.lines.push_back(
-        fmt::format("  intended  {} {}", call->primitive, call_description(*call)));
+    const std::string description = call_description(*call);
+    prompt.lines.push_back("  intended  " + (description.empty() ? call->primitive : description));
     prompt.lines.push_back(fmt::format("  started   {}, attempt {}",
                                        format_timestamp(call->begun_time), call->attempt));
   }

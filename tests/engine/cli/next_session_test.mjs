@@ -64,7 +64,7 @@ test('a node that was returned to service is drained again', async (t) => {
   assert.ok(project.exists('drained'));
 });
 
-const release = (between) => `step('upload', function() fs.copy('build', 'incoming') end)
+const release = (between) => `step('upload', function() process.run { 'cp', 'build', 'incoming', idempotent = true } end)
   ${between}
   step('unpack', function() process.run { 'grep', 'good', 'incoming', idempotent = true } end)`;
 
@@ -75,11 +75,11 @@ async function failTwice(project) {
   return type(project, advice(first)[0], 1);
 }
 
-test('a second failure offers the preceding steps in place of skip', async (t) => {
+test('a second failure offers the step with the changed file in place of skip', async (t) => {
   const project = projectWith(t, release(`each('warm', { 'a', 'b' }, function() end)`));
   const report = await failTwice(project);
-  assert.deepEqual(verbs(report), ['resume', 'rewind', 'rewind', 'mark', 'cancel']);
-  assert.match(advice(report)[1], /--to warm --yes/);
+  assert.deepEqual(verbs(report), ['resume', 'rewind', 'mark']);
+  assert.match(await type(project, 'runbook status', 0), /--to warm --yes/);
   await finishWith(project, suggestion(report, '--to upload'));
   assert.equal(project.read('incoming'), 'good');
 });

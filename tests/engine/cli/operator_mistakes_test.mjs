@@ -179,7 +179,8 @@ test('a rewind that overwrites a backup says so, and is not confirmed in advance
     step('save', function() process.run { 'date', reads = true, stdout_file = 'backup' } end)
     step('change', function() process.run { 'false' } end)`);
   await exits(project, 1, 'runbook run r.lua');
-  assert.match(await exits(project, 1, 'runbook resume'), /--to save +#.*overwrites backup/);
+  await exits(project, 1, 'runbook resume');
+  assert.match(await exits(project, 0, 'runbook status'), /--to save +#.*overwrites backup/);
   assert.match(await exits(project, 0, 'runbook rewind @last --to save --yes'), /copy any backup first: backup/);
 });
 

@@ -227,7 +227,7 @@ TEST_CASE("an undo that was cut off is done again, by --rerun or after it was sa
   std::filesystem::remove(folder.path() / "hang");
   const Ran stopped = run_here(folder, {"undo", "@last", "--yes"});
   CHECK(stopped.exit == 11);
-  CHECK_THAT(stopped.err, ContainsSubstring("--rerun undo/a"));
+  CHECK_THAT(run_here(folder, {"status"}).out, ContainsSubstring("--rerun undo/a"));
   if (says_so) {
     const Ran said = run_here(folder, {"mark", "@last", "undo/a", "not-done", "--reason", "r"});
     CHECK_THAT(said.err, ContainsSubstring("Next:  runbook undo"));

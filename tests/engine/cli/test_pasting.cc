@@ -61,19 +61,19 @@ TEST_CASE("What a failed run suggests can be pasted", "[cli][pasting]") {
 }
 
 TEST_CASE("What a waiting run suggests can be pasted", "[cli][pasting]") {
-  // approve, deny, answer, resume
+  // approve, deny, answer
   CHECK(exits_of_suggested("parallel('-p', {\n"
                            "  go = function() gate('-go') end,\n"
                            "  where = function() ask('where', { region = param.string {} }) end })",
-                           4) == std::vector<int>{0, 0, 0, 10});
+                           3) == std::vector<int>{0, 0, 0});
 }
 
 TEST_CASE("What a run of unknown outcome suggests can be pasted", "[cli][pasting]") {
-  // mark call-done, mark not-done, mark done, resume --rerun
+  // mark call-done, mark not-done, mark done
   CHECK(exits_of_suggested("step('-pay', { timeout = '2s' }, function()\n"
                            "  require('process').run { 'sleep', '30' }\n"
                            "end)",
-                           4) == std::vector<int>{0, 0, 0, 11});
+                           3) == std::vector<int>{0, 0, 0});
 }
 
 TEST_CASE("Pages, hints and what follows an instruction name the state folder", "[cli][pasting]") {

@@ -1,0 +1,109 @@
+// Generates recipes, fails each, corrects a file, and follows the recommended command. The result must equal that of a
+// first run with the corrected file, except for the steps that the command said it would keep. CASES sets their number.
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import test from 'node:test';
+
+import { Random, seed } from '../../support/random.mjs';
+import { advice, InputProject } from './project.mjs';
+
+const CASES = Number(process.env.CASES ?? 40);
+const FILES = { conf: 'old', list: 'a 1\nb 1\nc 1\n', 'out/live': 'original', 'out/replicas': '3' };
+const CORRECTIONS = [
+  { conf: 'new' }, { conf: 'new' }, { conf: 'new' },
+  { list: 'a 2\nb 2\nc 2\n' }, { list: 'a 1\nb 1\nc 1\nd 1\n' }, { list: 'A 1\nb 1\nc 1\n' },
+];
+
+// `@` becomes a unique name, and one `?` the failure. A step writes to out/, under its own path.
+const read = (call) => `local @ = step('read @', function() return ${call} end)`;
+const hosts = (body) => `each('@', { 'a', 'b', 'c' }, function(key) ${body} if key == 'b' then ? end if key == 'c' then ? end end)`;
+const FUND = `each('@', @, { key = function(row) return row[1] end }, function(row, key)
+  if key == 'b' then ? end if key == 'c' then ? end
+  process.sh('echo paid ' .. row[2] .. ' >>out/@.' .. key:lower())
+end)`;
+const USERS = {
+  conf: [
+    hosts("change('cat >out/@.' .. key, 'conf')"),
+    hosts("step('copy', function() fs.copy('conf', 'out/@.' .. key) end)"),
+    `${read("fs.read 'conf'")} ${hosts("fs.write('out/@.' .. key, @)")}`,
+    `${read("fs.read 'conf'")} gate('gate @', { show = { @ } }) step('@', function() ? change('cat >out/@', 'conf') end)`,
+    "step('@', function() change('cat >out/live', 'conf') end)",
+    "step('@', function() change 'cp out/live out/@' change('cat >out/live', 'conf') end)",
+    "step('@', function() local text = fs.read 'conf' fs.copy('out/live', 'out/@') fs.write('out/live', text) end)",
+    "step('upload @', function() fs.copy('conf', '@') end) step('@', function() ? change 'cp @ out/live' end)",
+    "step('@', function() process.sh { 'echo paid $(cat) >>out/@', stdin_file = 'conf' } end)",
+  ],
+  list: [
+    `${read("fs.rows 'list'")} ${FUND}`,
+    `${read("fs.rows 'list'")} gate 'gate @' ${FUND}`,
+    `${read("fs.rows 'list'")} @ = step('filter @', function() return @ end) ${FUND}`,
+  ],
+};
+const OTHERS = [
+  "gate 'gate @'",
+  "step('@', function() ? change 'cp out/live out/@' end)",
+  "step('@', function() ? process.sh 'echo paid >>out/@' end)",
+  `${read("process.sh { 'cat out/replicas', reads = true }.text")} step('stop @', function() change 'echo 0 >out/replicas' end)
+    step('@', function() ? change('echo ' .. @ .. ' >out/replicas') end)`,
+];
+
+function generate(random) {
+  const correction = random.pick(...CORRECTIONS);
+  const anyBlocks = () => random.sample([...OTHERS, ...OTHERS, ...USERS.conf, ...USERS.list], random.below(3));
+  const before = anyBlocks().map((block) => block.replaceAll('?', ''));
+  const blocks = [...before, random.pick(...USERS[Object.keys(correction)[0]]), ...anyBlocks(), "step('@', function() ? end)"];
+  const parts = blocks.map((block, index) => block.replaceAll('@', `s${index}`)).join('\n').split('?');
+  parts[random.below(parts.length - 1)] += 'verify()';
+  const steps = parts.join('');
+  return { steps, correction, approvals: (steps.match(/gate s\d/g) ?? []).flatMap((gate) => ['--approve', gate]) };
+}
+
+function outputs(project, kept = []) {
+  const names = readdirSync(project.path('out')).filter((name) => !kept.includes(name.replace('.', '/')));
+  return Object.fromEntries(names.map((name) => [name, project.read(`out/${name}`)]));
+}
+
+/** Returns the kind of the outcome. */
+async function correctAndFollow(t, { steps, correction, approvals }) {
+  const project = new InputProject(t, steps, FILES);
+  assert.ok(advice(await project.exits(1, 'run', 'r.lua', ...approvals)).length <= 3);
+  project.writeAll({ online: '', ...correction });
+  const before = outputs(project);
+  const commands = advice(await project.exits(11, 'resume'));
+  assert.ok(commands.length <= 3);
+  assert.deepEqual(outputs(project), before);
+  if (!commands[0].includes('# recommended')) {
+    assert.match(commands.join(), /--reuse.*rewind/);
+    return 'no recommendation';
+  }
+  let ended = await project.type(commands[0]);
+  if (ended.code === 10) ended = await project.runbook('resume', ...approvals);
+  for (const content of Object.values(outputs(project))) assert.doesNotMatch(content, /paid[^]*paid/);
+  if (ended.code === 11 && correction.list?.startsWith('A')) {
+    assert.match(ended.output, /no longer has s\d\/a/);
+    return 'stopped for a changed key';
+  }
+  assert.equal(ended.code, 0, ended.output);
+
+  const baseline = new InputProject(t, steps, { ...FILES, online: '', ...correction });
+  await baseline.exits(0, 'run', 'r.lua', ...approvals);
+  const kept = /keeps (.*)/.exec(commands[0])?.[1].match(/s\d\/\w/g) ?? [];
+  assert.deepEqual(outputs(project, kept), outputs(baseline, kept));
+  return commands[0].includes('--rerun') ? 'rerun' : 'rewind';
+}
+
+test(`a recommended command ends as a first run would (seed ${seed})`, async (suite) => {
+  const counts = {};
+  for (let index = 0; index < CASES; index++) {
+    const generated = generate(new Random(seed, 'corrections', index));
+    await suite.test(`recipe ${index}`, async (t) => {
+      const kind = await correctAndFollow(t, generated).catch((error) => {
+        t.diagnostic(JSON.stringify(generated));
+        throw error;
+      });
+      counts[kind] = (counts[kind] ?? 0) + 1;
+    });
+  }
+  suite.diagnostic(JSON.stringify(counts));
+  assert.ok(counts.rewind > 0 || counts.rerun > 0, 'nothing was recommended');
+});
