@@ -93,6 +93,9 @@ void add_words(std::vector<NextStep>& steps, const RunState& state, const std::s
     const bool is_unsafe = !step.value.empty() &&
                            Error::from_json(step.value.parse()).detail.contains("rerun_is_unsafe");
     if (is_unsafe && !state.cancel) {
+      if (can_look_again(step)) {
+        steps.front().rank = NextStep::Rank::alternative;  // the probe has found partial work
+      }
       steps.push_back({command_text("cancel", {run}), "ends the run without repeating anything"});
     }
     steps.push_back(

@@ -156,7 +156,7 @@ test('nomad', async (suite) => {
       project.write(`${tag}.json`, JSON.stringify({ Job: { ID: project.id, Type: 'batch', TaskGroups } }));
     }
     await failAndRepair(project);
-    assert.match((await asks(project, 'rollback')).report, /nomad.revert .* may have rolled back/);
+    assert.match((await asks(project, 'rollback')).report, /nomad.*revert .* may have rolled back/);
   });
 
   await suite.test('a plan whose job was registered is kept', async (t) => {

@@ -26,6 +26,18 @@ test('a failure points at the line of the call', async (t) => {
   }
 });
 
+test('a message shows more of a script than its first line', async (t) => {
+  assert.match(await projectWithCall(t, "web:sh 'cd .\\n  false\\n'").exits(1, 'run', 'r.lua'), /why .*sh \[\[cd \.; false\]\]/);
+});
+
+test('a resume names an uploaded file that has changed', async (t) => {
+  const project = projectWithCall(t, "step('upload', function() web:copy_to('conf', 'uploaded') end) fail 'no'");
+  project.write('conf', 'old');
+  await project.exits(1, 'run', 'r.lua');
+  project.write('conf', 'new');
+  assert.match(await project.exits(1, 'resume'), /conf has changed since work\/upload used it/);
+});
+
 test('accepting a host key manually is suggested only without the host_key option', async (t) => {
   const unknown = (options) => projectWithCall(t, `ssh.run { 'true', host = 'unknown', ${options} }`).exits(1, 'run', 'r.lua');
   assert.match(await unknown(''), /if it matches, accept the key by running ssh unknown manually, or set host_key = "SHA256:Tpv8/);
