@@ -7,12 +7,9 @@ namespace runbook {
 namespace {
 
 std::vector<Option> basic_command_options() {
-  return {kReadsOption,
-          kIdempotentOption,
-          kQuietOption,
-          kStdoutFileOption,
-          {"stdin_file", Type::path, Required::no,
-           "a local file to use as standard input, of any size and encoding"}};
+  return {kReadsOption, kIdempotentOption, kQuietOption, kStdoutFileOption,
+          as_input({"stdin_file", Type::path, Required::no,
+                    "a local file to use as standard input, of any size and encoding"})};
 }
 
 std::vector<Option> all_command_options() {

@@ -18,6 +18,7 @@
 #include "engine/runner/reverted_deployments.h"
 #include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
+#include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/finished_work.h"
 #include "engine/step/rotated_results.h"
 #include "engine/store/run_cursor.h"
@@ -51,6 +52,7 @@ Task<void> check_finished_work(PreparedRun& run) {
   }
   std::vector<OutdatedWork> findings;
   co_await find_reverted_deployments(run.parts, findings);
+  find_changed_inputs(session, findings);
   resolve_outdated_work(session, std::move(findings));
 }
 

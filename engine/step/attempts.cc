@@ -84,8 +84,8 @@ void warn_of_bypassed_failures(Session& session, const Attempt& attempt) {
     if (call->end == CallState::End::failed && call->attempt < attempt.number) {
       session.warn(fmt::format(
           "warning: step \"{}\" finished without retrying a call that had failed, and whose work "
-          "may be incomplete: {} {}",
-          attempt.path, call->primitive, arguments_text(*call)));
+          "may be incomplete: {}",
+          attempt.path, call_command(*call)));
     }
   }
 }
@@ -230,6 +230,7 @@ RawJson AttemptRunner::skip(const Attempt& attempt, const std::string& reason) c
     return record_result(session, path, number, nullptr);
   }
   RawJson none("null");
+  session.inputs.end_attempt(*state.find_step(path), State::skipped);
   session.journal.append(event::StepSkipped{.reason = reason, .actor = {}, .value = none}, path,
                          number);
   return none;

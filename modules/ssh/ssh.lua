@@ -147,7 +147,8 @@ function M.sh(script, options)
   if tests_login(script) then
     pool.require_new_login(options)
   end
-  local first, more = script:match '^%s*([^\n]*)(.*)$'
+  local first, more = script:match('^%s*(' .. ('[^\n]*%s*'):rep(5) .. ')(.*)$') -- one line is often just a `cd`
+  first = first:gsub('%s+$', ''):gsub('%s*\n%s*', '; ')
   -- bash reads it as descriptor 3, so that no command in it reads the rest of it.
   local input = 'exec 3<&-; ' .. script .. '\n'
   local words = { 'bash', '-c', 'exec 3<&0 </dev/null; exec bash -euo pipefail /dev/fd/3' }
@@ -279,6 +280,7 @@ end
 --- Copies a file or directory to a host. Links inside a directory are preserved; other files are kept.
 --- Effect: idempotent
 --- Errors: RB0612 the copy failed · RB0801 · RB1404 the host cannot be reached
+--- Input: from
 --- @param from path the local path, relative to the project root
 --- @param to string the remote path, relative to the home directory
 --- @param options? ssh.copy_to.Options
