@@ -97,7 +97,7 @@ foreach(suite streams elsewhere masks responses resumed_secrets replay targets)
 endforeach()
 
 foreach(suite modules/chainlink/node_behavior modules/devspace/messages modules/safe/module engine/cli/absent_secrets
-    modules/hardhat/observer support/harness support/hosted_endpoint)
+    modules/devspace/custom_work modules/hardhat/observer support/harness support/hosted_endpoint)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 

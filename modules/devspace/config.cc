@@ -70,6 +70,21 @@ std::string unrepeatable_work(const Json& config, const std::string& pipeline) {
   return command.empty() ? command : "its command " + command;
 }
 
+std::string custom_work(const Json& config, const std::string& pipeline) {
+  const Json dependencies = part_of(config, "dependencies");
+  for (const auto& [name, dependency] : dependencies.items()) {
+    if (part_of(dependency, "disabled") != true) {
+      return "its dependency " + name;
+    }
+  }
+  for (const Json& hook : part_of(config, "hooks")) {
+    if (hook.contains("command") && part_of(hook, "disabled") != true) {
+      return "the commands of its hooks";
+    }
+  }
+  return part_of(config, "pipelines").contains(pipeline) ? "its own commands" : "";
+}
+
 std::vector<ExpectedRelease> expected_releases(const Json& config, const std::string& space) {
   std::vector<ExpectedRelease> releases;
   const Json deployments = part_of(config, "deployments");

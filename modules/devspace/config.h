@@ -28,4 +28,8 @@ bool ends_with_releases(const Json& config, const std::string& pipeline);
 /// hook for after:deploy"; empty if there is none. Dependencies are not examined.
 std::string unrepeatable_work(const Json& config, const std::string& pipeline);
 
+/// Describes a dependency, a hook with a command, or the project's own pipeline, any of which can
+/// run arbitrary programs; empty if there is none.
+std::string custom_work(const Json& config, const std::string& pipeline);
+
 }  // namespace runbook::devspace

@@ -11,9 +11,11 @@
 #include "engine/base/secrets/mask.h"
 #include "modules/declaration.h"
 #include "modules/devspace/config.h"
+#include "modules/devspace/kubeconfig.h"
 #include "modules/devspace/output.h"
 #include "modules/devspace/project.h"
 #include "modules/devspace/releases.h"
+#include "modules/devspace/repetition.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/first_install.h"
 #include "modules/helm/flags.h"
@@ -49,6 +51,19 @@ std::vector<std::string> deploy_arguments(const Call& call) {
     arguments.push_back(helm::flag_of(name, value));
   }
   return arguments;
+}
+
+/// Returns the name of the pipeline that will run. `deploy` also accepts it as a flag.
+std::string pipeline_name(const Call& call) {
+  const Json flags = call.options().value("flags", Json::object());
+  const std::string& flag = string_field(flags, "pipeline");
+  return call.text_or("pipeline", flag.empty() ? "deploy" : flag);
+}
+
+/// Adding `bind_context` to a recipe must not repeat a finished deploy.
+Json deploy_identity(Call& call) {
+  Json options = call.options();
+  return options.erase("bind_context") == 0 ? Json() : options;
 }
 
 Json to_json(const std::vector<helm::Revision>& releases) {
@@ -150,6 +165,8 @@ Task<Intent> prepare_deploy(Call& call) {
   const std::string space = call.text("namespace");
   std::vector<std::string> question{"print"};
   const tool::Output printed = co_await ask_devspace(call, std::move(question));
+  check_secret_variables(call, printed.out);
+  const std::string pipeline = pipeline_name(call);
   const Json config = printed_config(printed.out).at("config");
   const std::vector<ExpectedRelease> expected = expected_releases(config, space);
   const std::vector<std::string> spaces = spaces_of(space, expected);
@@ -166,10 +183,12 @@ Task<Intent> prepare_deploy(Call& call) {
       {"namespaces", spaces},
       {"before", to_json(before)},
       {"expected", to_json(expected)},
-      {"ends_with_releases", ends_with_releases(config, call.text_or("pipeline", "deploy"))}};
-  if (const std::string work = unrepeatable_work(config, call.text_or("pipeline", "deploy"));
-      !work.empty()) {
+      {"ends_with_releases", ends_with_releases(config, pipeline)}};
+  if (const std::string work = unrepeatable_work(config, pipeline); !work.empty()) {
     intent["unrepeatable"] = work;
+  }
+  if (const std::string work = custom_work(config, pipeline); !work.empty()) {
+    intent["custom"] = work;
   }
   if (!reinstalled.empty()) {
     intent["reinstalled"] = to_json(reinstalled);
@@ -187,8 +206,13 @@ Task<Json> run_deploy(Call& call) {
         fmt::format("--selector=owner=helm,name={},version=1,status=failed", name)};
     co_await ask_kubectl(call, std::move(words));
   }
-  std::vector<std::string> arguments = deploy_arguments(call);
-  const tool::Output ran = co_await run_devspace(call, std::move(arguments));
+  const tool::Tool devspace = project_tool(call);
+  tool::Command command = project_command(call, deploy_arguments(call));
+  if (call.intent().contains("custom")) {
+    warn_of_other_context(call, command);
+    warn_of_repeated_work(call);
+  }
+  const tool::Output ran = co_await tool::run(call, devspace, std::move(command));
   co_return Json{{"namespace", call.text("namespace")},
                  {"deployments", deployments_told(ran.out)},
                  {"ms", ran.duration.count()}};
@@ -295,7 +319,7 @@ Task<Outcome> probe_deploy(Call& call) {
       failed = co_await judge_failed(call, release);
     }
     if (failed) {
-      co_return *failed;
+      co_return judge_custom_work(call, *failed);
     }
   }
   Json deployments = all_deployed(intent, moved);
@@ -305,12 +329,10 @@ Task<Outcome> probe_deploy(Call& call) {
   }
   const std::string work = co_await work_at_risk(call, std::move(moved));
   if (work.empty()) {
-    co_return Outcome::partly_done("devspace may have deployed a part of the project");
+    co_return judge_custom_work(
+        call, Outcome::partly_done("devspace may have deployed a part of the project"));
   }
-  Outcome unknown = Outcome::cannot_tell("devspace would run the whole pipeline again, including " +
-                                         work + ", which may have run already");
-  unknown.is_over = true;
-  co_return unknown;
+  co_return ask_before_repeating(work);
 }
 
 std::vector<Option> deploy_options() {
@@ -347,6 +369,7 @@ std::vector<Function> deploy_functions() {
                   .options = deploy_options(),
                   .returns = deployed(),
                   .errors = project_errors({Code::devspace_pending, Code::mask_in_input}),
+                  .identity = deploy_identity,
                   .run = run_deploy,
                   .prepare = prepare_deploy,
                   .probe = probe_deploy,

@@ -223,6 +223,18 @@ std::vector<std::string> printed_secrets(std::string_view out) {
   return values;
 }
 
+bool prints_other_value(std::string_view out, std::string_view name, std::string_view value) {
+  const auto first_word = [](std::string_view text) {
+    text = stripped(text);
+    return text.substr(0, text.find_first_of(" \t\r\n"));
+  };
+  const std::string_view table = out.substr(0, line_beginning(out, "Loaded path: "));
+  return std::ranges::any_of(lines_in(after(table, "-+-")), [&](std::string_view line) {
+    return stripped(line.substr(0, line.find('|'))) == name &&
+           first_word(after(line, "|")) != first_word(value);
+  });
+}
+
 // Sections between rules: variables, the path, perhaps a tree of dependencies, the configuration.
 Json printed_config(std::string_view out) {
   constexpr std::string_view kPath = "Loaded path: ";

@@ -47,4 +47,8 @@ std::vector<std::string> printed_secrets(std::string_view out);
 /// does not have both, and Error(Code::yaml_invalid).
 Json printed_config(std::string_view out);
 
+/// Returns whether `devspace print` lists the variable with another value. Only the first word is
+/// compared, because the table wraps long values.
+bool prints_other_value(std::string_view out, std::string_view name, std::string_view value);
+
 }  // namespace runbook::devspace

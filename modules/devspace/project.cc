@@ -8,6 +8,8 @@
 #include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/devspace/diagnosis.h"
+#include "modules/devspace/kubeconfig.h"
+#include "modules/devspace/output.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/flags.h"
 #include "modules/kubectl/connection.h"
@@ -23,6 +25,9 @@ const std::vector<Option>& shared_options() {
       {"namespace", Type::string, Required::no, "Kubernetes namespace"},
       {"kubeconfig", Type::string, Required::no,
        "kubeconfig file, relative to the project root; default: $KUBECONFIG or ~/.kube/config"},
+      {"bind_context", Type::boolean, Required::no,
+       "make the context and namespace the defaults of the programs that devspace starts, such as "
+       "kubectl in a pipeline or hook; default: true from edition 2"},
       {"cwd", Type::path, Required::no,
        "directory that contains devspace.yaml; default: the project root"},
       {"config", Type::path, Required::no, "configuration file; default: devspace.yaml"},
@@ -170,6 +175,9 @@ tool::Command project_command(Call& call, std::vector<std::string> arguments) {
     command.env.emplace_back("DEVSPACE_CONFIG", call.text("config"));
   }
   tool::add_environment(call, command);
+  if (command.name != "use") {  // its purpose is to change the user's kubeconfig
+    bind_context(call, command);
+  }
   return command;
 }
 
@@ -192,6 +200,25 @@ std::string describe_project_command(const Call& call, const std::vector<std::st
     line.word(argument);
   }
   return line.flags().text();
+}
+
+void check_secret_variables(Call& call, std::string_view printed) {
+  const Json variables = call.options().value("vars", Json::object());
+  for (const auto& [name, value] : variables.items()) {
+    const std::string text = variable_value(name, value);
+    if (!call.holds_secret(text) || !prints_other_value(printed, name, text)) {
+      continue;
+    }
+    const std::string problem = fmt::format(
+        "devspace does not use the secret in vars.{}, because devspace.yaml gives that variable "
+        "another value",
+        name);
+    const std::string hint = fmt::format("declare it as {}: {{ source: env }}", name);
+    if (call.host().edition >= 2) {
+      refuse(Code::option_invalid, problem, hint);
+    }
+    call.warn("devspace variable", fmt::format("{}; {}", problem, hint));
+  }
 }
 
 tool::Tool project_tool(Call& call) {

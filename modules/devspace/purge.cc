@@ -8,6 +8,7 @@
 #include "engine/store/shared_store.h"
 #include "modules/declaration.h"
 #include "modules/devspace/config.h"
+#include "modules/devspace/kubeconfig.h"
 #include "modules/devspace/output.h"
 #include "modules/devspace/project.h"
 #include "modules/devspace/purge_report.h"
@@ -142,6 +143,7 @@ Task<Json> run_purge(Call& call) {
   const Json earlier = saved_failures(file);
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, {"purge"});
+  warn_of_other_context(call, command);
   PurgeReport report;
   command.on_line = [&](Stream /*stream*/, std::string_view line) {
     if (report.add(tool::plain_output(std::string(line)))) {  // the pipeline may still fail
@@ -163,6 +165,7 @@ Task<Json> use_namespace(Call& call) {
   tool::Command command = project_command(call, {"use", "namespace", space});
   std::erase(command.arguments, "--namespace=" + space);
   command.name = "use namespace";
+  select_context(call, command);  // this command ignores --kube-context
   co_await tool::run(call, devspace, std::move(command));
   co_return Json{{"context", call.text("context")}, {"namespace", space}};
 }

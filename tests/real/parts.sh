@@ -265,6 +265,14 @@ prove_crib_provisioning_kills() { kill_recipes 240 recipes/crib/provision_test.l
 # A slow figure does not fail the program; an error does.
 prove_benchmarks() { cmake --build build --target runbook_bench && program bench/runbook_bench; }
 
+prove_devspace_real() {
+  if [ -z "${RUNBOOK_DEVSPACE:-}" ]; then
+    echo 'RUNBOOK_DEVSPACE is not set; see tests/recipes/crib/README.md'
+    return 77
+  fi
+  offline node tests/modules/devspace/real_test.mjs
+}
+
 prove_crib_real_nodes() {
   if [ -z "${RUNBOOK_CHAINLINK:-}" ]; then
     echo 'RUNBOOK_CHAINLINK is not set; see tests/recipes/crib/README.md'

@@ -1,0 +1,64 @@
+// The context and the repetition of the programs that devspace starts. devspace is a mock; real_test.mjs uses the real one.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project } from '../../support/project.mjs';
+
+const KUBECONFIG = `current-context: other
+contexts: [{ name: stage, context: { cluster: one, user: me, namespace: old } }]
+users: [{ name: me, user: { token: a-private-token } }]`;
+
+function mockProject(t, deploy = '') {
+  const project = new Project(t, { HELM_KUBECONTEXT: 'other', TOKEN: 'a-secret-value' });
+  project.write('.kube/config', KUBECONFIG);
+  project.write('printed', 'Loaded path: devspace.yaml\n\n-------------------\n\ndependencies: { db: { path: db } }\n');
+  project.install('kubectl', '');
+  project.install('devspace', `case $* in *print) exec cat printed ;; esac
+    echo "$KUBECONFIG,$HELM_KUBECONTEXT" >>deploys
+    ${deploy}`);
+  return project;
+}
+
+function writeRecipe(project, { header = '', options = '', after = '' }) {
+  project.write('recipe.lua', `recipe { name = 'shop', ${header} }
+    local env = { URL = 'https://' .. secret('token', { env = 'TOKEN' }) }
+    step('deploy', function()
+      require('devspace').deploy { context = 'stage', namespace = 'shop', cwd = '.', env = env, ${options} }
+      ${after}
+    end)`);
+}
+
+test('edition 2 puts a kubeconfig without credentials first', async (t) => {
+  const project = mockProject(t, 'cp "${KUBECONFIG%%:*}" first');
+  writeRecipe(project, { header: 'edition = 2' });
+  await project.exits(0, 'run', 'recipe.lua');
+  assert.ok(project.read('deploys').endsWith(`:${project.path('.kube/config')},\n`));
+  const contexts = [{ name: 'stage', context: { cluster: 'one', user: 'me', namespace: 'shop' } }];
+  assert.deepEqual(JSON.parse(project.read('first')), { apiVersion: 'v1', kind: 'Config', 'current-context': 'stage', contexts });
+});
+
+test('bind_context = false changes nothing, and does not warn', async (t) => {
+  const project = mockProject(t);
+  writeRecipe(project, { header: 'edition = 2', options: 'bind_context = false' });
+  assert.doesNotMatch(await project.exits(0, 'run', 'recipe.lua'), /warning/);
+  assert.equal(project.read('deploys'), ',other\n');
+});
+
+test('another current context causes a warning, whose advice repeats no deploy', async (t) => {
+  const project = mockProject(t);
+  writeRecipe(project, { after: "fail 'later'" });
+  assert.match(await project.exits(1, 'run', 'recipe.lua'), /current context other, not stage/);
+  writeRecipe(project, { options: 'bind_context = true' });
+  await project.exits(0, 'resume');
+  assert.equal(project.read('deploys'), ',other\n');
+});
+
+for (const [header, code, deploys] of [['edition = 2', 11, 1], ['', 0, 2]]) {
+  test(`the resume of a killed deploy with a dependency exits with ${code}`, async (t) => {
+    const project = mockProject(t, '[ -e killed ] || { touch killed; kill -9 $PPID; }');
+    writeRecipe(project, { header });
+    await project.runbook('run', 'recipe.lua');
+    assert.match(await project.exits(code, 'resume'), /its\s+dependency\s+db/);
+    assert.equal(project.lines('deploys').length, deploys);
+  });
+}
