@@ -44,7 +44,7 @@ end)
 test('a node with another image tag fails the deployment', function()
   local answers, pods = pods_of.new()
   run('deploy', answers, { at = FAR, image_tag = 'v7' })
-  pods.names = { 'node-2' }
+  pods.fixed_tag = 'v7'
   local failed = run('deploy', answers, { image_tag = 'v8' })
   test.equal(failed.exit, 1)
   crib.says(failed, 'app-node-1 has the image tag v7 instead of v8')

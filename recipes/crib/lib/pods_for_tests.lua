@@ -63,6 +63,26 @@ function M.node(name, space, tag)
   return yaml.decode_all((NODE:gsub('NAME', name):gsub('SPACE', space):gsub('TAG', tag or 'v7')))
 end
 
+--- As in the README's pipeline, the nodes of several DONs replace the default nodes.
+local function node_names(overrides, defaults)
+  local names = {}
+  for line in overrides:gmatch '[^\n]+' do
+    names[#names + 1] = line:match '^ *(%d+%-.*node%d*):$'
+  end
+  return names[1] and names or defaults
+end
+
+--- A node's database. It mounts the node's ConfigMaps, and has no volume for its data.
+local function database(name, space, overrides)
+  local values = ((yaml.decode(overrides) or {}).helm or {}).values or {}
+  local deployment = M.node(name, space)[1]
+  local labels = { app = 'app-db', instance = name .. '-db' }
+  deployment.metadata.name = ('app-%s-db'):format(name)
+  deployment.spec.selector.matchLabels, deployment.spec.template.metadata.labels = labels, labels
+  deployment.spec.template.spec.containers = { { name = 'db', image = (values.db or {}).image or 'postgres' } }
+  return deployment
+end
+
 --- What devspace.yaml of CRIB says, with these lines in the pipeline `deploy`.
 local function config(line, create)
   return { path = 'devspace.yaml', config = { pipelines = {
@@ -76,6 +96,8 @@ end
 --- @field offers_p2p boolean whether the nodes' Services have the ports at which nodes find each other
 --- @field line string that the pipeline `deploy` of devspace.yaml begins with
 --- @field create string the line of that pipeline that deploys the chart
+--- @field hook_fails? boolean the pipeline fails after helm has deployed the chart
+--- @field fixed_tag? string the tag of a pipeline that ignores its flag
 --- @field deploys table[] what devspace was called with to deploy, and the overrides that it found
 
 --- A cluster, and a devspace that deploys nodes to it.
@@ -95,15 +117,29 @@ function M.new(options)
   devspace['devspace.print'] = function()
     return config(pods.line, pods.create)
   end
+  local function remove_other_nodes(call, names)
+    local kept = ',' .. table.concat(names, ',') .. ','
+    for _, found in ipairs(ask('list', call, { namespace = call.namespace, kind = 'deployments' })) do
+      local name = found.spec.template.metadata.labels.instance:gsub('%-db$', '')
+      if not kept:find(',' .. name .. ',', 1, true) then
+        ask('delete', call, { namespace = call.namespace, object = 'deployment/' .. found.metadata.name })
+      end
+    end
+  end
   devspace['devspace.deploy'] = function(call)
     local file = call.env.CRIB_CLUSTER_OVERRIDES
     local told = file and fs.read((file:find '^/' and '' or call.folder .. '/') .. file) or ''
     local tag = call.override_image_tag or 'latest'
     pods.deploys[#pods.deploys + 1] = { tag = tag, clean = call.clean, told = told, env = call.env }
     ask('create_namespace', call, { name = call.namespace })
-    local objects = { { apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = 'toml' }, data = { toml = told } } }
-    for _, name in ipairs(pods.names) do
-      for _, object in ipairs(M.node(name, call.namespace, tag)) do
+    local objects = { { apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = 'toml' }, data = {
+      toml = told, ws_url = call.env.KEYSTONE_ETH_WS_URL,
+    } } }
+    local names = node_names(told, pods.names)
+    remove_other_nodes(call, names)
+    for _, name in ipairs(names) do
+      objects[#objects + 1] = database(name, call.namespace, told)
+      for _, object in ipairs(M.node(name, call.namespace, pods.fixed_tag or tag)) do
         if object.kind == 'Service' and not pods.offers_p2p then
           object.spec.ports = { object.spec.ports[1] }
         end
@@ -111,6 +147,9 @@ function M.new(options)
       end
     end
     ask('apply', call, { namespace = call.namespace, objects = objects })
+    if pods.hook_fails then
+      return test.failure('RB3202', 'the ingress hook failed')
+    end
     return { namespace = call.namespace, ms = 1, deployments = {
       app = { outcome = 'deployed', with = 'helm', revision = #pods.deploys },
     } }

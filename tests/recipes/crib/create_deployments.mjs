@@ -27,12 +27,16 @@ function helmValues(files, assignments) {
   return config.helm.values;
 }
 
-function nodeObjects([name, { image, overridesToml = '' }]) {
+function deployment(name, labels, image, configMap) {
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'main', image }], volumes: [{ name: 'config', configMap }] } };
+  const spec = { strategy: { type: 'Recreate' }, selector: { matchLabels: labels }, template };
+  return { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec };
+}
+
+/// The database has no volume for its data, and mounts its node's ConfigMap.
+function nodeObjects([name, { image, overridesToml = '' }], db) {
   const metadata = { name: `app-${name}` };
-  const template = {
-    metadata: { labels: { app: 'app', instance: name } },
-    spec: { containers: [{ name: 'node', image }], volumes: [{ name: 'config', configMap: metadata }] },
-  };
+  const configMap = { name: `app-${name}-cm` };
   const ports = [{ name: 'api', port: 6688 }, { name: 'p2p', port: 6690 }, { name: 'capabilities', port: 6691 }];
   const data = {
     apicredentials: 'admin@chain.link\nlong-password-of-a-node\n',
@@ -40,18 +44,20 @@ function nodeObjects([name, { image, overridesToml = '' }]) {
     overrides: overridesToml,
   };
   return [
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data },
-    { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { selector: { matchLabels: { instance: name } }, template } },
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: configMap, data },
+    deployment(name === 'node1' ? 'app-node1-bootstrap' : `app-${name}`, { app: 'app', instance: name }, image, configMap),
+    deployment(`app-${name}-db`, { app: 'app-db', instance: `${name}-db` }, db?.image ?? 'postgres', configMap),
     { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: { instance: name }, ports } },
   ];
 }
 
 const repeated = { type: 'string', multiple: true };
 const flags = parseArgs({ options: { 'from-file': repeated, set: repeated }, allowPositionals: true }).values;
-const { chainlink, ingress } = helmValues(flags['from-file'] ?? [], flags.set ?? []);
+const { chainlink, db, ingress } = helmValues(flags['from-file'] ?? [], flags.set ?? []);
 for (const rule of ingress.hosts) rule.http.paths[0].pathType = 'Prefix';
 const items = [
-  ...Object.entries(chainlink.nodes).flatMap(nodeObjects),
+  ...Object.entries(chainlink.nodes).flatMap((node) => nodeObjects(node, db)),
   { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name: 'app' }, spec: { rules: ingress.hosts } },
 ];
+for (const item of items) item.metadata = { ...item.metadata, labels: { release: 'app', ...item.spec?.template?.metadata.labels } };
 console.log(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

@@ -9,8 +9,12 @@ import { cache, top } from '../../support/paths.mjs';
 import { environment, start } from '../../support/processes.mjs';
 import { waitForServer } from '../../support/wait.mjs';
 
+/// The README's part of devspace.yaml.
+export const readmePipelines = () => readFileSync(join(top, 'recipes/crib/README.md'), 'utf8').match(/```yaml\n(pipelines:.*?)```/s)[1];
+
+/// As in devspace, the context and namespace flags reach only the deployment, and not the pipeline's own commands.
 function writeDevspace(directory) {
-  const [, config] = readFileSync(join(top, 'recipes/crib/README.md'), 'utf8').match(/```yaml\n(pipelines:.*?)```/s);
+  const config = readmePipelines();
   writeFileSync(join(directory, 'print.out'), `Loaded path: /crib/devspace.yaml\n\n-------------------\n\n${config}`);
   writeFileSync(join(directory, 'pipeline.sh'), config.split('run: |-\n')[1]);
   const recorded = join(top, 'tests/modules/devspace/recorded');
@@ -21,20 +25,22 @@ for argument; do
   case $argument in
     version | --version) exec cat '${recorded}/version.out' ;;
     print) exec cat '${directory}/print.out' ;;
-    purge) exec cat '${recorded}/purge.out' ;;
+    purge) exec kubectl delete namespace "$DEVSPACE_NAMESPACE" --ignore-not-found ;;
+    --kube-context=*) context=\${argument#*=} ;;
     --namespace=*) DEVSPACE_NAMESPACE=\${argument#*=} ;;
     --override-image-tag=*) flag=\${argument#*=} ;;
     deploy) is_deploy=yes ;;
   esac
 done
 [ "$is_deploy" ] || { echo "unknown command: devspace $*" >&2; exit 1; }
-kubectl() { command kubectl --context=admin --namespace="$DEVSPACE_NAMESPACE" "$@" >&2; }
+in_target() { kubectl --context="$context" --namespace="$DEVSPACE_NAMESPACE" "$@" >&2; }
 get_flag() { echo "$flag"; }
 run_dependencies() { :; }
 build_images() { :; }
 create_deployments() {
-  kubectl get namespace "$DEVSPACE_NAMESPACE" 2>/dev/null || kubectl create namespace "$DEVSPACE_NAMESPACE"
-  '${process.execPath}' '${top}/tests/recipes/crib/create_deployments.mjs' "$@" | kubectl apply --filename=-
+  in_target get namespace "$DEVSPACE_NAMESPACE" 2>/dev/null || in_target create namespace "$DEVSPACE_NAMESPACE"
+  '${process.execPath}' '${top}/tests/recipes/crib/create_deployments.mjs' "$@" |
+    in_target apply --filename=- --selector=release=app --prune --prune-allowlist=apps/v1/Deployment
   cat '${recorded}/deploy.out'
 }
 . '${directory}/pipeline.sh'

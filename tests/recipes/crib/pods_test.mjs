@@ -16,7 +16,7 @@ async function run(project, recipe, values) {
   return stdout + stderr;
 }
 
-test('deployments', async (t) => {
+test('deployments', '--selector=app=app', async (t) => {
   const { env, kubectl } = await startKubernetes(t);
 
   await t.test('the API keys in the URLs reach the nodes, but no journal or log', () => Project.with({ env }, async (project) => {
@@ -26,7 +26,7 @@ test('deployments', async (t) => {
     await run(project, '01_deploy_contracts', { node_list: 'nodes.txt', ...files });
     let output = await run(project, 'deploy', { ...CLUSTER, ...urls, image_tag: 'v7' });
     output += await run(project, '03_gen_crib', { ...CLUSTER, node_list: 'nodes.txt', outpath: 'crib', redeploy: true });
-    for (const name of ['app-node2', 'crib-deployment']) {
+    for (const name of ['app-node2-cm', 'crib-deployment']) {
       const data = kubectl('--namespace=crib-test', 'get', 'configmap', name, '--output=jsonpath={.data}');
       assert.ok(data.includes(urls.ws_url) && data.includes(urls.rpc_url), data);
     }

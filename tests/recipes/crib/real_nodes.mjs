@@ -84,7 +84,7 @@ class Node {
   }
 }
 
-/// Calls `work` with a Map of the nodes by Deployment name.
+/// Calls `work` with a Map of the nodes by Service name.
 export async function withRealNodes({ project, postgres }, work) {
   const namespace = project.env.DEVSPACE_NAMESPACE;
   // Asynchronous, because this process also serves the ingress.
@@ -93,14 +93,15 @@ export async function withRealNodes({ project, postgres }, work) {
   const nodes = new Map();
   let isDone = false;
 
-  async function rollOut({ metadata: { name, generation }, status }) {
-    if (status.observedGeneration === generation) return;
+  async function rollOut({ metadata: { name: deployment, labels, generation }, status }) {
+    if (labels.app !== 'app' || status.observedGeneration === generation) return;
+    const name = `app-${labels.instance}`;
     if (!nodes.has(name)) {
       nodes.set(name, new Node(name, namespace, join(project.cwd, name), await postgres.database(name)));
     }
-    await nodes.get(name).restart((await get(`configmap/${name}`)).data);
+    await nodes.get(name).restart((await get(`configmap/${name}-cm`)).data);
     const ready = { observedGeneration: generation, replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1 };
-    await kubectl('patch', `deployment/${name}`, '--subresource=status', '--patch', JSON.stringify({ status: ready }));
+    await kubectl('patch', `deployment/${deployment}`, '--subresource=status', '--patch', JSON.stringify({ status: ready }));
   }
 
   async function control() {

@@ -138,8 +138,8 @@ test('recipes that deploy pods', async (t) => {
       await work().finally(() => clearInterval(timer));
       await report;
       const get = (object, path) => kubectl('--namespace', namespace, 'get', object, `--output=jsonpath={${path}}`);
-      assert.match(get('configmap/app-node2', '.data.overrides'), /ForwarderAddress = '0x/);
-      assert.equal(get('deployment/app-node1', '.spec.template.spec.containers[0].image'), 'example.test/chainlink:v7');
+      assert.match(get('configmap/app-node2-cm', '.data.overrides'), /ForwarderAddress = '0x/);
+      assert.equal(get('deployment/app-node1-bootstrap', '.spec.template.spec.containers[0].image'), 'example.test/chainlink:v7');
     },
   }));
 
