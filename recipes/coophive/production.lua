@@ -7,6 +7,7 @@
 local accounts = require 'accounts'
 local deployment = require 'deployment'
 local eth = require 'eth'
+local fs = require 'fs'
 local hardhat = require 'hardhat'
 local health = require 'health'
 local hosts = require 'hosts'
@@ -110,6 +111,29 @@ local saas = p.saas_host and hosts.of(p.saas_host)
 step('check that Docker is running', function()
   health.check_docker(provider)
 end)
+if p.certificate then
+  step('find the certificate', function()
+    for _, file in ipairs { p.certificate, p.certificate_key } do
+      local is_plain_path = file:find '^/[^$]*$' -- nginx also accepts relative paths and variables
+      if is_plain_path and main:run({ 'test', '-r', file, reads = true, check = false }).code ~= 0 then
+        fail {
+          ('cannot read %s on %s'):format(file, p.host),
+          hint = 'copy the file there and resume, or run "runbook cancel @last" and pass another path',
+        }
+      end
+    end
+  end)
+end
+if saas then
+  step('find the faucet checkout', function()
+    if not fs.exists(p.eth_faucet) then
+      fail {
+        'there is no checkout of eth-faucet in ' .. p.eth_faucet,
+        hint = 'to clone it, run recipes/coophive/install; then resume this run',
+      }
+    end
+  end)
+end
 
 local has_contracts = step('see whether the contracts stand', function()
   return deployment.stand('production', p.rpc_url, p.chain_id)

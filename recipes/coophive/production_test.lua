@@ -322,6 +322,7 @@ test('the web application and the faucet get keys and passwords of their own', f
   local first = options(chain, machines)
   first.params.saas_host, first.params.saas_url = 'vm3', 'https://coophive.test'
   first.params.coophive = 'coophive/' -- as a shell completes it
+  first.params.eth_faucet, first.files['eth-faucet/Dockerfile'] = 'eth-faucet', ''
   first.files['coophive/realm.json'] = '{"secret": "5ca0fc03-d625-456e-bca7-8e732309165f"}'
   local removed, packed = {}, nil
   first.calls['ssh.copy_to'] = function(call)

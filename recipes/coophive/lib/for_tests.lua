@@ -277,7 +277,7 @@ end
 local function is_silent_command(words)
   for _, pattern in ipairs {
     '^mkdir %-p ', '^chmod ', '^rm %-r?f ', '^sh %-c .* mv ', '^nginx %-t$', '^docker info', '^docker compose .* up ',
-    '^bash %-c exec 3<>"/dev/tcp/%S+ %d+$',
+    '^bash %-c exec 3<>"/dev/tcp/%S+ %d+$', '^test %-r ',
   } do
     if table.concat(words, ' '):find(pattern) then
       return true
@@ -328,6 +328,9 @@ function M.hosts(jobs, dead)
         return refused(call.host) or { text = '0' }
       elseif words[1] == 'sha256sum' then
         return { text = files[at(call, words[2])] or '' }
+      elseif words[1] == 'cat' then
+        local content = files[at(call, words[2])]
+        return { code = content and 0 or 1, stdout = content or '' }
       elseif words[1] == 'sed' then
         return { text = (files[at(call, words[4])] or ''):match 'SERVER_PORT=(%d+)' or '' }
       elseif words[1] == 'systemctl' and (words[2] == 'stop' or words[2] == 'disable') then

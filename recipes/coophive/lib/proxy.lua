@@ -48,18 +48,26 @@ function proxy.wait(title, url, timeout, hint)
 end
 
 --- Writes the site on the host of the solver, and has nginx take it.
---- Errors: RB1212: nginx does not take it, and it is removed: nginx would not start again with it, nor any other site
+--- Errors: RB1212: nginx rejects it. The previous site is restored, because nginx would not start with the new one
 --- @param host ssh.Host
 --- @param p table parameters url, certificate, certificate_key, solver_port
 function proxy.write(host, p)
   local name, port = p.url:match '^https://([^/:]+):?(%d*)'
   step('write the site of nginx', function()
+    local previous = step('read the previous site', function()
+      local found = host:run { 'cat', FILE, reads = true, check = false }
+      return found.code == 0 and found.stdout
+    end)
     host:write {
       FILE, SITE:format(port == '' and '443' or port, name, p.certificate, p.certificate_key, p.solver_port),
     }
     local tried = host:run { 'nginx', '-t', reads = true, check = false }
     if tried.code ~= 0 then
-      host:run { 'rm', '-f', FILE, idempotent = true }
+      if previous then
+        host:write { FILE, previous }
+      else
+        host:run { 'rm', '-f', FILE, idempotent = true }
+      end
       fail {
         ('nginx on %s rejected the site configuration: %s')
           :format(host.name, tried.stderr:match '%[emerg%] ([^\n]+)' or tried.stderr),
