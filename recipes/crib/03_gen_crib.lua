@@ -1,5 +1,5 @@
--- Writes the configuration overrides that give the nodes the contract addresses. They apply at the next deployment of
--- the cluster, or immediately with redeploy=true.
+-- Writes the configuration overrides that give the nodes the contract addresses. To apply them, set redeploy=true, or
+-- pass the file to deploy as overrides.
 --
 --   runbook run recipes/crib/03_gen_crib -p namespace=crib-henry -p context=main-stage-cluster-crib -p redeploy=true
 

@@ -77,6 +77,7 @@ overrides_test('those of the late era are written once there is a registry', fun
   } do
     assert(at.files[FILE]:find(line, 1, true), line)
   end
+  at.answers = { ['deploy the cluster/discard node keys'] = true } -- the DON replaces the default node
   test.equal(redeploy(at, late).outputs.nodes_with_problems, 5) -- the other five are to have no such job
 end)
 

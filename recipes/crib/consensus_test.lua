@@ -62,6 +62,32 @@ crib.test('in Kubernetes, each oracle is restarted once', function(at)
   expect_restarts(0)
   at:run(CONTRACTS, { context = 'x', fresh_contracts = true })
   expect_restarts(4)
+
+  -- The run stops during the rollouts, and is resumed while the nodes are still starting.
+  at:run(DELETE, { context = 'x' })
+  at.calls['kubectl.rollout_status'] = test.failure('RB3102', 'the credentials have expired')
+  local run = at:run(JOBS, { context = 'x' }, 1)
+  at.nodes['http://node2'].down = true
+  at.calls['kubectl.rollout_status'] = function(call)
+    at.nodes['http://' .. call.object:match 'node%d'].down = false
+    return cluster['kubectl.rollout_status'](call)
+  end
+  test.equal(summary(at:resume(run)), { 'running', 0 })
+end)
+
+crib.test('an oracle whose job was not running during its replay gets another one', function(at)
+  local node, is_job_running = at.nodes['http://node3'], false
+  node.commits = false
+  at.calls['chainlink.replay'] = function(call)
+    node.commits = node.commits or call.node == 'node3' and is_job_running
+    return at.stand_in['chainlink.replay'](call)
+  end
+  at:run(CONTRACTS)
+  test.equal(summary(at:run(JOBS, { consensus_timeout = '1s' })), { 'running', 1 })
+  is_job_running = true
+  local run = at:run(JOBS, { consensus_timeout = '8s' })
+  test.equal({ summary(run), run.outputs.logs_replayed }, { { 'running', 0 }, 2 }) -- with the bootstrap node
+  test.equal(crib.count(at:run(JOBS), 'chainlink.replay'), 0)
 end)
 
 crib.test('a DON whose sequence number does not rise is reported', function(at)

@@ -8,7 +8,7 @@ local deployment = require 'deployment'
 local logins = require 'logins'
 local parameters = require 'parameters'
 
-local own = deployment.parameters()
+local own = deployment.parameters { stored = true }
 own.context = param.string { help = 'kube context of the cluster' }
 own.clean = param.boolean {
   default = false,
@@ -31,6 +31,9 @@ local p = recipe {
 }
 
 local to = deployment.at(p)
+if deployment.with_stored_settings then -- a project's older copy of lib/deployment.lua requires all settings
+  p = deployment.with_stored_settings(to, p)
+end
 deployment.check(to.project, p.overrides)
 logins.check(p)
 deployment.check_overrides(p.overrides, p.namespace)

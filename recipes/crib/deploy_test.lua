@@ -51,9 +51,10 @@ test('a node with another image tag fails the deployment', function()
 end)
 
 test('all settings that a deployment lacks are named at once', function()
-  local _, problem = pcall(run, 'deploy', (pods_of.new()), {}, { env = {} })
-  for variable in pairs(pods_of.settings {}) do
-    assert(tostring(problem):find(variable, 1, true), problem)
+  local failed = run('deploy', (pods_of.new()), { namespace = 'crib-a' }, { env = {} })
+  test.equal({ failed.exit, failed.status }, { 2, 'cancelled' })
+  for variable in pairs(pods_of.settings { KEYSTONE_ETH_HTTP_URL = '' }) do
+    crib.says(failed, variable)
   end
 end)
 

@@ -24,6 +24,15 @@ end
 local function provision_test(name, work)
   crib.test(name, function(at)
     at:use_nodes(crib.two_dons())
+    at.calls['chainlink.metrics'] = function(call) -- test.nodes has no metrics for feeds
+      local result = at.stand_in['chainlink.metrics'](call)
+      if call.name == 'ocr3_committed_sequence_number' and call.node ~= at.idle_node then
+        for _, coin in ipairs { 'BTC', 'LINK', 'NATIVE' } do
+          table.insert(result.samples, { value = 1, labels = { job_name = ('mercury-feed-%s/USD'):format(coin) } })
+        end
+      end
+      return result
+    end
     work(at)
   end)
 end
@@ -70,6 +79,8 @@ provision_test('a cluster of two DONs is provisioned whole, and a second run cha
   local second = at:run(PROVISION)
   crib.says(second, 'nothing to do')
   test.equal({ at:sent(), done(second) }, { TRANSACTIONS, { jobs = 0, replays = 0 } })
+  at.idle_node = 'node10'
+  test.equal(done(at:run(PROVISION)), { jobs = 0, replays = 3 })
 
   -- 01, 02 and 06 act on the DON that runs workflows, in other folders, too.
   for _ = 1, 2 do
@@ -79,6 +90,12 @@ provision_test('a cluster of two DONs is provisioned whole, and a second run cha
     test.equal(at:sent(), TRANSACTIONS)
     at:move()
   end
+end)
+
+provision_test('a wrong workflow file is rejected before the first transaction', function(at)
+  at.files['wrong.toml'] = 'name = "mine"'
+  crib.says(at:run(PROVISION, bytecode { workflow = 'wrong.toml' }, 2), 'is not a valid workflow job spec')
+  test.equal(at:sent(), 0)
 end)
 
 provision_test('what it does is done once, also through crashes', function(at)

@@ -68,6 +68,17 @@ removal_test('the nodes send their coins back first, where somebody says so', fu
   local run = begin(at, 'purge', { node_list = 'nodes.txt' })
   at.answers = { [GATE] = true }
   test.equal({ crib.count(at:resume(run, { return_to = receiver }), 'devspace.purge'), sent }, { 1, 5 })
+  test.equal(run.outputs.lost[at.keys[2].EthAddress], '0.001 ether')
+end)
+
+removal_test('a node that cannot read its balance is not skipped by the refund', function(at)
+  at.calls['chainlink.eth_keys'] = function()
+    return { { address = at.keys[2].EthAddress } }
+  end
+  at.calls['chainlink.transfer'] = test.failure('RB3401', 'no live nodes available')
+  local run = begin(at, 'purge', { node_list = 'nodes.txt', return_to = crib.OTHER })
+  at.answers = { [GATE] = true }
+  test.equal(crib.count(at:resume(run, {}, 1), 'devspace.purge'), 0)
 end)
 
 removal_test('with the wrong chain_id the funds cannot be returned, so nothing is removed', function(at)

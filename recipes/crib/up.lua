@@ -18,6 +18,7 @@ local job_errors = require 'job_errors'
 local jobs_stage = require 'jobs_stage'
 local logins = require 'logins'
 local nodes = require 'nodes'
+local ocr3_settings = require 'ocr3_settings'
 local overrides = require 'overrides'
 local overrides_file = require 'overrides_file'
 local overrides_stage = require 'overrides_stage'
@@ -91,6 +92,20 @@ local to = deployment.at(p)
 deployment.check(to.project, late and 'crib-postprovision.yaml' or 'crib-cluster-overrides.yaml')
 logins.check(p)
 deployment.check_overrides(p.overrides, p.namespace)
+if p.workflow then
+  workflows.text(p, {}) -- rejects an invalid file
+end
+step('check the input files', function()
+  ocr3_settings.read(p.ocr_config)
+  if #deployed.known(p.chain_id, p.namespace) > 0 then
+    return -- existing contracts need no bytecode
+  end
+  for _, kind in ipairs { 'ocr3', 'forwarder', late and 'registry' or nil } do
+    if p[kind .. '_bytecode_file'] then
+      deployed.check_bytecode(p, kind)
+    end
+  end
+end)
 
 --- Call it before the workflow starts, which may report at once and then not again until a price changes.
 local function latest_block()
@@ -113,12 +128,14 @@ connections.check_ports(to.cluster, {
 })
 
 local ocr3, forwarder, since
+local config_logs = { chain_id = p.chain_id }
 local expects_report = p.workflow ~= nil
 if late then
   local provisioned = stage('provision', function()
     return dons_stage(with { receiver = receiver, known_dons = list, skip_checks = true })
   end)
   ocr3, forwarder = provisioned.contracts.ocr3, provisioned.contracts.forwarder
+  config_logs.block = provisioned.set_config_block
   if capability_ids.trigger(list) and provisioned.contracts.verifier then
     expects_report = true
   end
@@ -131,9 +148,10 @@ else
     return contracts_stage(with { set_forwarder_config = true, receiver = receiver })
   end)
   ocr3, forwarder = contracts.ocr3_contract, contracts.forwarder_contract
-  stage('jobs', function()
+  local jobs = stage('jobs', function()
     return jobs_stage(p)
   end)
+  config_logs.block = jobs and jobs.from_block
   stage('overrides', function()
     return overrides_stage(with { redeploy = true, outpath = p.artefacts })
   end)
@@ -146,7 +164,7 @@ end
 local everybody = nodes.of(p)
 local members = dons.that_run_workflows(list, everybody)
 connections.check_chain(chain, nodes.taking_part(members, false), { chain_id = p.chain_id, timeout = p.report_timeout })
-local consensus_state = consensus.wait(members, ocr3, p.consensus_timeout)
+local consensus_state = consensus.wait(members, ocr3, p.consensus_timeout, config_logs)
 local nodes_with_errors = job_errors.check(list and dons.members(dons.of(list, everybody)) or everybody)
 output {
   nodes = pods.nodes,

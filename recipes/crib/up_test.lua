@@ -24,7 +24,8 @@ end
 up_test('a cluster is brought up in one run, which ends when the DON commits rounds', function(at)
   at.nodes['http://node3'].commits = false
   local run = up(at)
-  crib.says(run, 'node3 commits no OCR3 rounds')
+  crib.says(run, 'node3 commits no OCR3 rounds', "--rerun 'replay the logs on idle oracles'")
+  test.equal(crib.count(run, 'chainlink.replay'), 5 + 2) -- again on node3 and the bootstrap node
   at.nodes['http://node3'].commits = nil
   local outputs = at:resume(run).outputs
   test.equal({ outputs.consensus, outputs.nodes_with_problems, outputs.first_report }, { 'running', 0 })
@@ -37,6 +38,24 @@ up_test('an unknown chain requires write_target before anything is deployed', fu
   at.write_target = nil
   crib.says(up(at, {}, 2), 'write_target is required')
   test.equal({ at:sent(), #pods.deploys }, { 0, 0 })
+end)
+
+up_test('the input files are checked before the pods are deployed', function(at, pods)
+  at.files['wrong'] = 'neither code nor JSON'
+  crib.says(up(at, { ocr3_bytecode_file = 'wrong' }, 2), 'does not contain creation code')
+  crib.says(up(at, { ocr_config = 'wrong' }, 2), 'is not valid JSON')
+  crib.says(up(at, { workflow = 'wrong' }, 2), 'is not a valid workflow job spec')
+  test.equal(#pods.deploys, 0)
+end)
+
+up_test('the nodes keep their funded keys: both deployments have the values of the user', function(at, pods)
+  at.files['db.yaml'] = 'helm: { values: { db: { image: postgres-15 } } }'
+  up(at, { overrides = 'db.yaml' }, 0)
+  local database = pods.cluster['kubectl.get'] {
+    context = 'x', namespace = 'crib-a', object = 'deployment/app-node-1-db',
+  }
+  test.equal({ database.metadata.generation, at:balance(at.keys[2].EthAddress) }, { 1, '0.05' })
+  assert(pods.deploys[2].told:find 'ForwarderAddress')
 end)
 
 up_test('with a workflow file it waits for a report that its receiver accepts', function(at)
@@ -57,9 +76,9 @@ end)
 
 up_test('what keeps nodes from each other is named before there are contracts', function(at, pods)
   pods.offers_p2p = false
-  crib.says(up(at), 'the Service app-node-1 does not expose port 6690')
-  crib.says(up(at, { era = 'late', dons = { crib.workflow_don(5) } }),
-    'the Service app-node-1 does not expose port 6691')
+  crib.says(up(at), 'the Service app-node-1 does not expose port 6690', 'runbook resume --rerun pods')
+  crib.says(up(at, { namespace = 'crib-b', era = 'late', dons = { crib.workflow_don(5) } }),
+    'the Service app-0-ks-wf-bt-node1 does not expose port 6691')
   pods.create = 'create_deployments app'
   crib.says(at:run('up', { context = 'x', node_list = 'nodes.txt' }, 2), 'never reads $CRIB_CLUSTER_OVERRIDES')
   test.equal({ at:sent(), #pods.deploys }, { 0, 2 })

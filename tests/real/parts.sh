@@ -270,7 +270,7 @@ prove_devspace_real() {
     echo 'RUNBOOK_DEVSPACE is not set; see tests/recipes/crib/README.md'
     return 77
   fi
-  offline node tests/modules/devspace/real_test.mjs
+  offline node tests/modules/devspace/real_test.mjs && offline node tests/recipes/crib/real_devspace_test.mjs
 }
 
 prove_crib_real_nodes() {

@@ -98,8 +98,9 @@ function balances.sendable(p, list)
   local found = {}
   for _, node in ipairs(list) do
     for _, key in ipairs(nodes.api(node):eth_keys { chain_id = p.chain_id }) do
-      if key.balance and key.balance > fee * 2 then
-        found[#found + 1] = { node = node.name, from = key.address, value = key.balance - fee }
+      local balance = key.balance or eth.balance { key.address, url = p.rpc_url, chain_id = p.chain_id }
+      if balance > fee * 2 then
+        found[#found + 1] = { node = node.name, from = key.address, value = balance - fee }
       end
     end
   end

@@ -57,7 +57,7 @@ local function of_nodes(list)
 end
 
 --- Refuses what keeps nodes from each other, in a step. All of a DON meet at its bootstrap node; several DONs at that
---- of the first.
+--- of the first. The hint repeats the group `pods` of up, which deploys the chart.
 --- @param options table namespace, p2p_port, capabilities_port; dons = how many nodes each has, if there are several
 function connections.check_ports(cluster, options)
   step('see whether the nodes reach each other', function()
@@ -85,7 +85,7 @@ function connections.check_ports(cluster, options)
       local all = { unpack(list) }
       look(table.remove(all, options.dons[1].bootstrap), all, options.capabilities_port)
     end
-    refuse(problems, 'fix the helm chart or the cluster, then resume')
+    refuse(problems, 'fix the helm chart or the cluster, then run: runbook resume --rerun pods')
   end)
 end
 

@@ -10,12 +10,20 @@ local time = require 'time'
 local consensus = {}
 
 local LONGEST_PAUSE = 15 -- seconds
+local POLLS_BEFORE_REPLAY = 3
+local REPLAY_STEP = 'replay the logs on idle oracles'
 local NEEDS_RESTART = 'needs a restart, because its oracle job was deleted or replaced'
 
 --- @class crib.Consensus
 --- @field state 'running'|'stopped'|'not checked' 'running' if any oracle commits rounds, which takes a quorum
 --- @field problems string[]
 --- @field nodes string[] the names of the nodes that have a problem
+--- @field replayed? string[] the names of the nodes that were asked to replay the logs again
+
+--- The logs that contain the DON's configuration.
+--- @class crib.ConfigurationLogs
+--- @field chain_id integer
+--- @field block? number
 
 --- @param default string a duration
 --- @return string declaration of the parameter consensus_timeout
@@ -55,12 +63,40 @@ local function observe(node, contract, previous)
   return { state = 'stopped', problem = problem, round = round, may_recover = true }
 end
 
+--- Returns a function that counts a node's polls without any round, and then replays the logs on it and on the
+--- bootstrap node. An earlier replay had no effect if the job was not running.
+--- @param list table[]
+--- @param logs? crib.ConfigurationLogs without them, nothing is replayed
+--- @return fun(node: table, round?: number)
+--- @return string[] replayed the names of the nodes so far
+local function replayer(list, logs)
+  local idle_polls, replayed = {}, data.array {}
+  local function replay(node)
+    nodes.if_it_answers(function()
+      nodes.api(node):replay(logs)
+      table.insert(replayed, node.name)
+    end)
+  end
+  return function(node, round)
+    idle_polls[node.name] = round == 0 and (idle_polls[node.name] or 0) + 1 or 0
+    if logs and logs.block and idle_polls[node.name] == POLLS_BEFORE_REPLAY then
+      log(('%s has not committed a round yet; replaying the configuration logs again'):format(node.name))
+      if #replayed == 0 then
+        replay(nodes.boot(list))
+      end
+      replay(node)
+    end
+  end, replayed
+end
+
 --- Returns a function that polls the nodes. Its second result is true if a later poll may find fewer problems.
 --- @param list table[]
 --- @param contract string
+--- @param logs? crib.ConfigurationLogs
 --- @return fun(): crib.Consensus, boolean
-local function poller(list, contract)
+local function poller(list, contract, logs)
   local seen = {}
+  local replay_if_idle, replayed = replayer(list, logs)
   return function()
     local result = { state = 'stopped', problems = data.array {}, nodes = data.array {} }
     local may_recover, states = false, {}
@@ -71,6 +107,7 @@ local function poller(list, contract)
           return observe(node, contract, found.round)
         end) or { state = 'not checked', problem = 'is unreachable', may_recover = true }
         seen[node.name] = found
+        replay_if_idle(node, found.round)
       end
       if found.state then
         states[found.state] = true
@@ -88,6 +125,7 @@ local function poller(list, contract)
     elseif not states.stopped then
       result.problems[1] = ('no node has an oracle job for %s'):format(contract)
     end
+    result.replayed = replayed[1] and replayed
     return result, may_recover
   end
 end
@@ -104,9 +142,10 @@ end
 --- @param list table[] nodes; those without an oracle job for the contract are ignored
 --- @param contract string the OCR3 contract
 --- @param timeout string
+--- @param logs? crib.ConfigurationLogs to replay on oracles without a round
 --- @return crib.Consensus
-function consensus.measure(list, contract, timeout)
-  local poll, remaining, count = poller(list, contract), time.duration(timeout), 0
+function consensus.measure(list, contract, timeout, logs)
+  local poll, remaining, count = poller(list, contract, logs), time.duration(timeout), 0
   local result, may_recover = poll()
   while may_recover and remaining > 0 do
     local pause = math.ceil(math.min(2 ^ count, LONGEST_PAUSE, remaining))
@@ -122,10 +161,11 @@ end
 --- @param list table[] the nodes of the DON
 --- @param contract string the OCR3 contract
 --- @param timeout string
+--- @param logs? crib.ConfigurationLogs to replay on oracles without a round
 --- @return crib.Consensus
-function consensus.check(list, contract, timeout)
+function consensus.check(list, contract, timeout, logs)
   local checked = step('check consensus', function()
-    local result, unverifiable = consensus.measure(list, contract, timeout), {}
+    local result, unverifiable = consensus.measure(list, contract, timeout, logs), {}
     for _, node in ipairs(nodes.taking_part(list, false)) do
       if restarts.status(node) == 'unknown' then
         unverifiable[node.name] = true
@@ -135,6 +175,9 @@ function consensus.check(list, contract, timeout)
     end
     for _, problem in ipairs(result.problems) do
       log(problem)
+    end
+    if result.replayed and result.problems[1] then
+      log 'after you restart an oracle, run this recipe again to replay its logs'
     end
     return { result = result, unverifiable = unverifiable }
   end)
@@ -152,14 +195,22 @@ end
 --- @param list table[] the nodes of the DON
 --- @param contract string the OCR3 contract
 --- @param timeout string
+--- @param logs? crib.ConfigurationLogs to replay on oracles without a round
 --- @return string state 'running' or 'not checked'
-function consensus.wait(list, contract, timeout)
+function consensus.wait(list, contract, timeout, logs)
+  local advice = ''
+  if logs then
+    step(REPLAY_STEP, function()
+      consensus.measure(list, contract, '3s', logs) -- long enough for POLLS_BEFORE_REPLAY
+    end)
+    advice = (". After a restart, run: runbook resume --rerun '%s'"):format(REPLAY_STEP)
+  end
   local poll, problems = poller(list, contract), ''
   return wait_until('wait for consensus', {
     timeout = timeout,
     every = '2s',
     why = function()
-      return problems
+      return problems .. advice
     end,
   }, function()
     local result, may_recover = poll()

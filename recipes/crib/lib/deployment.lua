@@ -1,16 +1,17 @@
 -- A CRIB cluster as devspace deploys it: the project beside devspace.yaml, its pods, and what both are told. What is
 -- running is read from the cluster: colleagues deploy it from other folders.
 
-local crypto = require 'crypto'
-local data = require 'data'
 local devspace = require 'devspace'
 local fs = require 'fs'
 local json = require 'json'
+local key_loss = require 'key_loss'
 local kubectl = require 'kubectl'
 local kubernetes_nodes = require 'kubernetes_nodes'
+local layers = require 'override_layers'
 local lifetime = require 'lifetime'
 local namespaces = require 'namespaces'
 local overrides = require 'overrides'
+local pod_configuration = require 'pod_configuration'
 
 local deployment = {}
 
@@ -30,11 +31,14 @@ local SETTINGS = {
   CHAINLINK_CLUSTER_HELM_CHART_URI = { 'chart', 'helm chart of the cluster' },
   KEYSTONE_ETH_WS_URL = { 'ws_url', 'WebSocket endpoint that the nodes use to reach the chain', param.url },
 }
+local STORED_HELP = ' (default: the value of the last deployment)'
 --- The settings that may contain the RPC provider's API key.
 local URL_SETTINGS = { 'KEYSTONE_ETH_HTTP_URL', 'KEYSTONE_ETH_WS_URL' }
 
 --- Parameters of what deploys, for parameters.of.
-function deployment.parameters()
+--- @param options? { stored: boolean } stored: the settings are optional, for deployment.with_stored_settings
+function deployment.parameters(options)
+  local is_stored = options ~= nil and options.stored
   local own = {
     ttl = param.string {
       required = false,
@@ -49,11 +53,19 @@ function deployment.parameters()
     },
     overrides = param.path {
       required = false,
-      help = 'helm values file for the nodes, such as crib-preprovision.yaml; passed as $CRIB_CLUSTER_OVERRIDES',
+      help = 'file with your helm values under "helm: values:", or a generated file such as crib-preprovision.yaml',
     },
   }
   for variable, setting in pairs(SETTINGS) do
-    own[setting[1]] = (setting[3] or param.string) { env = variable, help = setting[2] }
+    own[setting[1]] = (setting[3] or param.string) {
+      env = variable, required = not is_stored, help = setting[2] .. (is_stored and STORED_HELP or ''),
+    }
+  end
+  if is_stored then
+    own.rpc_url = param.url {
+      env = 'KEYSTONE_ETH_HTTP_URL', required = false, may_change = true,
+      help = 'JSON-RPC endpoint of the chain' .. STORED_HELP,
+    }
   end
   return own
 end
@@ -72,14 +84,15 @@ end
 --- step. A namespace that is not of CRIB is refused.
 --- @param p table parameters namespace, any_namespace, context, kubeconfig, devspace_folder
 --- @param namespace? string that of the parameter if absent
---- @return table { namespace, project, cluster }
+--- @return table { namespace, project, cluster, env = the default environment of the project's calls }
 function deployment.at(p, namespace)
   namespaces.check(p)
   namespace = namespace or p.namespace
   local options = { context = p.context, namespace = namespace, kubeconfig = p.kubeconfig }
   local cluster = kubectl.cluster(options)
-  options.cwd, options.profiles = p.devspace_folder, { PROFILE }
-  return { namespace = namespace, project = devspace.project(options), cluster = cluster }
+  options.cwd, options.profiles, options.bind_context = p.devspace_folder, { PROFILE }, true
+  options.env = { DEVSPACE_IMAGE = p.image } -- devspace cannot even print its configuration without the image
+  return { namespace = namespace, project = devspace.project(options), cluster = cluster, env = options.env }
 end
 
 local function refuse_provisioner(kind, name, text)
@@ -132,11 +145,13 @@ function deployment.check(project, overrides_path)
   end)
 end
 
---- Refuses overrides that tell of another namespace's contracts, in a step: before anything is changed.
+--- Rejects overrides that are malformed or name another namespace's contracts. Call it before anything is changed.
 --- @param path? string
 function deployment.check_overrides(path, namespace)
   return path and step('check the overrides', function()
-    local owner = overrides.namespace(fs.text(path))
+    local text = fs.text(path)
+    layers.check_format(path, text)
+    local owner = overrides.namespace(text)
     if owner and owner ~= namespace then
       fail {
         ('%s refers to the contracts of %s, not of %s'):format(path, owner, namespace),
@@ -162,24 +177,6 @@ local function image_tag(workloads, image)
   end
 end
 
---- Of each workload what its pods have read when they started, and which version of it they are.
-local function configurations(cluster, workloads)
-  local maps, found = {}, {}
-  for _, map in ipairs(cluster:list { 'configmaps' }) do
-    maps[map.metadata.name] = json.encode(map.data or {})
-  end
-  for _, workload in ipairs(workloads) do
-    local texts = {}
-    for index, name in ipairs(kubernetes_nodes.config_maps(workload)) do
-      texts[index] = maps[name] or ''
-    end
-    found[workload.object] = {
-      text = crypto.sha256(table.concat(texts, '\n')), generation = tostring(workload.generation),
-    }
-  end
-  return found
-end
-
 --- Returns a stored URL as a secret, unless it has only a host. `keep` cannot select a part of a ConfigMap's value, so
 --- the URL is read back from a private file.
 local function secret_url(name, url)
@@ -196,7 +193,8 @@ end
 --- How a namespace is deployed now, read from the cluster, for the body of a step.
 --- @param to table { namespace, cluster }
 --- @param with_urls? boolean include the chain's URLs in the settings
---- @return table { lives_until = label, created, settings, overrides = text, image_tag, nodes }
+--- @return table { lives_until = label, created, settings, overrides = text, layers, pending_databases, image_tag,
+---   nodes }
 function deployment.look(to, with_urls)
   local space = to.cluster:get('namespace/' .. to.namespace)
   if not space then
@@ -213,9 +211,55 @@ function deployment.look(to, with_urls)
     created = space.metadata.creationTimestamp,
     settings = settings,
     overrides = record.overrides,
+    layers = record.user_overrides and { generated = record.generated_overrides, user = record.user_overrides },
+    pending_databases = (space.metadata.annotations or {})[key_loss.PENDING],
     image_tag = image_tag(workloads, settings.DEVSPACE_IMAGE),
-    nodes = configurations(to.cluster, workloads),
+    nodes = pod_configuration.read(to.cluster, workloads),
   }
+end
+
+local function read_stored_settings(to, omitted)
+  local stored, found, missing = deployment.look(to, true).settings, {}, {}
+  for variable, name in pairs(omitted) do
+    found[name] = stored[variable]
+    if not found[name] then
+      table.insert(missing, ('%s (%s)'):format(name, variable))
+    end
+  end
+  if #missing > 0 then
+    table.sort(missing)
+    fail {
+      ('these settings are missing, and not stored in %s: %s'):format(to.namespace, table.concat(missing, ', ')),
+      hint = "pass CRIB's settings file with -P ../crib/.env, or set each one with -p or its environment variable",
+      exit = 2,
+      final = true,
+    }
+  end
+  return found
+end
+
+--- Returns the parameters, with the last deployment's value for each omitted setting. Runs a step if there is one.
+--- @param to table the result of deployment.at
+--- @param p table<string, any>
+--- @return table<string, any>
+function deployment.with_stored_settings(to, p)
+  local omitted = { KEYSTONE_ETH_HTTP_URL = not p.rpc_url and 'rpc_url' or nil }
+  for variable, setting in pairs(SETTINGS) do
+    omitted[variable] = not p[setting[1]] and setting[1] or nil
+  end
+  if not next(omitted) then
+    return p
+  end
+  local stored = step('read the stored settings', function()
+    return read_stored_settings(to, omitted)
+  end)
+  to.env.DEVSPACE_IMAGE = p.image or stored.image
+  return setmetatable({}, { __index = function(_, name)
+    if p[name] == nil then
+      return stored[name]
+    end
+    return p[name]
+  end })
 end
 
 --- The file with the overrides: the one that was named, or what the namespace was deployed with last. That is written
@@ -231,13 +275,37 @@ local function overrides_file(project, path, kept)
   end)
 end
 
-local function remember(to, settings, path)
-  return to.cluster:apply { objects = { {
-    apiVersion = 'v1',
-    kind = 'ConfigMap',
-    metadata = { name = RECORD },
-    data = { settings = json.encode(settings), overrides = path and fs.text(path) or nil },
-  } } }
+--- Returns the layers to deploy. For the body of a step, so that a resume reads corrected files.
+local function wanted_layers(before, options)
+  local stored = options.clean and {} or before.layers or layers.with({}, before.overrides)
+  local wanted = layers.with(stored, options.overrides and fs.text(options.overrides))
+  wanted.generated = wanted.generated or options.first_overrides and fs.text(options.first_overrides)
+  return wanted
+end
+
+--- Returns `path` if that file has the text, and otherwise a private file with it. For the body of a step.
+local function file_with(project, path, text)
+  if not text or text == fs.text(path) then
+    return path
+  end
+  local merged = step('prepare the merged overrides', function()
+    local file = fs.temp() .. '/crib-merged-overrides.yaml'
+    require_overrides_reader(project:print().config, file)
+    return file
+  end)
+  fs.write(merged, text, { mode = '0600', parents = true })
+  return merged
+end
+
+--- Earlier versions read only `overrides`, which is the merged text.
+local function remember(to, settings, wanted, text)
+  local record = { settings = json.encode(settings), overrides = text }
+  if wanted.user then
+    record.generated_overrides, record.user_overrides = wanted.generated, wanted.user
+  end
+  return to.cluster:apply {
+    objects = { { apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = RECORD }, data = record } },
+  }
 end
 
 --- Fails if a node has another tag of the image. Its pod might wait for an image that was never built.
@@ -254,48 +322,13 @@ local function check_image_tags(cluster, image, tag)
   end
 end
 
---- As the key of a step: its name has no slash in it.
-local function plain(object)
-  return (object:gsub('/', ' '))
-end
-
---- Waits until each node runs what was deployed, not only some pod. Pods read their configuration when they start:
---- those that a deployment has not replaced anyway are replaced.
---- @param before table of configurations
-local function renew(to, before, timeout)
-  local there = step('see what is to run', function()
-    local all, outdated = data.array {}, data.array {}
-    for object, now in pairs(configurations(to.cluster, kubernetes_nodes.workloads(to.cluster))) do
-      local old = before[object]
-      all[#all + 1] = object
-      outdated[#outdated + 1] = old and old.text ~= now.text and old.generation == now.generation and object or nil
-    end
-    table.sort(all)
-    table.sort(outdated)
-    return { all = all, outdated = outdated }
-  end)
-  each('replace the pods of', there.outdated, { key = plain, jobs = 8 }, function(object)
-    return to.cluster:rollout_restart(object)
-  end)
-  each('wait for', there.all, { key = plain, jobs = 8 }, function(object)
-    return to.cluster:rollout_status { object, timeout = timeout }
-  end)
-  if #there.all == 0 then
-    step('wait for the pods', function()
-      return to.cluster:wait {
-        kind = 'pods', selector = kubernetes_nodes.PODS, condition = 'Ready', timeout = timeout,
-      }
-    end)
-  end
-end
-
 --- Brings the cluster up, or deploys it again: pods only, and nothing on the chain. What it is not told stays as the
 --- namespace has it. Steps.
 --- @param to table of deployment.at
 --- @param p table parameters image_tag, pod_timeout, usual_ttl; of deployment.parameters all or none: then the settings
 ---   are those of the last deployment; ttl, at, relative
---- @param options? table overrides = path; first_overrides = path, for a namespace that has none; clean = true: as if
----   nothing was ever deployed; keep_image = true: without image_tag the image that runs, and not a new one that
+--- @param options? table overrides = path; first_overrides = path, if no generated file is stored; clean = true:
+---   as if nothing was ever deployed; keep_image = true: without image_tag the image that runs, and not a new one that
 ---   devspace.yaml builds
 --- @return table { namespace, revision, nodes = their addresses, lives_until }
 function deployment.deploy(to, p, options)
@@ -311,18 +344,24 @@ function deployment.deploy(to, p, options)
     or options.first_overrides
   local tag = p.image_tag or (options.keep_image and before.image_tag) or nil
   local deployed = step('deploy the cluster', { on_unknown = 'rerun' }, function()
-    local variables = { DEVSPACE_PROFILE = PROFILE, NS_TTL = lives_until, CRIB_CLUSTER_OVERRIDES = file }
+    local wanted = wanted_layers(before, options)
+    local text = layers.merged(wanted)
+    local variables = {
+      DEVSPACE_PROFILE = PROFILE, NS_TTL = lives_until, CRIB_CLUSTER_OVERRIDES = file_with(to.project, file, text),
+    }
     for name, value in pairs(settings) do
       variables[name] = value
     end
-    log 'note: this may create paid resources, and has been tested only with a fake devspace and chart'
-    local result = to.project:deploy {
-      override_image_tag = tag,
-      clean = options.clean,
-      env = variables,
-    }
-    remember(to, settings, file)
-    return result
+    if not options.clean then
+      key_loss.confirm(to, before, text)
+    end
+    pod_configuration.observe(to.cluster, before.nodes)
+    log 'note: this may create paid resources, and has not been tested on AWS'
+    return key_loss.track(to, before, text, function()
+      local result = to.project:deploy { override_image_tag = tag, clean = options.clean, env = variables }
+      remember(to, settings, wanted, text)
+      return result
+    end)
   end)
   lifetime.label(to.cluster, to.namespace, lives_until)
   if tag then
@@ -330,7 +369,7 @@ function deployment.deploy(to, p, options)
       check_image_tags(to.cluster, settings.DEVSPACE_IMAGE, tag)
     end)
   end
-  renew(to, before.nodes, p.pod_timeout)
+  pod_configuration.renew(to.cluster, before.nodes, p.pod_timeout)
   local addresses = step('read the addresses of the nodes', function()
     local urls = {}
     for index, node in ipairs(kubernetes_nodes.find(to.cluster, to.namespace)) do

@@ -60,6 +60,9 @@ return function(p)
     log 'skipping the feeds: they require verifier_proxy_bytecode_file and verifier_bytecode_file'
     contracts:check_inputs()
   end
+  if p.workflow then
+    workflows.text(p, place) -- rejects an invalid file
+  end
   if contracts:all_nodes_respond() then
     contracts:check_ocr3_config()
   end
@@ -150,9 +153,6 @@ return function(p)
     }))
   end)
 
-  if transactions + written + put.replayed == 0 then
-    log 'nothing to do: contracts, registry, jobs and funds are up to date'
-  end
   local outputs = {
     contracts = addresses,
     dons = told.dons,
@@ -163,9 +163,14 @@ return function(p)
     overrides = file.path,
   }
   if not p.skip_checks then
-    local result = consensus.check(workflow_don.nodes, addresses.ocr3, p.consensus_timeout or '5m')
+    local logs = { chain_id = p.chain_id, block = contracts.config_block }
+    local result = consensus.check(workflow_don.nodes, addresses.ocr3, p.consensus_timeout or '5m', logs)
+    outputs.logs_replayed = math.max(put.replayed, #(result.replayed or {}))
     outputs.consensus = result.state
     outputs.nodes_with_problems = job_errors.count_nodes(result.nodes, job_errors.check(answering))
+  end
+  if transactions + written + outputs.logs_replayed == 0 then
+    log 'nothing to do: contracts, registry, jobs and funds are up to date'
   end
   return outputs
 end

@@ -125,7 +125,9 @@ end
 --- Logs the oracles that commit no rounds or need a restart. If a node is down, the resume does this.
 function Steps:check_consensus()
   if #self.unreachable == 0 then
-    self.consensus = consensus.check(self.answering, self.found.contract, self.p.consensus_timeout)
+    local logs = { chain_id = self.p.chain_id, block = self.found.block }
+    self.consensus = consensus.check(self.answering, self.found.contract, self.p.consensus_timeout, logs)
+    self.put.replayed = math.max(self.put.replayed, #(self.consensus.replayed or {}))
   end
 end
 

@@ -14,7 +14,8 @@ local function sort_key(name)
 end
 
 --- The Deployments or StatefulSets that make the nodes' pods. Some charts label the pods only.
---- @return table list of { object = "deployment/NAME", name, instance, generation; labels, spec = of its pods }
+--- @return table list of { object = "deployment/NAME", name, instance, generation, restarted_at;
+---   labels, spec = of its pods }
 function kubernetes_nodes.workloads(cluster)
   local found = {}
   for _, kind in ipairs { 'deployment', 'statefulset' } do
@@ -26,6 +27,7 @@ function kubernetes_nodes.workloads(cluster)
           name = made.metadata.name,
           instance = labels.instance or made.metadata.name,
           generation = made.metadata.generation,
+          restarted_at = (made.spec.template.metadata.annotations or {})['kubectl.kubernetes.io/restartedAt'],
           labels = labels,
           spec = made.spec.template.spec,
         }
@@ -143,12 +145,13 @@ function kubernetes_nodes.find(cluster, namespace)
 end
 
 --- The same with their logins.
---- @return table list of { name, url, host, credentials }
+--- @return table list of { name, url, host, credentials, restarted_at }
 function kubernetes_nodes.read(cluster, namespace)
   local nodes = kubernetes_nodes.find(cluster, namespace)
   local with_login = login_maps(cluster)
   for _, node in ipairs(nodes) do
     node.credentials = credentials_of(cluster, node.workload, with_login)
+    node.restarted_at = node.workload.restarted_at
     node.workload = nil
   end
   return nodes

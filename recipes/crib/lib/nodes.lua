@@ -5,8 +5,11 @@ local chainlink = require 'chainlink'
 local kubectl = require 'kubectl'
 local kubernetes_nodes = require 'kubernetes_nodes'
 local node_list = require 'node_list'
+local time = require 'time'
 
 local nodes = {}
+
+local LONGEST_RESTART = 600 -- seconds
 
 --- Refuses parameters that do not say where the nodes are.
 --- @param p table parameters node_list, context
@@ -67,7 +70,16 @@ function nodes.if_it_answers(look)
   return ok and found or nil
 end
 
+--- A resume may find a node in a restart that the run has requested. Its unfinished step then continues to wait.
+local function may_be_restarting(node)
+  local is_time, restarted = pcall(time.parse, node.restarted_at or '') -- other tools may write any text there
+  return is_time and now() - restarted < LONGEST_RESTART
+end
+
 local function problem_of(node)
+  if may_be_restarting(node) then
+    return nil
+  end
   local ok, problem = pcall(chainlink.health, { url = node.url, node = node.name, timeout = '5s' })
   if not ok and problem.code ~= 'RB3401' then
     error(problem, 0)

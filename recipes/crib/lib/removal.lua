@@ -2,6 +2,7 @@
 -- looked at, a chain that was stopped or nodes that are gone, does not keep it from being removed.
 
 local balances = require 'balances'
+local eth = require 'eth'
 local kubernetes_nodes = require 'kubernetes_nodes'
 local namespaces = require 'namespaces'
 local nodes = require 'nodes'
@@ -55,6 +56,18 @@ function removal.check(p, to, options)
   end)
 end
 
+--- Reads the balances of the accounts that have sent a refund again. For the body of a step.
+local function balances_after(p, shown, refunds)
+  local left = {}
+  for address, balance in pairs(shown) do
+    left[address] = balance
+  end
+  for _, refund in ipairs(refunds) do
+    left[refund.from] = eth.balance({ refund.from, url = p.rpc_url, chain_id = p.chain_id }):format 'ether' .. ' ether'
+  end
+  return left
+end
+
 --- Removes the cluster, once somebody who saw the balances says so, and makes another namespace. Steps.
 --- @param p table parameters namespace, rpc_url, chain_id, node_list, return_to
 --- @param to table of deployment.at: what is removed
@@ -76,6 +89,7 @@ function removal.of(p, to, new_namespace)
     ),
     show = lost,
   })
+  local left = lost.balances
   if p.return_to then
     local coins = step('see what can be sent back', function()
       return balances.sendable(p, nodes.read(p, to.cluster))
@@ -85,6 +99,9 @@ function removal.of(p, to, new_namespace)
     end)
     wait_until('it has left the nodes', { timeout = '10m' }, function()
       return balances.have_left(p, coins)
+    end)
+    left = step('read the balances after the refunds', function()
+      return balances_after(p, lost.balances, coins)
     end)
   end
   step('purge', function()
@@ -96,7 +113,7 @@ function removal.of(p, to, new_namespace)
   step('create the new namespace', function()
     return to.cluster:create_namespace(new_namespace)
   end)
-  return lost.balances
+  return left
 end
 
 return removal

@@ -7,6 +7,7 @@ local feeds = require 'feeds'
 local fs = require 'fs'
 local jobs = require 'jobs'
 local jobspecs = require 'jobspecs'
+local metrics = require 'metrics'
 local nodes = require 'nodes'
 
 local streams = {}
@@ -74,6 +75,11 @@ local function wanted_on(node, feed, options)
   return wanted
 end
 
+--- A replay has no effect while the job is not running, so an oracle without a round gets another one.
+local function needs_replay(node, job, block)
+  return job.replayed ~= block or not node.bootstrap and metrics.committed_round(node, job.name) == 0
+end
+
 --- Puts the jobs of feeds on nodes, a step for each node and feed.
 --- @param options table feeds, boot, keys (by name of the node), contract = the verifier, chain_id, p2p_port,
 ---   trigger = the ID of the capability, blocks = the result of verifier.config_blocks
@@ -94,7 +100,7 @@ function streams.put_jobs(place, list, options)
     local _, count = jobs.everywhere(name, list, wanted_there, function(node)
       local job = jobs.put(place, node, wanted_there(node))
       local block = options.blocks and options.blocks[feed.id]
-      if block and job.replayed ~= block then -- the configuration is older than the job
+      if block and needs_replay(node, job, block) then -- the configuration is older than the job
         jobs.replay(place, node, job.external_id, options.chain_id, block)
       end
       return { done = job.done }

@@ -1,12 +1,10 @@
 // The commands of recipes/crib/README.md with real Chainlink nodes and the published contracts. Run it with real_nodes.sh.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
-import { promisify } from 'node:util';
 
 import { startPostgres } from '../../support/postgres.mjs';
 import { cache, runbook, top } from '../../support/paths.mjs';
@@ -51,10 +49,7 @@ async function withCluster(t, contracts, work) {
     project.write('crib/.env', `KEYSTONE_ETH_WS_URL=${project.url.replace('http', 'ws')}\n`);
     await project.rpc('evm_setIntervalMining', 2);
     async function run(args, killAt) {
-      if (killAt) {
-        await execute(options, args, killAt);
-        await promisify(execFile)('kubectl', ['--namespace=crib-test', 'rollout', 'status', 'deployments'], options);
-      }
+      if (killAt) await execute(options, args, killAt);
       await execute(options, killAt ? ['resume'] : args);
       const { outputs } = await execute(options, ['status', '@last']);
       console.log(`${args[1]}${killAt ? ', killed and resumed' : ''}: ${JSON.stringify(outputs)}`);
