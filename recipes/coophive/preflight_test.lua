@@ -13,6 +13,9 @@ local function with_failing(program)
   local options = production.options(chain, machines)
   options.params.certificate, options.params.certificate_key = '/etc/a.pem', '/etc/a.key'
   options.calls['ssh.run'] = function(call)
+    if call.list[1] == 'cat' then
+      return { code = 0, stdout = machines.state().files[SITE] }
+    end
     return call.list[1] == program and { code = 1, stderr = '' } or machines['ssh.run'](call)
   end
   return options, machines

@@ -255,6 +255,9 @@ test('a site that nginx refuses does not stay: it would keep all sites of the ho
   local first, run_there = options(chain, machines), machines['ssh.run']
   first.params.certificate, first.params.certificate_key = '/etc/my keys/a.pem', '/etc/my keys/a.key'
   machines['ssh.run'] = function(call)
+    if call.list[1] == 'cat' then
+      return { code = 1 } -- there is no previous site
+    end
     removed = call.list[1] == 'rm' and call.list[3] or removed
     return call.list[1] == 'nginx' and { code = 1, stderr = 'nginx: [emerg] cannot load it\n' } or run_there(call)
   end

@@ -70,8 +70,10 @@ test('nodes without funds need no approval, but unreachable nodes do', function(
   local deploy, _, answers = cluster '0'
   deploy {}
   deploy { overrides = 'db.yaml' }
-  answers['chainlink.eth_keys'] = test.failure('RB3401', 'connection refused')
-  deploy({ overrides = 'mine.yaml' }, 10)
+  answers['chainlink.eth_keys'] = test.failure('RB3401', 'connection refused after 7 ms')
+  local run = deploy({ overrides = 'mine.yaml' }, 10)
+  answers['chainlink.eth_keys'] = test.failure('RB3401', 'connection refused after 8 ms')
+  test.equal(run:resume({ calls = answers, answers = { [GATE] = true } }).exit, 0)
 end)
 
 test('the database values of an unfinished deployment are not dropped silently', function()

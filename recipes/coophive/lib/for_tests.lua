@@ -328,9 +328,6 @@ function M.hosts(jobs, dead)
         return refused(call.host) or { text = '0' }
       elseif words[1] == 'sha256sum' then
         return { text = files[at(call, words[2])] or '' }
-      elseif words[1] == 'cat' then
-        local content = files[at(call, words[2])]
-        return { code = content and 0 or 1, stdout = content or '' }
       elseif words[1] == 'sed' then
         return { text = (files[at(call, words[4])] or ''):match 'SERVER_PORT=(%d+)' or '' }
       elseif words[1] == 'systemctl' and (words[2] == 'stop' or words[2] == 'disable') then

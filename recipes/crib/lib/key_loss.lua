@@ -6,7 +6,6 @@ local json = require 'json'
 local kubernetes_nodes = require 'kubernetes_nodes'
 local layers = require 'override_layers'
 local nodes = require 'nodes'
-local tolerant = require 'tolerant'
 
 local key_loss = {
   --- An annotation of the namespace: the checksum of the database values of a deployment that has not finished.
@@ -96,16 +95,26 @@ local function add_funded_keys(lines, node, label)
   end
 end
 
+--- Returns the result of `read`, or adds a line. The error is only logged: its text varies, which voids approvals.
+local function try_read(lines, label, read)
+  local is_read, result = pcall(read)
+  if is_read then
+    return result
+  end
+  log(type(result) == 'table' and result.message or tostring(result))
+  table.insert(lines, label .. ': the balances cannot be read')
+end
+
 --- @return string[] lines one for each key that has funds, and for each node that cannot be inspected
 local function funds_at_risk(to, reasons)
   local lines = {}
-  local list = tolerant(lines, 'the balances are unknown', function()
+  local list = try_read(lines, 'all nodes', function()
     return kubernetes_nodes.read(to.cluster, to.namespace)
   end)
   for _, node in ipairs(list or {}) do
     if reasons[node.name] then
       local label = ('%s (%s)'):format(node.name, reasons[node.name])
-      tolerant(lines, label, function()
+      try_read(lines, label, function()
         add_funded_keys(lines, node, label)
       end)
     end

@@ -16,7 +16,7 @@ async function run(project, recipe, values) {
   return stdout + stderr;
 }
 
-test('deployments', '--selector=app=app', async (t) => {
+test('deployments', async (t) => {
   const { env, kubectl } = await startKubernetes(t);
 
   await t.test('the API keys in the URLs reach the nodes, but no journal or log', () => Project.with({ env }, async (project) => {
@@ -39,7 +39,7 @@ test('deployments', '--selector=app=app', async (t) => {
   await t.test('several DONs replace the default nodes', () => Project.with({ env, nodes: 0 }, async (project) => {
     await run(project, 'preprovision', {});
     await run(project, 'deploy', { ...CLUSTER, namespace: 'crib-dons', image_tag: 'v7', overrides: 'artefacts/crib-preprovision.yaml' });
-    const images = kubectl('--namespace=crib-dons', 'get', 'deployments', '--output=jsonpath={..image}');
+    const images = kubectl('--namespace=crib-dons', 'get', 'deployments', '--selector=app=app', '--output=jsonpath={..image}');
     assert.deepEqual(images.split(' '), Array(10).fill('example.test/chainlink:v7'));
   }));
 });
