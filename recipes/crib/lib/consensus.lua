@@ -73,7 +73,7 @@ local function replayer(list, logs)
   local idle_polls, replayed = {}, data.array {}
   local function replay(node)
     nodes.if_it_answers(function()
-      nodes.api(node):replay(logs)
+      nodes.api(node):replay(logs --[[@as table]])
       table.insert(replayed, node.name)
     end)
   end

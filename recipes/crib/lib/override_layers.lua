@@ -47,7 +47,7 @@ end
 --- @param path string
 --- @param text string
 function layers.check_format(path, text)
-  local document = yaml.decode { text, name = path } or {}
+  local document = yaml.decode { text = text, name = path } or {}
   local is_valid = is_map(document)
   for key in pairs(layers.map_at(document)) do
     is_valid = is_valid and DEPLOYMENT_FIELDS[key]

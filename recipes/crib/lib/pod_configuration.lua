@@ -23,7 +23,7 @@ local RECORD = 'crib-pods'
 --- @return table<string, table> running by workload: { template, text }, without `text` if the pods are outdated
 function pod_configuration.read(cluster, workloads)
   local maps, desired = {}, {}
-  for _, map in ipairs(cluster:list { 'configmaps' }) do
+  for _, map in ipairs(cluster:list { kind = 'configmaps' }) do
     maps[map.metadata.name] = map.data or {}
   end
   for _, workload in ipairs(workloads) do
@@ -111,7 +111,7 @@ function pod_configuration.renew(cluster, before, timeout)
     end)
   end
   each('wait for', found.all, { key = step_key, jobs = 8 }, function(object)
-    return cluster:rollout_status { object, timeout = timeout }
+    return cluster:rollout_status { object = object, timeout = timeout }
   end)
   if #found.all == 0 then
     step('wait for the pods', function()
