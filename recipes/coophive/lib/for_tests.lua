@@ -277,7 +277,7 @@ end
 local function is_silent_command(words)
   for _, pattern in ipairs {
     '^mkdir %-p ', '^chmod ', '^rm %-r?f ', '^sh %-c .* mv ', '^nginx %-t$', '^docker info', '^docker compose .* up ',
-    '^bash %-c exec 3<>"/dev/tcp/%S+ %d+$',
+    '^bash %-c exec 3<>"/dev/tcp/%S+ %d+$', '^test %-r ',
   } do
     if table.concat(words, ' '):find(pattern) then
       return true

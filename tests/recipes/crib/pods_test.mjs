@@ -26,7 +26,7 @@ test('deployments', async (t) => {
     await run(project, '01_deploy_contracts', { node_list: 'nodes.txt', ...files });
     let output = await run(project, 'deploy', { ...CLUSTER, ...urls, image_tag: 'v7' });
     output += await run(project, '03_gen_crib', { ...CLUSTER, node_list: 'nodes.txt', outpath: 'crib', redeploy: true });
-    for (const name of ['app-node2', 'crib-deployment']) {
+    for (const name of ['app-node2-cm', 'crib-deployment']) {
       const data = kubectl('--namespace=crib-test', 'get', 'configmap', name, '--output=jsonpath={.data}');
       assert.ok(data.includes(urls.ws_url) && data.includes(urls.rpc_url), data);
     }
@@ -39,7 +39,7 @@ test('deployments', async (t) => {
   await t.test('several DONs replace the default nodes', () => Project.with({ env, nodes: 0 }, async (project) => {
     await run(project, 'preprovision', {});
     await run(project, 'deploy', { ...CLUSTER, namespace: 'crib-dons', image_tag: 'v7', overrides: 'artefacts/crib-preprovision.yaml' });
-    const images = kubectl('--namespace=crib-dons', 'get', 'deployments', '--output=jsonpath={..image}');
+    const images = kubectl('--namespace=crib-dons', 'get', 'deployments', '--selector=app=app', '--output=jsonpath={..image}');
     assert.deepEqual(images.split(' '), Array(10).fill('example.test/chainlink:v7'));
   }));
 });
