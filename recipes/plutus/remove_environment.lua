@@ -71,7 +71,7 @@ if before.available then
   output { warning = warning }
 end
 
-local edit = step('edit the files', function()
+local edit = step('edit the files', { timeout = '10m' }, function()
   local tree, folder = branch.folder, before.revisions
   local files = {
     environments.remove(checkout.read(tree, 'deploy.cue'), p.environment),
@@ -83,6 +83,13 @@ local edit = step('edit the files', function()
   checkout.write(tree, files)
   if folder then
     fs.remove(('%s/revisions/%s'):format(tree, folder), { recursive = true })
+  end
+  if not before.available then
+    jobs.rendered(tree, tools, {
+      hint = ('nothing was stopped. Remove the other references to %s, and push the change; then start a new run')
+        :format(p.environment),
+      final = true,
+    })
   end
   return branches.diff(branch)
 end)
@@ -104,7 +111,12 @@ local function stop(name)
   return cluster:stop_job { name, namespace = p.environment, purge = true }
 end
 
-local found = step('look for its jobs', running)
+local found = step('look for its jobs', function()
+  if edit ~= '' then -- before any job is stopped
+    branches.check_push(p, branch)
+  end
+  return running()
+end)
 if edit ~= '' or found[1] then
   branches.approve(edit, ('Remove %s? Its jobs are stopped at once. The revisions stay in the history of git.'):format(
     p.environment), { jobs = found })

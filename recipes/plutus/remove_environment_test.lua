@@ -33,7 +33,7 @@ test('jobs are stopped, then the files change, then the namespace goes, through 
     { { spaces = { default = true, staging = true }, running = { pioneers = {} } }, {} })
   local order = {}
   for _, call in ipairs(run.calls) do
-    local pushes = call.name == 'git.run' and call.options.list[1] == 'push'
+    local pushes = call.name == 'git.run' and call.options.list[1] == 'push' and not call.options.reads
     order[#order + 1] = call.name == 'nomad.stop_job' and 'stop' or pushes and 'push'
       or call.options.method == 'DELETE' and 'delete' or nil
   end
@@ -107,4 +107,29 @@ test('a namespace that core-1 should delete is checked', function()
   test.equal({ run.status, run.error.path }, { 'failed', 'wait for the namespace to be deleted' })
   nomad.state().spaces.pioneers = nil
   test.equal(run:resume().status, 'ok')
+end)
+
+test('no job is stopped if the branch cannot be pushed', function()
+  local options, github, nomad = world()
+  local git = github['git.run']
+  github['git.run'] = function(call)
+    return call.list[1] == 'push' and test.failure('RB0612', 'Permission denied') or git(call)
+  end
+  local run = test.run('remove_environment.lua', options)
+  test.equal({ run.status, nomad.state().running }, { 'failed', { pioneers = { play = true } } })
+end)
+
+test('no job is stopped if the checkout is invalid without the environment', function()
+  local options, _, nomad = world()
+  local cue = options.calls[4]
+  local run_program = cue['process.run']
+  cue['process.run'] = function(call)
+    local answer = run_program(call)
+    if call.argv[2] == 'vet' and not answer.value.pioneers then
+      return { code = 1, stderr = 'undefined field: pioneers' }
+    end
+    return answer
+  end
+  local run = test.run('remove_environment.lua', options)
+  test.equal({ run.status, nomad.state().running }, { 'cancelled', { pioneers = { play = true } } })
 end)

@@ -10,7 +10,7 @@ local commit, copy = plutus_files.commit, plutus_files.copy
 local function is_silent_command(words)
   local line = table.concat(words, ' ')
   return line == 'add --all' or line:find '^worktree remove ' or line:find '^merge%-tree '
-    or line:find '^rev%-parse %S+%^{tree}$'
+    or line:find '^rev%-parse %S+%^{tree}$' or line:find '^push %-%-dry%-run '
 end
 
 --- Plays repositories: git's remotes, and GitHub's API before them. Whoever asks for a pull request gets it merged with
@@ -98,7 +98,7 @@ return function(repositories, options)
       return { text = diff(branches.main, files_in(folder)) }
     elseif words[1] == 'remote' then
       return { text = 'git@github.com:example/' .. name .. '.git' }
-    elseif words[1] == 'push' then
+    elseif words[1] == 'push' and not has(words, '--dry-run') then
       branches[words[4]:match 'refs/heads/(.+)$'] = files_in(folder)
     elseif not is_silent_command(words) then
       error('no mock for the command: git ' .. table.concat(words, ' '))
