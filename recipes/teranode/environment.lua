@@ -15,6 +15,7 @@ local peers = require 'peers'
 local services = require 'services'
 local starting = require 'starting'
 local storage = require 'storage'
+local transactions = require 'transactions'
 
 local p = recipe {
   name = 'teranode/environment',
@@ -68,6 +69,32 @@ local function read_deployments()
   return table.concat(found, ', ')
 end
 
+--- Returns the UTXO store that a miner already has. After a cancelled run, it may have only its Secret.
+local function existing_utxo_store(name)
+  local release = releases:in_namespace(name):status 'dependencies'
+  if release and release.status == 'deployed' then
+    return (release.values.aerospike or {}).enabled and 'aerospike' or 'postgres'
+  end
+  local credentials = home:in_namespace(name):get 'secret/teranode'
+  return credentials and credentials.metadata.annotations[cluster.UTXO_STORE]
+end
+
+--- Returns a miner's UTXO store. Fails if the parameter asks for another one.
+local function utxo_store_of(name)
+  local store = existing_utxo_store(name) or p.utxo_store
+  if p.utxo_store and p.utxo_store ~= store then
+    local removal = hints.cluster_recipe(home, 'remove_miner -p miner=' .. name)
+    if not cluster_services.existing(home:in_namespace(name), name) then
+      removal = 'finish it by running this recipe without utxo_store; then ' .. removal
+    end
+    fail {
+      ('%s already uses %s as its UTXO store'):format(name, store), exit = 2, final = true,
+      hint = ('to change the store, first remove the miner: %s; then run this recipe again'):format(removal),
+    }
+  end
+  return store
+end
+
 local place = step('see what is there', function()
   local found = storage.classes(home, p.storage_class)
   found.image = miner.image(home, names, p.image)
@@ -75,7 +102,10 @@ local place = step('see what is there', function()
     kind = 'kubernetes', network = 'regtest', library = miner, library_file = 'lib/miner.lua',
   })
   found.deployments = read_deployments()
-  log 'note: this recipe creates volumes and pods, and has been tested only with a fake Teranode and operator'
+  for _, name in ipairs(p.utxo_store and names or {}) do
+    utxo_store_of(name)
+  end
+  log 'note: this recipe creates volumes and pods, and has not been tested on a cloud cluster'
   return found
 end)
 local config = place.config or configuration.shipped(p, 'regtest')
@@ -104,25 +134,18 @@ local function write_settings(one)
 end
 each('write the settings', miners, { key = 'name' }, write_settings)
 each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, function(name)
+  local store = utxo_store_of(name)
   local there = releases:in_namespace(name):status 'dependencies'
   if there and there.status == 'deployed' then
-    local store = (there.values.aerospike or {}).enabled and 'aerospike' or 'postgres'
-    if p.utxo_store and p.utxo_store ~= store then
-      fail {
-        ('%s already uses %s as its UTXO store'):format(name, store), exit = 2, final = true,
-        hint = ('to change the store, first remove the miner: %s; then run this recipe again'):format(
-          hints.cluster_recipe(home, 'remove_miner -p miner=' .. name)),
-      }
-    end
     return log(name .. ' already has its dependencies')
   end
   releases:in_namespace(name):upgrade {
     'dependencies', recipe_file 'chart',
-    values = { storageClass = place.own, aerospike = { enabled = p.utxo_store == 'aerospike' } },
+    values = { storageClass = place.own, aerospike = { enabled = store == 'aerospike' } },
   }
 end)
 
-each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
+local started = each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
   if not place.deployments then -- an earlier release started this run, and wrote invalid peer settings
     write_settings(one)
   end
@@ -130,9 +153,19 @@ each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function
     image = place.image, is_small = true, secrets = { 'teranode' },
     storage_class = place.shared, storage = p.storage,
   })
-  cluster_services.store(one, config.custom, true)
+  cluster_services.store(one, config.custom, true, p.patience)
   miner.bring_up(one, config.services, p.patience, true)
+  return true
 end)
+for _, one in ipairs(miners) do
+  if started[one.name] ~= true then -- an earlier release finished that step, and could not remove settings
+    step('update the services of ' .. one.name, { timeout = '2h' }, function()
+      cluster_services.store(one, config.custom, true, p.patience)
+      miner.wait(one, config.services, p.patience)
+    end)
+  end
+end
+transactions.check(miners, p.patience, config.settings)
 local is_unchanged = step('check for changes', function()
   return read_deployments() == place.deployments
 end)

@@ -95,7 +95,8 @@ test('an added service is deployed with its settings, and scale, restart and upg
   test.equal(restarted.steps['restart/validator'].state, 'ok')
   local upgraded = test.run('upgrade.lua', { after = run, params = { image = 'teranode:v2' } })
   test.equal(upgraded.steps['miner1/change the image/miner1/validator'].state, 'ok')
-  test.equal(validator(), { 2, 'teranode:v2', { { name = 'logLevel', value = 'WARN' } } })
+  local marker = { name = 'RUNBOOK_SERVICE_SETTINGS', value = 'logLevel' }
+  test.equal(validator(), { 2, 'teranode:v2', { { name = 'logLevel', value = 'WARN' }, marker } })
 end)
 
 test('a port change is rejected before anything is created', function()
@@ -202,4 +203,33 @@ test('a rerun generates a block only if it changes a deployment', function()
   test.equal({ test.run('environment.lua', { after = run, params = params }).status, played.world.blocks }, { 'ok', 1 })
   params.miners = 2
   test.equal({ test.run('environment.lua', { after = run, params = params }).status, played.world.blocks }, { 'ok', 2 })
+end)
+
+test('every run reports new settings until the pods have restarted', function()
+  local _, run, params = installed(1)
+  local function is_reported()
+    local files = { ['teranode.yaml'] = 'settings: { logLevel: DEBUG }' }
+    local again = test.run('environment.lua', { after = run, params = params, files = files })
+    return table.concat(again.log):find 'miner1 has new settings' ~= nil
+  end
+  test.equal({ is_reported(), is_reported() }, { true, true })
+  test.run('restart.lua', { after = run, params = { miner = 'miner1', service = 'blockchain' } })
+  test.equal(is_reported(), false)
+end)
+
+test('after a cancelled run, a miner gets the UTXO store that its Secret names', function()
+  local played, params = miners.cluster(), { miners = 1, services = { 'blockchain' }, utxo_store = 'aerospike' }
+  local helm = played.calls[2]
+  local upgrade = helm['helm.upgrade']
+  helm['helm.upgrade'] = function(call)
+    local fails = call.release == 'dependencies' and params.utxo_store == 'aerospike'
+    return fails and test.failure('RB0612', 'helm failed') or upgrade(call)
+  end
+  local run = test.run('environment.lua', { calls = played.calls, params = params }):cancel()
+  params.utxo_store = 'postgres'
+  local other = test.run('environment.lua', { after = run, params = params })
+  test.equal({ other.exit, other.steps['make the namespace'] }, { 2 })
+  params.utxo_store = nil
+  test.equal(test.run('environment.lua', { after = run, params = params }).status, 'ok')
+  test.equal(played.releases['miner1/dependencies'].values.aerospike, { enabled = true })
 end)

@@ -17,6 +17,8 @@ local reachable = require 'reachable'
 local services = require 'services'
 local snapshot = require 'snapshot'
 local storage = require 'storage'
+local timeouts = require 'timeouts'
+local transactions = require 'transactions'
 
 local p = recipe {
   name = 'teranode/mainnet',
@@ -93,7 +95,7 @@ end
 local found = step('see what is there', function()
   local existing = cluster_services.existing(home:in_namespace(name), name)
   check_archive(existing)
-  log 'note: this recipe creates volumes and pods, and has been tested only with a fake Teranode and operator'
+  log 'note: this recipe creates volumes and pods, and has not been tested with the peers of a public network'
   return {
     class = storage.classes(home, p.storage_class).shared,
     image = miner.image(home, { name }, p.image),
@@ -105,6 +107,19 @@ end)
 local config = found.config or configuration.shipped(p, p.network)
 local one = miner.of(home, name, p.network, config.services)
 operator.watch(home, releases, p, { name })
+-- The check has its own Secret, so that a wrong address does not replace that of a running node.
+step('see that pods reach the stores and the queue', { timeout = '10m' }, function()
+  local function given(key)
+    return { valueFrom = { secretKeyRef = { name = 'teranode-check', key = key } } }
+  end
+  one.place:create_secret('teranode-check', { blockchain_store = p.blockchain_store, utxostore = p.utxostore })
+  reachable.check(one.place, {
+    { name = 'blockchain-store', url = given 'blockchain_store', schemes = 'postgres' },
+    { name = 'utxostore', url = given 'utxostore', schemes = 'aerospike postgres' },
+    { name = 'queue', url = { value = 'kafka://' .. p.queue:match '^[^,]+' }, schemes = 'kafka' },
+  })
+  one.place:delete 'secret/teranode-check'
+end)
 local id = step('make the secrets', function()
   miner.write_settings(one, 'secret/teranode-given', function()
     one.place:create_secret('teranode-given', {
@@ -113,18 +128,8 @@ local id = step('make the secrets', function()
   end)
   return cluster.secrets(one.place, name)
 end)
-step('see that pods reach the stores and the queue', { timeout = '10m' }, function()
-  local function given(key)
-    return { valueFrom = { secretKeyRef = { name = 'teranode-given', key = key } } }
-  end
-  reachable.check(one.place, {
-    { name = 'blockchain-store', url = given 'blockchain_store', schemes = 'postgres' },
-    { name = 'utxostore', url = given 'utxostore', schemes = 'aerospike postgres' },
-    { name = 'queue', url = { value = 'kafka://' .. p.queue:match '^[^,]+' }, schemes = 'kafka' },
-  })
-end)
 local is_public = p.public_url and p.public_address
-step('write the settings', function()
+local function node_settings()
   local values = { network = p.network, p2p_peer_id = id, KAFKA_HOSTS = p.queue }
   if is_public then
     values.listen_mode, values.asset_httpPublicAddress = 'full', p.public_url
@@ -134,7 +139,10 @@ step('write the settings', function()
   for key, value in pairs(p.settings) do
     values[key] = tostring(value)
   end
-  miner.configure(one, values)
+  return values
+end
+step('write the settings', function()
+  miner.configure(one, node_settings())
 end)
 local made = {
   image = found.image, storage_class = found.class, storage = p.storage, secrets = { 'teranode', 'teranode-given' },
@@ -142,17 +150,25 @@ local made = {
 if p.seed then
   snapshot.plant(one, made, p.seed)
 end
-step('start', { timeout = '3h' }, function()
+local is_started = step('start', { timeout = '3h' }, function()
   snapshot.expect_whole(one)
   miner.make(one, made)
-  cluster_services.store(one, config.custom)
+  cluster_services.store(one, config.custom, false, p.patience)
   miner.bring_up(one, config.services, p.patience, true)
+  return true
 end)
+if not is_started then -- an earlier release finished that step, and could not remove settings
+  step('update the services', { timeout = '3h' }, function()
+    cluster_services.store(one, config.custom, false, p.patience)
+    miner.wait(one, config.services, p.patience)
+  end)
+end
+transactions.check({ one }, p.patience, node_settings())
 if p.seed then
   snapshot.forget(one)
 end
 
-local seen = step('see how far it is', function()
+local seen = step('see how far it is', { retry = timeouts.retry(p.patience) }, function()
   one.folder = ('kubernetes/%s/%s'):format(home.options.context, name) -- heights are remembered by it
   local words, problem, is_behind = looking.progress(one, '1h')
   return { words = problem or words, is_synced = not is_behind and node.state(one) == 'RUNNING' }
@@ -160,7 +176,7 @@ end)
 if not seen.is_synced then
   output { syncing = seen.words, next = 'run the same command again at any time to see the progress' }
 else
-  step('ask for a block to mine', function()
+  step('ask for a block to mine', { retry = timeouts.retry(p.patience) }, function()
     node.rpc(one, 'getminingcandidate')
   end)
   local password = 'kubectl --namespace %s get secret teranode --output jsonpath={.data.rpc_pass} | base64 -d'

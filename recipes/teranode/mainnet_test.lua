@@ -144,3 +144,20 @@ test('a node that archives keeps doing so, and the hints name the node and its c
   test.equal(again({ image = 'teranode:v2' }).error.hint, 'to change the image: runbook run recipes/teranode/upgrade '
     .. '-p image=teranode:v2 -p miners=mainnet -p context=production')
 end)
+
+test("an unreachable store does not replace a running node's, and a resume uses the corrected one", function()
+  local played = miners.cluster()
+  local given = options(played)
+  local run = test.run('mainnet.lua', given)
+  test.equal(played.objects()['mainnet/configmap/teranode-config'].data.kafka_validatortxsConfig, '')
+  local cluster = played.calls[1]
+  local wait = cluster['kubectl.wait']
+  cluster['kubectl.wait'] = function(call)
+    return given.env.UTXOSTORE ~= STORE and test.failure('RB3110', 'the job failed') or wait(call)
+  end
+  given.env.UTXOSTORE = STORE .. '-typo'
+  run = test.run('mainnet.lua', { after = run, params = given.params, env = given.env })
+  test.equal({ run.status, run.steps['make the secrets'] }, { 'failed' })
+  given.env.UTXOSTORE = STORE
+  test.equal({ run:resume({ env = given.env }).status, played.objects()['mainnet/secret/teranode-check'] }, { 'ok' })
+end)

@@ -111,7 +111,14 @@ local published = step('see what is published', function()
 end)
 if home then
   step('see that there is a testing environment', function()
-    return home:list({ cluster.KIND, all_namespaces = true })[1] ~= nil or fail {
+    local selector = 'app.kubernetes.io/managed-by=runbook'
+    for _, object in ipairs(home:list { cluster.KIND, all_namespaces = true, selector = selector }) do
+      local config = home:in_namespace(object.metadata.namespace):get('configmap/' .. object.spec.configMapName)
+      if config.data.network == 'regtest' then
+        return true
+      end
+    end
+    fail {
       'there are no miners to upgrade', exit = 40,
       final = true, -- an unfinished run would keep the lock that the environment recipe needs
       hint = ('create the miners with: %s; then run this recipe again. To skip the upgrade instead, pass -p '

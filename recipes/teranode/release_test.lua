@@ -310,3 +310,11 @@ test('a release without miners ends, so that its lock does not block the environ
   local run = test.run('release.lua', options)
   test.equal({ run.status, run.exit, run.error.message }, { 'cancelled', 40, 'there are no miners to upgrade' })
 end)
+
+test('a cluster with only a production node is rejected before anything is built', function()
+  local played = miners.cluster { miners = { 'production' }, network = { production = 'mainnet' } }
+  local options = world { upgrade = true }
+  options.calls[#options.calls + 1] = played.calls[1]
+  local run = test.run('release.lua', options)
+  test.equal({ run.exit, run.error.path }, { 40, 'see that there is a testing environment' })
+end)

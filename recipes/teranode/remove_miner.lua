@@ -61,7 +61,7 @@ step('remove its stores and secrets', { timeout = '20m' }, function()
     releases:in_namespace(one.name):uninstall 'dependencies'
     for _, object in ipairs {
       'job/teranode-seed', 'secret/teranode-seed', 'secret/teranode', 'secret/teranode-given',
-      'configmap/teranode-config',
+      'secret/teranode-check', 'configmap/teranode-config',
     } do
       one.place:delete(object)
     end

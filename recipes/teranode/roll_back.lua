@@ -1,8 +1,9 @@
--- Rolls miners back to their previous version, one at a time.
+-- Undoes the last upgrade, one miner at a time. A second run changes nothing.
 --
 --   runbook run recipes/teranode/roll_back
 
 local miner = require 'miner'
+local upgrade_history = require 'upgrade_history'
 local upgrading = require 'upgrading'
 
 local p = recipe {
@@ -20,17 +21,21 @@ local p = recipe {
   lock = 'teranode/environment',
 }
 
-local all, changed = miner.find(miner.home(p)), {}
-for _, one in ipairs(miner.choose(all, p.miners)) do
-  if one.previous then
-    changed[#changed + 1] = one
-  elseif p.miners then
+local all = miner.find(miner.home(p))
+local selected = miner.choose(all, p.miners)
+for _, one in ipairs(selected) do
+  if p.miners and not one.previous and not one.upgrade then
     fail { one.name .. ' has no previous version', exit = 2, final = true }
   end
 end
-if #changed == 0 then
+local last, changed = upgrade_history.last(selected)
+if not last then
   return log 'nothing to do: no miner has a previous version'
 end
+if #changed < #selected then
+  log(('the last upgrade, to %s, changed %d of these %d miners. The others keep their image'):format(last.image,
+    #changed, #selected))
+end
 upgrading.run(all, changed, function(one)
-  return one.previous
-end, p)
+  return one.image == last.image and one.previous or one.image
+end, p, last)

@@ -281,6 +281,15 @@ prove_teranode_real_node() {
   sh tests/recipes/teranode/real_node.sh
 }
 
+prove_teranode_operator() { RUNBOOK_RELEASED=9802a88 node tests/recipes/teranode/operator_test.mjs; }
+prove_teranode_real_operator() {
+  if [ -z "${RUNBOOK_TERANODE_OPERATOR:-}" ] || [ -z "${RUNBOOK_TERANODE_CHART:-}" ]; then
+    echo 'RUNBOOK_TERANODE_OPERATOR or RUNBOOK_TERANODE_CHART is not set; see tests/recipes/teranode/README.md'
+    return 77
+  fi
+  RUNBOOK_RELEASED=9802a88 unshare --net sh -c 'ip link set lo up && exec node tests/recipes/teranode/operator_test.mjs --real-operator'
+}
+
 prove_kaleido_real_nodes() {
   if [ -z "${RUNBOOK_QUORUM:-}" ]; then
     echo 'RUNBOOK_QUORUM is not set; see tests/recipes/README.md'

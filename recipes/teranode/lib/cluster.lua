@@ -20,6 +20,9 @@ cluster.PREVIOUS = 'runbook/previous-image'
 -- Of the Secret: the name by which others know the miner.
 local PEER_ID = 'runbook/peer-id'
 
+--- The Secret's annotation with the kind of its UTXO store, such as "postgres".
+cluster.UTXO_STORE = 'runbook/utxo-store'
+
 -- The operator refuses a Cluster that does not mention them.
 local UNUSED = { 'alertSystem', 'bootstrap', 'coinbase', 'validator' }
 
@@ -127,11 +130,12 @@ function cluster.secrets(place, name, own)
     data[key] = value
   end
   local peer_id = peers.id(made.public)
+  local annotations = { [PEER_ID] = peer_id, [cluster.UTXO_STORE] = data.utxostore and data.utxostore:match '^%l+' }
   place:apply {
     server_side = true, -- the other way leaves a copy in an annotation
     objects = { {
       apiVersion = 'v1', kind = 'Secret', stringData = data,
-      metadata = { name = 'teranode', labels = cluster.LABELS, annotations = { [PEER_ID] = peer_id } },
+      metadata = { name = 'teranode', labels = cluster.LABELS, annotations = annotations },
     } },
   }
   return peer_id

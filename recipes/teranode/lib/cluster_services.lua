@@ -6,6 +6,7 @@ local data = require 'data'
 local definitions = require 'definitions'
 local hints = require 'hints'
 local json = require 'json'
+local service_variables = require 'service_variables'
 local services = require 'services'
 
 local cluster_services = {}
@@ -48,21 +49,6 @@ function cluster_services.existing(place, name)
   return object and cluster_services.enabled(object)
 end
 
---- Returns a container's environment variables with the previous settings replaced by the wanted ones. Variables that
---- were added by hand stay.
-local function replace_settings(variables, previous, wanted)
-  local result = data.array {}
-  for _, variable in ipairs(variables) do
-    if not previous[variable.name] and not wanted[variable.name] then
-      result[#result + 1] = variable
-    end
-  end
-  for name, value in pairs(wanted) do
-    result[#result + 1] = { name = name, value = value }
-  end
-  return result
-end
-
 --- Returns the changes to a service's deploymentOverrides. The table is empty if nothing changes.
 local function deployment_changes(object, service, previous, is_small)
   local current, changes = object.spec[service.kubernetes.spec].spec.deploymentOverrides, {}
@@ -75,11 +61,31 @@ local function deployment_changes(object, service, previous, is_small)
       changes.strategy = { type = 'Recreate' }
     end
   end
-  local before, wanted = previous.own_settings or {}, service.own_settings or {}
-  if next(before) or next(wanted) then
-    changes.env = replace_settings(current.env or {}, before, wanted)
-  end
+  changes.env = service_variables.updated(service, current.env, previous.own_settings or {})
   return changes
+end
+
+--- Returns the definitions to store: those of the overrides file, and of the added services that it no longer lists.
+local function definitions_to_store(one, object, custom)
+  local stored = data.array(definitions.storable(custom))
+  local propagation = definitions.named(stored, 'propagation')
+  if propagation and next(propagation.own_settings or {}) then -- an earlier release started this run
+    log('warning: ignoring services.propagation.settings, which the operator cannot apply. Move these settings to the '
+      .. 'node-wide `settings`, and run this recipe again')
+    propagation.own_settings = nil
+  end
+  for _, service in ipairs(cluster_services.custom(object)) do
+    local is_dropped = not definitions.named(services.all, service.name) and not definitions.named(custom, service.name)
+    if is_dropped and object.spec[service.kubernetes.spec].enabled then
+      stored[#stored + 1] = service
+      log(('%s is not in the overrides file, but keeps running. To stop it, run: %s'):format(service.name,
+        cluster_services.disable_command(one, { service })))
+      if service.name == 'validator' then
+        log 'warning: after you stop validator, the miner loses transactions until you run this recipe again'
+      end
+    end
+  end
+  return stored
 end
 
 --- Stores definitions in a miner's Cluster, and gives each service its own settings. The operator restarts the pods
@@ -87,20 +93,13 @@ end
 --- @param one teranode.Miner
 --- @param custom teranode.Service[] the definitions of the overrides file
 --- @param is_small? boolean as in teranode.ClusterOptions
-function cluster_services.store(one, custom, is_small)
+--- @param patience? string default: 10m
+function cluster_services.store(one, custom, is_small, patience)
   local name = cluster.KIND .. '/' .. one.name
   local object = assert(one.place:get(name))
-  local previous, stored = cluster_services.custom(object), data.array(definitions.storable(custom))
-  if #previous == 0 and #stored == 0 then
+  local previous, stored = cluster_services.custom(object), definitions_to_store(one, object, custom)
+  if #stored == 0 and not (object.metadata.annotations or {})[ANNOTATION] then
     return
-  end
-  for _, service in ipairs(previous) do
-    local is_dropped = not definitions.named(services.all, service.name) and not definitions.named(custom, service.name)
-    if is_dropped and object.spec[service.kubernetes.spec].enabled then
-      stored[#stored + 1] = service
-      log(('%s is not in the overrides file, but keeps running. To stop it, run: %s'):format(service.name,
-        cluster_services.disable_command(one, { service })))
-    end
   end
   local spec = {}
   for _, service in ipairs(definitions.merge(stored)) do
@@ -113,6 +112,10 @@ function cluster_services.store(one, custom, is_small)
     object = name, type = 'merge',
     patch = { metadata = { annotations = { [ANNOTATION] = json.encode(stored) } }, spec = spec },
   }
+  local variables = (spec.propagation or object.spec.propagation).spec.deploymentOverrides.env
+  if variables and #variables == 0 then
+    service_variables.reset_propagation(one, patience or '10m')
+  end
 end
 
 --- Returns the kubectl command that stops services of a miner.

@@ -110,6 +110,14 @@ local function check_ports(file, service, kind)
   end
 end
 
+local function check_operator_support(file, custom)
+  local propagation = definitions.named(custom, 'propagation')
+  if propagation and next(propagation.own_settings or {}) then
+    reject(file .. ": services.propagation.settings is not supported on Kubernetes: Teranode's operator would replace "
+      .. 'the propagation pods endlessly', 'move these settings to the node-wide `settings`')
+  end
+end
+
 local function check_shared_process(file, list)
   local set_by = {}
   for _, service in ipairs(list) do
@@ -180,6 +188,9 @@ function configuration.resolve(p, deployment)
   end
   if definitions.named(list, 'utxopersister') then
     log(UTXOPERSISTER_WARNING)
+  end
+  if deployment.kind == 'kubernetes' then
+    check_operator_support(file, custom.services)
   end
   if deployment.kind == 'one process' then
     check_shared_process(file, list)

@@ -3,13 +3,19 @@
 
 local cluster = require 'cluster'
 local cluster_services = require 'cluster_services'
+local data = require 'data'
 local definitions = require 'definitions'
 local hints = require 'hints'
 local json = require 'json'
 local kubectl = require 'kubectl'
 local node = require 'node'
 local order = require 'order'
+local pending_restart = require 'pending_restart'
+local service_variables = require 'service_variables'
 local services = require 'services'
+local timeouts = require 'timeouts'
+local transactions = require 'transactions'
+local upgrade_history = require 'upgrade_history'
 
 local miner = {}
 
@@ -22,6 +28,9 @@ miner.HOME = 'teranode-operator'
 --- @class teranode.Miner: teranode.Node
 --- @field place kubectl.Cluster its namespace
 --- @field list teranode.Service[] its services
+--- @field image? string set by miner.find, like the fields below
+--- @field previous? string the image that a rollback restores
+--- @field upgrade? teranode.Upgrade its last upgrade
 --- @field is_stopped? boolean somebody has stopped it: its Cluster is there, and nothing of it runs
 
 --- Returns parameters of a recipe, with those that say which Kubernetes cluster is meant, and how long it may take.
@@ -55,20 +64,37 @@ wget --config="$login" -qO- --content-on-error --header='Content-Type: applicati
   http://localhost:9292/
 ]]
 
+--- Runs a command in a pod. The usual hint for a timeout names an option that these recipes do not have.
+local function exec(one, call)
+  local has_finished, result = pcall(one.place.exec, one.place, call)
+  if has_finished then
+    return result
+  elseif result.code == 'RB0613' then
+    result.hint = ('%s is slow or unhealthy. Check it with: %s; then runbook resume'):format(one.name,
+      hints.status(one))
+  end
+  error(result, 0)
+end
+
 --- Calls JSON-RPC from within the pod that answers it.
 local function call_rpc(one, method, params, options)
-  local answer = one.place:exec {
-    'sh', '-c', ASK, json.encode { jsonrpc = '1.0', id = 'runbook', method = method, params = params },
+  local answer = exec(one, {
+    'sh', '-c', ASK, json.encode { jsonrpc = '1.0', id = 'runbook', method = method, params = data.array(params) },
     object = 'deployment/rpc', check = false, timeout = '30s', reads = not options or options.reads,
     idempotent = options and options.idempotent,
-  }
+  })
   local is_json, said = pcall(json.decode, answer.stdout)
-  if not is_json or said.error then -- not by fail, which would end a wait
+  if not is_json then -- not with `fail`, which would end a wait
+    local reason = answer.code == 6 and 'the node rejected the credentials from its Secret'
+      or answer.stderr .. answer.stdout
     error({
-      code = is_json and 'RB0711' or 'RB0712', transient = true,
-      message = ('%s did not respond to %s: %s'):format(one.name, method, is_json and said.error.message
-        or answer.code == 6 and 'the node rejected the credentials from its Secret' or answer.stderr .. answer.stdout),
+      code = 'RB0712', transient = true, message = ('%s did not respond to %s: %s'):format(one.name, method, reason),
       hint = 'the node serves at most three clients at once, and none during startup. To retry, run: runbook resume',
+    }, 0)
+  elseif said.error then
+    error({
+      code = 'RB0711', hint = 'check the log with: ' .. hints.kubectl(one, 'logs deployment/rpc'),
+      message = ('%s returned error %s for %s: %s'):format(one.name, said.error.code, method, said.error.message),
     }, 0)
   end
   return said.result
@@ -89,7 +115,7 @@ function miner.of(home, name, network, list)
   end
   function one.run(call)
     call.object, call.quiet = 'deployment/blockchain', nil
-    return one.place:exec(call)
+    return exec(one, call)
   end
   function one.call(method, params, options)
     return call_rpc(one, method, params, options)
@@ -99,7 +125,7 @@ end
 
 --- Finds the miners that these recipes have made. Where there is none the run ends.
 --- @param home kubectl.Cluster
---- @return teranode.Miner[] each also with `image`, and `previous`, the one before that
+--- @return teranode.Miner[]
 function miner.find(home)
   local found = step('find the miners', function()
     local list = {}
@@ -112,7 +138,9 @@ function miner.find(home)
         services = cluster_services.enabled(object), custom = cluster_services.custom(object),
         is_stopped = object.spec.enabled == false,
       }
-      local previous = (object.metadata.annotations or {})[cluster.PREVIOUS]
+      local annotations = object.metadata.annotations or {}
+      local previous, upgrade = annotations[cluster.PREVIOUS], annotations[upgrade_history.ANNOTATION]
+      list[index].upgrade = upgrade and json.decode(upgrade)
       list[index].previous = previous ~= '' and previous or nil
     end
     return list[1] and list or fail {
@@ -124,6 +152,7 @@ function miner.find(home)
     local list = definitions.choose(one.custom or {}, one.services, one.network)
     miners[index] = miner.of(home, one.name, one.network, list)
     miners[index].image, miners[index].previous, miners[index].is_stopped = one.image, one.previous, one.is_stopped
+    miners[index].upgrade = one.upgrade
   end
   return miners
 end
@@ -183,8 +212,7 @@ function miner.image(home, names, wanted)
   return wanted or found or services.IMAGE
 end
 
---- Makes a ConfigMap or a Secret with settings of a miner be as given, for the body of a step, and says what to type
---- where that has changed it: pods only see it when they start.
+--- Writes a miner's ConfigMap or Secret and, if it changes, records that the pods need a restart. Call it in a step.
 --- @param one teranode.Miner
 --- @param name string 'configmap/teranode-config'
 --- @param write fun()
@@ -196,8 +224,7 @@ function miner.write_settings(one, name, write)
   local before = step('read the resource version', resource_version)
   write()
   if before and before ~= resource_version() then
-    local restart = hints.cluster_recipe(one.place, ('restart -p miner=%s -p service=blockchain'):format(one.name))
-    log(('%s has new settings. To apply them, run: %s'):format(one.name, restart))
+    pending_restart.record(one)
   end
 end
 
@@ -208,20 +235,7 @@ function miner.configure(one, values)
   miner.write_settings(one, 'configmap/teranode-config', function()
     one.place:apply { objects = { cluster.config(one.name, values) }, server_side = true, force_conflicts = true }
   end)
-end
-
---- Returns whether a deployment's container has all of these environment variables.
-local function has_variables(deployment, variables)
-  local values = {}
-  for _, variable in ipairs(deployment.spec.template.spec.containers[1].env or {}) do
-    values[variable.name] = variable.value
-  end
-  for name, value in pairs(variables) do
-    if (values[name] or '') ~= value then -- Kubernetes omits empty values
-      return false
-    end
-  end
-  return true
+  pending_restart.report(one)
 end
 
 --- Returns why a deployment is not yet what the Cluster asks for; nil if it is.
@@ -233,7 +247,7 @@ local function difference(deployment, spec, its)
     return 'has a different image'
   elseif wanted.replicas and deployment.spec.replicas ~= wanted.replicas then
     return 'has a different number of pods'
-  elseif not has_variables(deployment, its.own_settings or {}) then
+  elseif not service_variables.are_deployed(deployment, wanted.env) then
     return 'has different settings'
   end
 end
@@ -243,6 +257,32 @@ local function is_rolled_out(deployment)
   local status, wanted = deployment.status or {}, deployment.spec.replicas
   return status.observedGeneration == deployment.metadata.generation and status.updatedReplicas == wanted
     and status.readyReplicas == wanted and status.replicas == wanted
+end
+
+--- Returns whether all pods of a miner are ready, and run the image of its Cluster. Call it inside a step.
+--- @param one teranode.Miner
+--- @return boolean
+function miner.runs_its_image(one)
+  local is_current = {}
+  for _, deployment in ipairs(one.place:list { 'deployments' }) do
+    local image = deployment.spec.template.spec.containers[1].image
+    is_current[deployment.metadata.name] = image == one.image and is_rolled_out(deployment)
+  end
+  for _, its in ipairs(one.list) do
+    if not is_current[its.kubernetes.deployment] then
+      return false
+    end
+  end
+  return true
+end
+
+--- The operator gives rpc a new image only when something else changes that service's resource.
+local function update_rpc_image(one)
+  local object, deployment = one.place:get(cluster.KIND .. '/' .. one.name), one.place:get 'deployment/rpc'
+  if deployment and deployment.spec.template.spec.containers[1].image ~= object.spec.image then
+    local resource = ('rpc.teranode.bsvblockchain.org/%s-rpc'):format(one.name)
+    one.place:annotate { resource, { ['runbook/cluster-generation'] = object.metadata.generation }, overwrite = true }
+  end
 end
 
 --- Waits until the operator has written down what the Cluster of a miner asks for. Its own word for that does not tell
@@ -295,6 +335,9 @@ end
 --- @param list teranode.Service[]
 --- @param patience string for each of them
 function miner.wait(one, list, patience)
+  if definitions.named(list, 'rpc') then
+    update_rpc_image(one)
+  end
   wait_for_operator(one, list, patience)
   local is_ready = {}
   for _, deployment in ipairs(one.place:list { 'deployments' }) do -- one request instead of one for each service
@@ -327,12 +370,15 @@ end
 --- @param patience string
 --- @param is_new? boolean each is started once those before are ready; otherwise they run, or should
 function miner.bring_up(one, list, patience, is_new)
+  if is_new then
+    transactions.configure(one)
+  end
   for _, stage in ipairs(order.stages(list)) do
     local names = {}
     for index, its in ipairs(stage.services) do
       names[index] = its.name
     end
-    step(table.concat(names, ', '), function()
+    step(table.concat(names, ', '), { retry = timeouts.retry(patience) }, function()
       if is_new then
         one.place:patch { cluster.KIND .. '/' .. one.name, cluster.enabling(stage.services), type = 'merge' }
       end

@@ -2,9 +2,9 @@
 -- chain.
 
 local cluster = require 'cluster'
-local definitions = require 'definitions'
 local fs = require 'fs'
 local json = require 'json'
+local mock_operator = require 'operator_for_tests'
 local services = require 'services'
 local test = require 'test'
 
@@ -24,27 +24,11 @@ local CRD = {
   },
 }
 
---- The deployment that the operator makes for a service.
-local function deployment(object, its)
-  local overrides = object.spec[its.kubernetes.spec].spec.deploymentOverrides
-  local name = its.kubernetes.deployment
-  return {
-    apiVersion = 'apps/v1', kind = 'Deployment',
-    metadata = { name = name, namespace = object.metadata.namespace, labels = { app = name } },
-    spec = {
-      replicas = overrides.replicas, strategy = overrides.strategy, selector = { matchLabels = { app = name } },
-      template = {
-        metadata = { labels = { app = name } },
-        spec = { containers = { { name = name, image = object.spec.image, env = overrides.env } } },
-      },
-    },
-  }
-end
-
 --- Mocks the program in the pods. All miners have the same chain, except those in `alone`. Those in `down` do not
---- respond to JSON-RPC. `health` replaces the response of every health page.
+--- respond to JSON-RPC. `health` replaces the response of every health page, and `rpc_error` that of every call.
 --- @param world { states: table<string, string>, blocks: integer, alone?: table, down?: table, health?: table }
-local function program(world)
+--- @param environment fun(call: table): table the variables of the pod in which a command runs
+local function program(world, environment)
   local methods = {
     getblockhash = function(name, params)
       return ('%064x'):format(params[1] + (world.alone and world.alone[name] and 99 or 0))
@@ -67,7 +51,10 @@ local function program(world)
   }
   return function(call)
     local name, command = call.namespace, call.argv[1]
-    if command == 'teranode-cli' then
+    if call.object:find '^pod/' then
+      local value = environment(call)[assert(call.argv[3]:match '%${([%w_]+)')]
+      return value == nil and 'unset\n' or value == '' and 'empty\n' or 'set\n'
+    elseif command == 'teranode-cli' then
       if call.argv[2] == 'getfsmstate' then
         return 'Current state: ' .. (world.states[name] or 'IDLE') .. '\n'
       end
@@ -92,15 +79,23 @@ local function program(world)
     end
     assert(command == 'sh', 'the mock does not implement ' .. command)
     local asked = json.decode(call.argv[#call.argv])
+    if not call.argv[#call.argv]:find '"params":%s*%[' then
+      return json.encode { error = { code = -32700, message = 'Failed to parse request' } }
+    elseif world.rpc_error then
+      return json.encode { error = world.rpc_error }
+    end
     assert(methods[asked.method], 'the mock does not implement ' .. asked.method)
-    return json.encode { id = 'runbook', result = methods[asked.method](name, asked.params) }
+    local response = json.decode '{"id": "runbook", "error": null}'
+    response.result = methods[asked.method](name, asked.params)
+    return json.encode(response)
   end
 end
 
 --- What a cluster has in which miners run already, each with a few services.
 --- @param names string[]
 --- @param network table<string, string> of those that are not on regtest
-local function running(names, network)
+--- @param edit? fun(object: table) changes each Cluster
+local function running(names, network, edit)
   local objects = { CRD }
   for _, name in ipairs(names) do
     objects[#objects + 1] = {
@@ -110,10 +105,13 @@ local function running(names, network)
       image = 'teranode:v1', storage_class = 'nfs', storage = '10Gi', secrets = { 'teranode' },
     })
     object.spec.enabled = true
+    if edit then
+      edit(object)
+    end
     objects[#objects + 1] = cluster.config(name, { network = network[name] or 'regtest' })
     for _, its in ipairs(services.choose(M.FEW, 'regtest')) do
       object.spec[its.kubernetes.spec].enabled = true
-      objects[#objects + 1] = deployment(object, its)
+      objects[#objects + 1] = mock_operator.deployment(object, its)
     end
     objects[#objects + 1] = object
   end
@@ -123,14 +121,14 @@ end
 --- Plays a cluster. `calls` are its answers; `world` can be changed between runs, `objects()` is what there is, and
 --- `releases` those of helm; `change(name, spec)` is what a person does to a miner by hand.
 --- @param options? table { miners = names of those that run, broken = images that cannot be pulled, world = table,
----   proxy = the proxy image in the operator's chart }
+---   proxy = the proxy image in the operator's chart, edit = a function that changes the Clusters of `miners` }
 --- @return { calls: table, world: table, objects: fun(): table, releases: table, change: function }
 function M.cluster(options)
   options = options or {}
   local world = options.world or {}
   world.states, world.blocks = world.states or {}, world.blocks or 0
   world.targets = world.targets or { running = 'RUNNING' }
-  local objects = options.miners and running(options.miners, options.network or {}) or {}
+  local objects = options.miners and running(options.miners, options.network or {}, options.edit) or {}
   objects[#objects + 1] = {
     apiVersion = 'storage.k8s.io/v1', kind = 'StorageClass', provisioner = 'nfs',
     metadata = { name = 'nfs', annotations = { ['storageclass.kubernetes.io/is-default-class'] = 'true' } },
@@ -138,40 +136,16 @@ function M.cluster(options)
   for _, name in ipairs(options.miners or {}) do
     world.states[name] = 'RUNNING'
   end
-  local played = test.cluster { broken = options.broken, exec = program(world), objects = objects }
-  --- Changes the cluster as the operator and charts do, whose calls no recipe makes.
-  local function change(by, answer, call)
-    call.context, call.at, call.all_namespaces = by.context or 'test', by.at, call.objects ~= nil
-    local result = answer(call)
-    assert(not result.error, result.error and result.error.message)
-  end
-  local get, apply, delete = played['kubectl.get'], played['kubectl.apply'], played['kubectl.delete']
-
-  --- Makes and deletes the deployments of a Cluster as it says.
-  local function reconcile(call, namespace)
-    local name = ('cluster.teranode.bsvblockchain.org/%s'):format(namespace)
-    local object = get { object = name, namespace = namespace, context = call.context, at = call.at }
-    local wanted = {}
-    for _, its in ipairs(definitions.merge(definitions.OPTIONAL)) do
-      if object and object.spec.enabled and object.spec[its.kubernetes.spec].enabled then
-        wanted[#wanted + 1] = deployment(object, its)
-      elseif not object or not object.spec.enabled then
-        change(call, delete, { object = 'deployment/' .. its.kubernetes.deployment, namespace = namespace })
-      end
-    end
-    if wanted[1] then
-      change(call, apply, { objects = wanted })
-    end
-  end
-  for _, name in ipairs { 'kubectl.apply', 'kubectl.patch', 'kubectl.delete' } do
-    local answer = played[name]
-    played[name] = function(call)
-      local result = answer(call)
-      if (call.object or ''):find '^cluster%.' then
-        reconcile(call, call.namespace)
-      end
-      return result
-    end
+  local operator
+  local played = test.cluster {
+    broken = options.broken, objects = objects, kinds = mock_operator.KINDS,
+    exec = program(world, function(call)
+      return operator.environment(call)
+    end),
+  }
+  operator = mock_operator.attach(played)
+  for _, name in ipairs(options.miners or {}) do
+    operator.reconcile { namespace = name }
   end
 
   local releases = {}
@@ -192,7 +166,7 @@ function M.cluster(options)
       local key = call.namespace .. '/' .. call.release
       local is_operator = call.release == 'teranode-operator'
       if is_operator then
-        change(call, apply, { objects = { CRD } })
+        operator.apply(call, { CRD })
       end
       releases[key] = {
         release = call.release, namespace = call.namespace, status = 'deployed', values = call.values,

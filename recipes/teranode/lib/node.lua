@@ -202,7 +202,8 @@ end
 -- Without these settings, teranode-cli retries for 45 seconds if the node is down.
 local NO_RETRIES = { blockchain_maxRetries = '0', grpc_max_retries = '1' }
 
---- Runs teranode-cli. For a local node, a timeout is returned as a failed command.
+--- Runs teranode-cli. For a local node, a timeout is returned as a failed command. For a miner, it is raised, and
+--- the step is retried (lib/timeouts.lua).
 --- @param options table reads or idempotent, for process.run; its words follow those of the node
 local function cli(one, options)
   local call = { check = false, quiet = true, timeout = '20s', reads = options.reads, idempotent = options.idempotent }

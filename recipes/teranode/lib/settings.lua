@@ -36,7 +36,7 @@ function settings.of(network)
     network = network,
     listen_mode = 'listen_only',
     p2p_listen_addresses = '0.0.0.0',
-    useLocalValidator = 'true', -- each service that needs one has it; there is no service for it
+    useLocalValidator = 'true', -- replaces gRPC calls to the validator, but not its topic: see lib/transactions.lua
     p2p_dht_mode = 'off', -- else it asks hundreds of strangers, which some providers take for an attack
     blockmaxsize = '4294967296',
     excessiveblocksize = '10737418240',

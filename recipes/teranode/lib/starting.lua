@@ -8,6 +8,7 @@ local node = require 'node'
 local node_log = require 'node_log'
 local ports = require 'ports'
 local processes = require 'processes'
+local timeouts = require 'timeouts'
 local units = require 'units'
 
 local starting = {}
@@ -166,8 +167,9 @@ end
 --- @param patience? string timeout for each wait on regtest (default: 5m); a public node gets an hour to find peers
 --- @param is_unchanged? boolean the run started nothing, so it generates a block only if the chain has none
 function starting.wait_for_blocks(nodes, patience, is_unchanged)
-  local first = nodes[1]
-  local before = step('see the height', function()
+  patience = patience or '5m'
+  local first, retry = nodes[1], timeouts.retry(patience)
+  local before = step('see the height', { retry = retry }, function()
     return node.height(first)
   end)
   if not before or first.network == 'regtest' and not first.rpc then
@@ -175,10 +177,9 @@ function starting.wait_for_blocks(nodes, patience, is_unchanged)
   elseif first.network ~= 'regtest' then
     return wait_for_height(first, before.blocks, '1h')
   end
-  patience = patience or '5m'
   local needs_block = not is_unchanged or before.blocks == 0
   if needs_block then
-    step('make a block', function()
+    step('make a block', { retry = retry }, function()
       if node.height(first).blocks == before.blocks then
         node.rpc(first, 'generate', { 1 }, { idempotent = true })
       end

@@ -3,9 +3,13 @@
 
 local cluster = require 'cluster'
 local hints = require 'hints'
+local json = require 'json'
 local miner = require 'miner'
 local node = require 'node'
 local starting = require 'starting'
+local timeouts = require 'timeouts'
+local transactions = require 'transactions'
+local upgrade_history = require 'upgrade_history'
 
 local upgrading = {}
 
@@ -72,14 +76,19 @@ end
 
 --- Has miners run an image, and waits until they are healthy.
 --- @param miners teranode.Miner[]
---- @param image_of fun(one: teranode.Miner): string, string? the image, and the one before that
+--- @param image_of fun(one: teranode.Miner): string, string?, teranode.Upgrade? the image, the one that a rollback
+--- restores, and the upgrade to record
 --- @param patience string
 local function bring_to(miners, image_of, patience)
   each('change the image', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
-    local image, previous = image_of(one)
+    local image, previous, record = image_of(one)
+    local annotations = {
+      [cluster.PREVIOUS] = previous or '', [upgrade_history.ANNOTATION] = record and json.encode(record),
+    }
+    transactions.configure(one)
     one.place:patch {
       cluster.KIND .. '/' .. one.name, type = 'merge', patch = {
-        metadata = { annotations = { [cluster.PREVIOUS] = previous or '' } }, spec = { image = image },
+        metadata = { annotations = annotations }, spec = { image = image },
       },
     }
     if not one.is_stopped then
@@ -103,7 +112,7 @@ local function compare_chains(miners, all, patience, errors)
   if miners[1].network == 'regtest' then
     return compared[1] and starting.wait_for_blocks(compared, patience)
   end
-  step('compare the chains', function()
+  step('compare the chains', { retry = timeouts.retry(patience) }, function()
     local common, hash = math.huge, nil
     for _, one in ipairs(compared) do
       common = math.min(common, node.height(one).blocks)
@@ -160,12 +169,10 @@ local function roll_back(batch, problem, patience)
 end
 
 --- Upgrades a batch of miners, and returns whether they passed. If not, rolls them back and also returns the error.
-local function upgrade(batch, all, image_of, p, compares_chains)
+local function upgrade(batch, all, target_of, p, compares_chains)
   local errors = {}
   local passed, problem = try_group(names_of(batch), function()
-    bring_to(batch, function(one)
-      return image_of(one), one.image
-    end, p.patience)
+    bring_to(batch, target_of, p.patience)
     if compares_chains then
       compare_chains(batch, all, p.patience, errors)
     end
@@ -177,20 +184,50 @@ local function upgrade(batch, all, image_of, p, compares_chains)
   return passed, problem
 end
 
+--- Waits for the miners whose Cluster already names the wanted image, but whose pods do not all run it: a cancelled
+--- run may have left them so.
+local function finish_rollouts(miners, patience)
+  for _, one in ipairs(miners) do
+    local is_finished = one.is_stopped or step('check the pods of ' .. one.name, function()
+      return miner.runs_its_image(one)
+    end)
+    if not is_finished then
+      step('finish the rollout of ' .. one.name, { timeout = '2h' }, function()
+        miner.bring_up(one, one.list, patience)
+      end)
+    end
+  end
+end
+
 --- Brings miners to other images.
 --- @param all teranode.Miner[] of miner.find
 --- @param chosen teranode.Miner[] those of them that are upgraded
 --- @param image_of fun(one: teranode.Miner): string
 --- @param p { together: boolean?, patience: string } together: all at once, for a version with other rules for blocks
-function upgrading.run(all, chosen, image_of, p)
-  local waiting = {}
+--- @param undone? teranode.Upgrade the upgrade that this run rolls back
+function upgrading.run(all, chosen, image_of, p, undone)
+  local function target_of(one)
+    if undone then
+      return image_of(one), nil, undone
+    end
+    return image_of(one), one.image, upgrade_history.next(all, one.network, image_of(one))
+  end
+  local waiting, unchanged = {}, {}
   for _, one in ipairs(chosen) do
     if one.image ~= image_of(one) then
       waiting[#waiting + 1] = one
       log(('%s: from %s to %s'):format(one.name, one.image, image_of(one)))
+    else
+      unchanged[#unchanged + 1] = one
     end
   end
-  if #waiting == 0 then
+  if not undone or #waiting == 0 then -- a miner that is still unhealthy must not block the rollback of the others
+    finish_rollouts(unchanged, p.patience)
+  end
+  if #waiting == 0 and undone then
+    return log(('nothing to do: the last upgrade, to %s, is already rolled back. To install another version, run: %s')
+      :format(undone.image, hints.cluster_recipe(chosen[1].place, 'upgrade -p image=IMAGE -p miners=NAMES')))
+  elseif #waiting == 0 then
     return log('nothing to do: the miners already run this image')
   end
   log('Newer versions migrate the stores, and an older version may be unable to start with migrated stores. If the '
@@ -208,7 +245,7 @@ function upgrading.run(all, chosen, image_of, p)
     else
       batch = { table.remove(waiting, 1) }
     end
-    local passed, problem = upgrade(batch, all, image_of, p, share_a_chain)
+    local passed, problem = upgrade(batch, all, target_of, p, share_a_chain)
     if not passed then
       local outcome = ('%s rolled back to %s'):format(names_of(batch), batch[1].image)
       if #waiting > 0 then
@@ -222,6 +259,10 @@ function upgrading.run(all, chosen, image_of, p)
       end
     end
   end
+  if undone then
+    finish_rollouts(unchanged, p.patience)
+  end
+  transactions.check(chosen, p.patience)
 end
 
 return upgrading

@@ -3,43 +3,18 @@
 // The API is real, pods only pretend to run (tests/real/control_plane.sh). Behind each of the namespaces stands one node of
 // the stand-in, to which `kubectl exec` and `kubectl port-forward` lead (README.md). FOLDER/ready is there when it answers.
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { request } from 'node:https';
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { ask, connect, pathOf } from './api.mjs';
 import { install, freePort, portsOfNode } from './node.mjs';
+import { containersOf, group, isBroken, reconcileIfDue } from './operator.mjs';
 
 const folder = resolve(process.argv[2]);
 const plane = join(folder, 'plane');
-const group = 'teranode.bsvblockchain.org/v1alpha1';
+const operatorProgram = process.env.TERANODE_OPERATOR_PROGRAM;
 const pause = (seconds) => new Promise((done) => setTimeout(done, seconds * 1000));
-
-/// What the operator makes for each service of a Cluster: the name of its Deployment and, if that differs, of its Service;
-/// the flag of the program; its ports; how many pods by default.
-const services = {
-  alertSystem: { name: 'alert', flag: 'alert', ports: [9908] },
-  asset: { name: 'asset', flag: 'asset', ports: [8090, 8892], replicas: 2 },
-  blockAssembly: { name: 'block-assembly', flag: 'blockassembly', ports: [8085], replicas: 2 },
-  blockPersister: { name: 'block-persister', flag: 'blockpersister', ports: [8083] },
-  blockValidator: { name: 'block-validator', service: 'block-validation', flag: 'blockvalidation', ports: [8088] },
-  blockchain: { name: 'blockchain', flag: 'blockchain', ports: [8087, 8082] },
-  coinbase: { name: 'coinbase', flag: 'coinbase', ports: [8093] },
-  bootstrap: { name: 'bootstrap', flag: 'bootstrap', ports: [9905] },
-  legacy: { name: 'legacy', flag: 'legacy', ports: [8099, 8098, 8333] },
-  peer: { name: 'peer', flag: 'p2p', ports: [9905, 9904, 9906] },
-  propagation: { name: 'propagation', flag: 'propagation', ports: [8084, 8833], replicas: 2 },
-  rpc: { name: 'rpc', flag: 'rpc', ports: [9292] },
-  subtreeValidator: { name: 'subtree-validator', flag: 'subtreevalidation', ports: [8086], replicas: 2 },
-  utxoPersister: { name: 'utxo-persister', flag: 'utxopersister', ports: [] },
-  validator: { name: 'validator', flag: 'validator', ports: [8081, 8834] },
-  pruner: { name: 'pruner', flag: 'pruner', ports: [8096] },
-};
-const kindOf = (field) => (field === 'rpc' ? 'RPC' : field[0].toUpperCase() + field.slice(1));
-const pluralOf = (kind) => {
-  const word = kind.toLowerCase();
-  return /[^aeiou]y$/.test(word) ? `${word.slice(0, -1)}ies` : `${word}s`;
-};
 
 // --- the nodes behind the namespaces
 
@@ -72,6 +47,13 @@ function reachable(value) {
     );
 }
 
+/// Replaces the file atomically, because a command may be reading it.
+function writeEnvironment(path, variables) {
+  const lines = Object.entries(variables).map(([key, value]) => `${key}='${value}'\n`);
+  writeFileSync(`${path}.new`, lines.join(''), { mode: 0o600 });
+  renameSync(`${path}.new`, path);
+}
+
 /// Starts the node with the services, the version and the settings that its pods have; again if these have changed.
 async function play(namespace, containers) {
   const node = nodes[namespace];
@@ -96,10 +78,8 @@ async function play(namespace, containers) {
     asset_httpAddress: `http://localhost:${node.ports.ASSET_HTTP_PORT}/api/v1`,
   });
   const { HEALTH_CHECK_PORT, TERANODE_RPC_PORT } = env;
-  const lines = Object.entries({ ...environment, HEALTH_CHECK_PORT, TERANODE_RPC_PORT });
-  const pod = join(node.folder, 'pod');
-  writeFileSync(`${pod}.new`, lines.map(([key, value]) => `${key}='${value}'\n`).join(''), { mode: 0o600 });
-  renameSync(`${pod}.new`, pod); // a command may read it just now
+  writeEnvironment(join(node.folder, 'pod'), { ...environment, HEALTH_CHECK_PORT, TERANODE_RPC_PORT });
+  delete env.kafka_validatortxsConfig; // the fake has no transactions, so it need not restart for this
   const wanted = JSON.stringify([flags, env]);
   if (node.wanted === wanted && node.child?.exitCode === null) return;
   await stop(node);
@@ -116,94 +96,12 @@ async function stop(node) {
   await ended;
 }
 
-// --- the API
-
-let api;
-let isOver = false;
-
-/// Returns the answer, or undefined if there is no such object.
-function ask(method, path, body, type = 'application/json') {
-  return new Promise((done, fail) => {
-    const { server, token, ca } = api;
-    const headers = { authorization: `Bearer ${token}`, 'content-type': type };
-    const asked = request(server + path, { method, headers, ca }, async (answer) => {
-      let text = '';
-      for await (const part of answer) text += part;
-      if (answer.statusCode === 404) done(undefined);
-      else if (answer.statusCode >= 300) fail(new Error(`${method} ${path}: ${text}`));
-      else done(JSON.parse(text));
-    });
-    asked.on('error', fail).end(body && JSON.stringify(body));
-  });
-}
-
-const pathOf = (apiVersion, plural, namespace, name) =>
-  `${apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`}/namespaces/${namespace}/${plural}/${name}`;
-
-const apply = (object) => {
-  const { apiVersion, kind, metadata } = object;
-  const plural = kind === 'NetworkPolicy' ? 'networkpolicies' : pluralOf(kind);
-  const path = pathOf(apiVersion, plural, metadata.namespace, metadata.name);
-  return ask('PATCH', `${path}?fieldManager=teranode-operator&force=true`, object, 'application/apply-patch+yaml');
-};
-
-const ownedBy = ({ apiVersion, kind, metadata }) => [
-  { apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true, blockOwnerDeletion: true },
-];
-
 // --- the operator
 
-const isBroken = (image) => /:[^/]*broken/.test(image);
-
-function deploymentOf(cluster, { name, flag, ports, replicas = 1 }, overrides) {
-  const { spec } = cluster;
-  const image = spec.image ?? overrides.image ?? '434394763103.dkr.ecr.eu-north-1.amazonaws.com/teranode-public';
-  const probe = { httpGet: { path: '/health/readiness', port: 8000 }, initialDelaySeconds: 1, periodSeconds: 5 };
-  const { nodeSelector, tolerations, affinity, serviceAccount: serviceAccountName } = overrides;
-  return {
-    replicas: overrides.replicas ?? replicas,
-    selector: { matchLabels: { app: name } },
-    strategy: overrides.strategy,
-    template: {
-      metadata: { labels: { app: name } },
-      spec: {
-        ...{ nodeSelector, tolerations, affinity, serviceAccountName },
-        // Nothing pretends there (control_plane.sh).
-        nodeName: isBroken(image) ? 'still' : undefined,
-        imagePullSecrets: spec.imagePullSecrets,
-        containers: [
-          {
-            ...{ name, image, imagePullPolicy: overrides.imagePullPolicy, resources: overrides.resources },
-            command: overrides.command,
-            args: overrides.args ?? [`-${flag}=1`],
-            env: merged(overrides.env, spec.env),
-            envFrom: [
-              ...(overrides.envFrom ?? []),
-              ...(spec.envFrom ?? []),
-              { configMapRef: { name: spec.configMapName } },
-            ],
-            ports: [...ports, 8000, 9091].map((containerPort) => ({ containerPort })),
-            readinessProbe: { ...probe, failureThreshold: 2, timeoutSeconds: 3 },
-            livenessProbe: { ...probe, failureThreshold: 2, timeoutSeconds: 3 },
-            volumeMounts: [{ name: 'shared', mountPath: '/data/' }, ...(overrides.volumeMounts ?? [])],
-          },
-        ],
-        volumes: [
-          { name: 'shared', persistentVolumeClaim: { claimName: 'cluster-storage' } },
-          ...(overrides.volumes ?? []),
-        ],
-      },
-    },
-  };
-}
-
-/// Later variables win.
-const merged = (...lists) => [
-  ...new Map(lists.flatMap((list) => list ?? []).map((variable) => [variable.name, variable])).values(),
-];
+let isOver = false;
 
 /// What a container with this environment sees.
-async function environmentOf(namespace, { env, envFrom }) {
+async function environmentOf(namespace, { env = [], envFrom }) {
   const all = {};
   for (const { configMapRef, secretRef } of envFrom) {
     const [plural, name] = configMapRef ? ['configmaps', configMapRef.name] : ['secrets', secretRef.name];
@@ -219,97 +117,35 @@ async function environmentOf(namespace, { env, envFrom }) {
   return all;
 }
 
-async function reconcile(cluster) {
-  const { spec } = cluster;
-  const { namespace, name: its } = cluster.metadata;
-  const { storageClass = '', storageVolume, storageResources } = spec.sharedStorage;
-  const claim = pathOf('v1', 'persistentvolumeclaims', namespace, 'cluster-storage');
-  // Later changes of it would be refused, and the operator keeps silent about that.
-  if (!(await ask('GET', claim))) {
-    await apply({
-      apiVersion: 'v1',
-      kind: 'PersistentVolumeClaim',
-      metadata: { name: 'cluster-storage', namespace, ownerReferences: ownedBy(cluster) },
-      spec: {
-        ...{ accessModes: ['ReadWriteMany'], storageClassName: storageClass, volumeName: storageVolume },
-        resources: storageResources ?? { requests: { storage: '2400Gi' } },
-      },
-    });
-  }
-  const containers = {};
-  const write = async ([field, service]) => {
-    const kind = kindOf(field);
-    const name = `${its}-${kind.toLowerCase()}`;
-    if (!spec[field].enabled || spec.enabled === false) {
-      await ask('DELETE', pathOf(group, pluralOf(kind), namespace, name));
-      return;
-    }
-    const metadata = { name, namespace, ownerReferences: ownedBy(cluster) };
-    const owner = await apply({ apiVersion: group, kind, metadata, spec: spec[field].spec });
-    const own = { namespace, labels: { app: service.name }, ownerReferences: ownedBy(owner) };
-    const deployment = deploymentOf(cluster, service, spec[field].spec.deploymentOverrides ?? {});
-    await apply({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: service.name, ...own }, spec: deployment });
-    if (service.ports.length > 0) {
-      const ports = service.ports.map((port) => ({ name: `port-${port}`, port }));
-      await apply({
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata: { name: service.service ?? service.name, ...own },
-        spec: { selector: { app: service.name }, ports },
-      });
-    }
-    containers[service.flag] = deployment.template.spec.containers[0];
-  };
-  await Promise.all(Object.entries(services).map(write));
-  await apply({
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'NetworkPolicy',
-    metadata: { name: 'teranode', namespace, ownerReferences: ownedBy(cluster) },
-    spec: { podSelector: {}, ingress: [{}] },
-  });
-  await play(namespace, containers);
-}
-
-/// It says that resources were written, not that a pod is ready.
-async function report(cluster, error) {
-  const { namespace, name, generation } = cluster.metadata;
-  const condition = {
-    type: 'Reconciled',
-    status: error ? 'False' : 'True',
-    reason: error ? 'ReconcileError' : 'ReconcileComplete',
-    message: error?.message ?? 'Reconcile complete',
-    observedGeneration: generation,
-  };
-  const { lastTransitionTime, ...last } = cluster.status?.conditions?.[0] ?? {};
-  if (JSON.stringify(last) === JSON.stringify(condition)) return;
-  const status = { conditions: [{ ...condition, lastTransitionTime: new Date().toISOString() }] };
-  await ask('PATCH', `${pathOf(group, 'clusters', namespace, name)}/status`, { status }, 'application/merge-patch+json');
-}
-
 /// The namespaces that the operator watches: those of its chart's value, once its pod is ready.
 async function watched() {
-  const path = '/apis/apps/v1/deployments?labelSelector=app.kubernetes.io/name=teranode-operator';
+  const path = '/apis/apps/v1/deployments?labelSelector=app.kubernetes.io/part-of=teranode-operator';
   const ready = (await ask('GET', path)).items.filter(({ status }) => status.readyReplicas > 0);
   return ready.flatMap(({ spec }) => spec.template.spec.containers.at(-1).env[0].value.split(','));
 }
 
-/// When each Cluster was written last, and in which version.
-const written = new Map();
+let realOperator;
+
+/// Runs the real operator in place of its simulated pod, and restarts it when its namespaces change.
+function runRealOperator(namespaces) {
+  if (realOperator?.namespaces === namespaces) return;
+  realOperator?.child?.kill('SIGKILL');
+  realOperator = { namespaces };
+  if (!namespaces) return;
+  const args = ['--pdeathsig', 'KILL', operatorProgram, '--metrics-bind-address=0', '--health-probe-bind-address=0'];
+  const env = { KUBECONFIG: join(plane, 'kubeconfig'), WATCH_NAMESPACE: namespaces };
+  realOperator.child = spawn('setpriv', args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
+}
 
 async function operate() {
   const namespaces = await watched();
+  if (operatorProgram) runRealOperator(namespaces.join());
   const clusters = (await ask('GET', `/apis/${group}/clusters`))?.items ?? [];
-  for (const cluster of clusters.filter(({ metadata }) => namespaces.includes(metadata.namespace))) {
-    const { uid, generation, deletionTimestamp } = cluster.metadata;
-    const last = written.get(uid);
-    if (deletionTimestamp || (last?.generation === generation && Date.now() - last.at < 10000)) continue;
-    try {
-      await reconcile(cluster);
-      written.set(uid, { generation, at: Date.now() });
-      await report(cluster);
-    } catch (error) {
-      await report(cluster, error);
-    }
+  for (const cluster of clusters) {
+    const { namespace, deletionTimestamp } = cluster.metadata;
+    if (deletionTimestamp || !namespaces.includes(namespace)) continue;
+    await play(namespace, containersOf(cluster));
+    if (!operatorProgram) await reconcileIfDue(cluster, existsSync(join(folder, 'slow')));
   }
   // What is gone is gone with its data.
   for (const [namespace, node] of Object.entries(nodes)) {
@@ -321,6 +157,14 @@ async function operate() {
 }
 
 // --- what else a cluster has
+
+/// Saves the environment with which each propagation pod starts. Later changes of the ConfigMap do not reach it.
+async function recordPods() {
+  for (const { metadata, spec } of (await ask('GET', '/api/v1/pods?labelSelector=app=propagation')).items) {
+    const path = join(folder, metadata.namespace, metadata.name);
+    if (nodes[metadata.namespace] && !existsSync(path)) writeEnvironment(path, await environmentOf(metadata.namespace, spec.containers[0]));
+  }
+}
 
 /// Gives a volume to each claim whose class there is.
 async function provision() {
@@ -395,7 +239,7 @@ const [first] = Object.values(nodes);
 const cli = join(folder, 'bin/teranode-cli');
 if (first && !existsSync(cli)) symlinkSync(join(first.folder, 'teranode-cli'), cli);
 // `kubectl exec` runs on this machine: these give a command the environment of its pod, and lead to the pod's localhost.
-const withPod = '#!/bin/bash\nset -a\n. ./pod\nset +a\n';
+const withPod = '#!/bin/bash\nuntil [ -e "${POD:=pod}" ]; do sleep 0.1; done\nset -a\n. "./$POD"\nset +a\n';
 writeFileSync(join(folder, 'bin/sh'), `${withPod}exec /bin/sh "$@"\n`, { mode: 0o755 });
 writeFileSync(
   join(folder, 'bin/wget'),
@@ -419,16 +263,11 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
   });
 }
 while (!existsSync(join(plane, 'ready'))) await pause(0.1);
-const kubeconfig = readFileSync(join(plane, 'kubeconfig'), 'utf8');
-api = {
-  server: /server: "([^"]+)"/.exec(kubeconfig)[1],
-  token: /name: admin, user: {token: (\w+)/.exec(kubeconfig)[1],
-  ca: readFileSync(join(plane, 'certificate.pem')),
-};
+connect(plane);
 writeFileSync(join(folder, 'ready'), `KUBECONFIG=${plane}/kubeconfig\n`);
 async function keep(task) {
   for (; !isOver; await pause(0.5)) {
     await task().catch(({ message }) => isOver || console.error(`${task.name}: ${message}`));
   }
 }
-for (const task of [operate, provision, crash]) keep(task);
+for (const task of [operate, recordPods, provision, crash]) keep(task);

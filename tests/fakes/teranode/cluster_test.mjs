@@ -126,15 +126,15 @@ test('kubectl exec reports the exit code and the output of a failed command', ()
 });
 
 test('Pods of a broken image never become ready, and the old ones stay', async () => {
-  const ready = () => get('deployment/rpc').status.readyReplicas;
+  const ready = () => get('deployment/blockchain').status.readyReplicas;
   patch({ image: 'ghcr.io/bsv-blockchain/teranode:v0.15.0-broken' });
   const waits = ({ status }) => status.containerStatuses?.[0].state.waiting?.reason === 'CrashLoopBackOff';
-  await waitUntil(() => get('pods -l app=rpc').items.some(waits), { seconds: 600, every: 0.05, retryOn: Error });
-  assert.throws(() => run('kubectl rollout status -n miner1 deployment/rpc --timeout=2s'), /timed out/);
+  await waitUntil(() => get('pods -l app=blockchain').items.some(waits), { seconds: 600, every: 0.05, retryOn: Error });
+  assert.throws(() => run('kubectl rollout status -n miner1 deployment/blockchain --timeout=2s'), /timed out/);
   assert.equal(ready(), 1);
   patch({ image: 'ghcr.io/bsv-blockchain/teranode:v0.14.4' });
   await waitUntil(() => get('pods').items.every((pod) => !waits(pod)), { seconds: 600, every: 0.05, retryOn: Error });
-  available('rpc');
+  available('blockchain');
 });
 
 test('"Disabled service: its CR is deleted"; only the namespaces of the chart are watched', async () => {

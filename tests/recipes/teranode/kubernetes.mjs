@@ -14,6 +14,9 @@ const shared = {
   metadata: { name: 'shared', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
 };
 
+const realOperator = process.argv.includes('--real-operator') ? process.env.RUNBOOK_TERANODE_OPERATOR : undefined;
+const chart = realOperator ? process.env.RUNBOOK_TERANODE_CHART : join(top, 'tests/fakes/teranode/operator');
+
 export class Kubernetes extends Machine {
   /// Has the real tools, and no cluster.
   constructor(t) {
@@ -27,11 +30,12 @@ export class Kubernetes extends Machine {
     const its = new Kubernetes(t);
     const folder = join(its.folder, 'cluster');
     const words = ['--pdeathsig', 'TERM', process.execPath, join(top, 'tests/fakes/teranode/cluster.mjs'), folder, ...namespaces];
-    const server = start(['setpriv', ...words], { env: its.environment, stdio: 'ignore' });
+    const env = { ...its.environment, TERANODE_OPERATOR_PROGRAM: realOperator };
+    const server = start(['setpriv', ...words], { env, stdio: 'ignore' });
     t.after(() => server.child.kill() && server.ended);
     await waitForServer(server, () => existsSync(join(folder, 'ready')), { seconds: 600 });
     its.environment.KUBECONFIG = readFileSync(join(folder, 'ready'), 'utf8').trim().replace('KUBECONFIG=', '');
-    cpSync(join(top, 'tests/fakes/teranode/operator'), join(its.folder, 'operator'), { recursive: true });
+    cpSync(chart, join(its.folder, 'operator'), { recursive: true });
     its.kubectl(['apply', '--filename=-'], JSON.stringify(shared));
     return its;
   }

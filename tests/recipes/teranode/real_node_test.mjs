@@ -1,6 +1,6 @@
 // The local recipes against the real Teranode. Start it with real_node.sh; see README.md.
 import { strict as assert } from 'node:assert';
-import { rmSync, symlinkSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,6 +10,7 @@ import { waitUntil } from '../../support/wait.mjs';
 import { Host } from './host.mjs';
 import { Machine } from './machine.mjs';
 import { CRASH, checkLogs, clean, height, oneNode, threeNodes, writeLocalSettings } from './scenarios.mjs';
+import { spendReward } from './transaction.mjs';
 
 assert(process.env.TERANODE_ISOLATED, 'start this test with real_node.sh, because Teranode may contact public peers');
 const images = process.env.RUNBOOK_TERANODE_IMAGES;
@@ -42,6 +43,52 @@ test('a node keeps running after its periodic work, and continues from its data 
   await run('stop');
   await run('binary', words);
   assert.equal(await height(machine, 'regtest'), 122);
+});
+
+/// Returns the ConfigMap that `environment` generates for a miner on a mock cluster.
+async function generatedSettings(machine) {
+  const path = join(machine.folder, 'generated.json');
+  cpSync(join(top, 'recipes/teranode'), join(machine.folder, 'copy'), { recursive: true });
+  writeFileSync(join(machine.folder, 'copy/generate_test.lua'), `
+    local fs, json, miners, test = require 'fs', require 'json', require 'miners_for_tests', require 'test'
+    test('generate the settings', function()
+      local played = miners.cluster()
+      test.run('environment.lua', { calls = played.calls, params = { miners = 1 } })
+      fs.write('${path}', json.encode(played.objects()['miner1/configmap/teranode-config'].data))
+    end)`);
+  await machine.ends(machine.start('runbook test copy/generate_test.lua'));
+  return JSON.parse(readFileSync(path, 'utf8'));
+}
+
+test("a transaction is mined with a miner's generated Kafka setting, and is lost without it", async (t) => {
+  const machine = realMachine(t);
+  const generated = await generatedSettings(machine);
+  const rpc = async (words) => JSON.parse(await machine.ends(machine.start(`teranode/regtest/rpc ${words}`))).result;
+  const asset = (path) => fetch(`http://127.0.0.1:${8090 + machine.ports}/api/v1/${path}`);
+  const block = async (hash) => (await asset(`block/${hash}/json`)).json();
+  const startWith = async (...keys) => {
+    const lines = keys.map((key) => `${key}='${generated[key]}'\n`);
+    writeLocalSettings(machine, 'regtest', `grpc_resolver=''\n${lines.join('')}`); // there is no Kubernetes API
+    await machine.ends(machine.recipe('binary', `-p from=./program -p ports=${machine.ports}`));
+  };
+  await startWith('SETTINGS_CONTEXT', 'useLocalValidator');
+  while ((await height(machine, 'regtest')) < 101) await rpc('generate 10'); // a reward matures after 100 blocks
+  const walletKey = readFileSync(join(machine.folder, 'teranode/regtest/wallet_key'), 'utf8');
+  const { id, bytes } = spendReward((await block(await rpc('getblockhash 1'))).coinbase_tx, walletKey);
+  const send = async () => {
+    const response = await fetch(`http://127.0.0.1:${8833 + machine.ports}/tx`, { method: 'POST', body: bytes });
+    assert.equal(await response.text(), 'OK');
+  };
+  const mineAndCount = async () => (await block((await rpc('generate 1'))[0])).transaction_count;
+
+  await send();
+  await sleep(10000);
+  assert.deepEqual([await mineAndCount(), (await asset(`tx/${id}/hex`)).status], [1, 404]);
+
+  await startWith('SETTINGS_CONTEXT', 'useLocalValidator', 'kafka_validatortxsConfig');
+  await send();
+  await waitUntil(async () => (await mineAndCount()) === 2, { seconds: 120, every: 2 });
+  assert.equal((await asset(`tx/${id}/hex`)).status, 200);
 });
 
 test('three nodes share a block, and a disconnected node is reported', (t) => threeNodes(realMachine(t)));

@@ -201,7 +201,8 @@ test('containers: copies of released files, and resumed runs', async (t) => {
 /// A cluster on which the released version can install the operator, and a project with an overrides file.
 async function kubernetes(t, ...namespaces) {
   const cluster = await Kubernetes.begin(t, ...namespaces);
-  for (const name of namespaces) writeFileSync(join(cluster.folder, 'cluster', name, 'settings_local.conf'), LENIENT);
+  for (const name of namespaces) writeFileSync(join(cluster.folder, 'cluster', name, 'settings_local.conf'), `${LENIENT}\nstandin_lenient_rpc=true\n`);
+  writeFileSync(join(cluster.folder, 'cluster/slow'), ''); // otherwise, released versions cannot upgrade rpc
   const values = read(cluster, 'operator/values.yaml').replace('proxyIsCached: false', 'proxyIsCached: true');
   writeFileSync(join(cluster.folder, 'operator/values.yaml'), values);
   writeFileSync(join(cluster.folder, 'teranode.yaml'), OVERRIDES);

@@ -68,6 +68,10 @@ class Rpc {
       if (!call.is_object()) {
         throw Refusal{-32700, "Failed to parse request"};
       }
+      if (call.value("params", Json()).is_object() &&
+          !node_.settings.is_true("standin_lenient_rpc")) {
+        throw Refusal{-32700, "Failed to parse request: params is not an array"};
+      }
       reply["id"] = call.value("id", Json());
       reply["result"] =
           run(call.value("method", ""), call.value("params", Json::array()), login == admin_);

@@ -4,12 +4,12 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: teranode-operator
-  labels: {app.kubernetes.io/name: teranode-operator}
+  labels: {app.kubernetes.io/part-of: teranode-operator}
 spec:
   replicas: {{ .Values.deployment.replicaCount }}
-  selector: {matchLabels: {app.kubernetes.io/name: teranode-operator}}
+  selector: {matchLabels: {app.kubernetes.io/part-of: teranode-operator}}
   template:
-    metadata: {labels: {app.kubernetes.io/name: teranode-operator}}
+    metadata: {labels: {app.kubernetes.io/part-of: teranode-operator}}
     spec:
       serviceAccountName: teranode-operator-service-runner
       {{- if and (hasPrefix "gcr.io/" $proxy) (not .Values.proxyIsCached) }}

@@ -1,0 +1,138 @@
+// The Kubernetes recipes against the operator's defects, on a system that version 9802a88 has built. The operator is the
+// fake, or the real one with the argument --real-operator; see README.md.
+import { strict as assert } from 'node:assert';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+import { waitUntil } from '../../support/wait.mjs';
+import { Installation } from '../upgrade.mjs';
+import { Kubernetes } from './kubernetes.mjs';
+
+const [OLD, NEW] = ['teranode:v0.14.4', 'teranode:v0.15.0'];
+const ENVIRONMENT = ['environment', 'operator=operator', 'patience=3m', `image=${OLD}`];
+const TOPIC = 'kafka_validatortxsConfig';
+
+class Site {
+  constructor(t, cluster) {
+    this.cluster = cluster;
+    this.installation = new Installation(t);
+  }
+
+  /// Runs the installed version, checks its exit code, and returns its events as text.
+  async runbook(args, expected = 0) {
+    const { exit, events, stderr } = await this.installation.runbook(args, { cwd: this.cluster.folder, env: this.cluster.environment });
+    assert.equal(exit, expected, stderr + JSON.stringify(events.slice(-4)));
+    return JSON.stringify(events);
+  }
+
+  run([name, ...params], expected, ...flags) {
+    return this.runbook(['run', `teranode/${name}`, ...params.flatMap((param) => ['-p', param]), ...flags], expected);
+  }
+
+  writeOverrides(text) {
+    writeFileSync(join(this.cluster.folder, 'teranode.yaml'), text);
+  }
+
+  read(objects, path, namespace = 'miner1') {
+    return this.cluster.kubectl(['get', ...objects.split(' '), `--namespace=${namespace}`, `--output=jsonpath={${path}}`]);
+  }
+
+  /// The values of the setting `own` in a deployment.
+  setting(deployment) {
+    return this.read(`deployment/${deployment}`, '..env[?(@.name=="own")].value');
+  }
+
+  images(namespace) {
+    return [...new Set(this.read('deployments', '..containers[0].image', namespace).split(' '))];
+  }
+
+  keysAndVolumes(namespace) {
+    return [this.read('secret/teranode', '.data', namespace), this.read('pvc,statefulsets', '.items[*].metadata.uid', namespace)];
+  }
+
+  topicInPod(namespace = 'miner1') {
+    const pod = this.read('pods --selector=app=propagation', '.items[0].metadata.name', namespace);
+    return this.cluster.kubectl(['exec', `--namespace=${namespace}`, `pod/${pod}`, '--', 'sh', '-c', `printf %s "\${${TOPIC}-default}"`]);
+  }
+}
+
+test('a testing environment', async (t) => {
+  const site = new Site(t, await Kubernetes.begin(t, 'miner1', 'miner2'));
+  const oneMiner = [...ENVIRONMENT, 'miners=1'];
+  const runReleased = async (overrides, ...flags) => {
+    site.installation.installReleased();
+    site.writeOverrides(overrides);
+    const events = await site.run(oneMiner, flags.length > 0 ? 0 : 1, ...flags);
+    site.installation.installCurrent();
+    return events;
+  };
+  assert.match(await runReleased('services: { asset: { settings: { own: 1 } } }'), /Failed to parse request/);
+  const kept = site.keysAndVolumes();
+
+  await t.test('a released run resumes, and propagation stops writing to the topic', async () => {
+    assert.equal(site.topicInPod(), 'default');
+    assert.doesNotMatch(await site.runbook(['resume']), /has new settings/);
+    assert.equal(site.topicInPod(), '');
+  });
+
+  await t.test('a resume removes a leftover setting, and ends the endless rollout of propagation', async () => {
+    await runReleased('services: { propagation: { settings: { own: 1 } } }', '--until', 'start/miner1/blockchain');
+    await waitUntil(() => site.setting('propagation').startsWith('1 1'), { seconds: 120 });
+    assert.equal(site.setting('asset'), '1');
+    await site.runbook(['resume']);
+    assert.deepEqual([site.setting('asset'), site.setting('propagation')], ['', '']);
+    assert.match(await site.run(oneMiner, 2), /services.propagation.settings is not supported/);
+  });
+
+  await t.test('settings are changed and removed', async () => {
+    site.writeOverrides('services: { asset: { settings: { own: 2 } }, rpc: { settings: { own: 3 } } }');
+    await site.run(oneMiner);
+    assert.deepEqual([site.setting('asset'), site.setting('rpc')], ['2', '3']);
+    site.writeOverrides('');
+    await site.run(oneMiner);
+    assert.deepEqual([site.setting('asset'), site.setting('rpc')], ['', '']);
+  });
+
+  await t.test('a new miner joins, and no pod of the first restarts', async () => {
+    const pods = () => site.read('pods', '.items[*].metadata.uid');
+    const before = pods();
+    const events = await site.run([...ENVIRONMENT, 'miners=2', 'utxo_store=postgres']);
+    assert.match(events, /miner1 has new settings/);
+    assert.doesNotMatch(events, /restarting/);
+    assert.deepEqual([pods(), site.topicInPod('miner2')], [before, '']);
+  });
+
+  await t.test('a released upgrade resumes, reaches rpc, and is rolled back only once', async () => {
+    const images = () => ['miner1', 'miner2'].flatMap((name) => site.images(name));
+    site.installation.installReleased();
+    await site.run(['upgrade', `image=${NEW}`, 'patience=3m'], 1);
+    site.installation.installCurrent();
+    await site.runbook(['resume']);
+    assert.deepEqual(images(), [NEW, NEW]);
+    await site.run(['roll_back']);
+    assert.match(await site.run(['roll_back']), /nothing to do/);
+    assert.deepEqual(images(), [OLD, OLD]);
+  });
+
+  assert.deepEqual(site.keysAndVolumes(), kept);
+});
+
+test('a released mainnet run resumes, and a second run keeps its keys, volume and pods', async (t) => {
+  const site = new Site(t, await Kubernetes.begin(t, 'mainnet'));
+  Object.assign(site.cluster.environment, {
+    BLOCKCHAIN_STORE: 'postgres://teranode:correct-horse@database.example.com:5432/teranode',
+    UTXOSTORE: 'aerospike://aerospike.example.com:3000/utxo-store?set=utxo',
+    MINER_WALLET_PRIVATE_KEYS: 'L56TgyTpDdvL3W24SMoALYotibToSCySQeo4pThLKxw6EFR6f93Q',
+  });
+  const mainnet = ['mainnet', 'operator=operator', 'queue=kafka.example.com:9092'];
+  assert.match(await site.run(mainnet, 1), /Failed to parse request/);
+  const kept = site.keysAndVolumes('mainnet');
+  site.installation.installCurrent();
+  await site.runbook(['resume']);
+  assert.equal(site.topicInPod('mainnet'), '');
+  const pods = () => site.read('pods --selector=app', '.items[*].metadata.uid', 'mainnet');
+  const before = pods();
+  assert.doesNotMatch(await site.run(mainnet), /has new settings/);
+  assert.deepEqual([site.keysAndVolumes('mainnet'), pods()], [kept, before]);
+});
