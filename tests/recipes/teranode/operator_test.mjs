@@ -19,11 +19,11 @@ class Site {
     this.installation = new Installation(t);
   }
 
-  /// Runs the installed version, checks its exit code, and returns its events as text.
+  /// Runs the installed version, checks its exit code, and returns its events and step logs as text.
   async runbook(args, expected = 0) {
     const { exit, events, stderr } = await this.installation.runbook(args, { cwd: this.cluster.folder, env: this.cluster.environment });
     assert.equal(exit, expected, stderr + JSON.stringify(events.slice(-4)));
-    return JSON.stringify(events);
+    return JSON.stringify(events) + this.cluster.does(this.installation.program, ['logs', '@last']);
   }
 
   run([name, ...params], expected, ...flags) {
@@ -111,7 +111,7 @@ test('a testing environment', async (t) => {
     await site.runbook(['resume']);
     assert.deepEqual(images(), [NEW, NEW]);
     await site.run(['roll_back']);
-    assert.match(await site.run(['roll_back']), /nothing to do/);
+    assert.doesNotMatch(await site.run(['roll_back']), /change the image/);
     assert.deepEqual(images(), [OLD, OLD]);
   });
 
