@@ -70,7 +70,7 @@ test('the printed commands select the steps that they mean', async (t) => {
   assert.match(await project.sh(`${printed(waiting, 'approve')} 2>&1`), /^Approved approve the v1.2 rollout\./);
   const failed = await project.exits(1, 'resume');
   assert.match(await project.sh(printed(failed, 'logs')), /No such file/);
-  await project.sh(printed(failed, 'skip'));
+  await project.sh(printed(await project.exits(0, 'status'), 'skip'));
   await project.exits(0, 'resume');
   assert.equal((await states(project))['push it'], 'skipped');
 });
