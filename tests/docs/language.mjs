@@ -45,7 +45,7 @@ function parseWord(name) {
  */
 export function languageWords() {
   const listed = output('explain').split('\n\n')[0].match(/(?<=^ {2})\w+/gm);
-  return listed.filter((name) => name !== 'lua').map(parseWord); // docs/writing-recipes.md describes Lua itself
+  return listed.filter((name) => !['lua', 'stops'].includes(name)).map(parseWord); // these topics have their own pages
 }
 
 const link = (name) => `[\`${name}\`](#${name})`;
