@@ -1,8 +1,6 @@
 #include "modules/process/command.h"
 
 #include <fmt/core.h>
-#include <signal.h>
-#include <string.h>
 
 #include <algorithm>
 #include <array>
@@ -18,6 +16,7 @@
 #include "modules/interruption.h"
 #include "modules/passed_command.h"
 #include "modules/process/channel_pool.h"
+#include "modules/process/ended_command.h"
 #include "modules/process/start_marker.h"
 #include "modules/streams.h"
 
@@ -48,132 +47,6 @@ bool make_recordable(std::string& text) {
   }
   text = valid_text(text);
   return true;
-}
-
-/// A command that has ended, and what is said of it.
-struct Ended {
-  Call& call;
-  const ProcessResult& result;
-  const std::string& shown;
-  const std::vector<std::string>* lines;  ///< the last ones of both streams; null: not to be shown
-  const FailedLine* script;
-
-  /// The first line of what ran: the whole of it is in the detail.
-  std::string name() const {
-    const std::size_t end = shown.find('\n');
-    return end == std::string::npos ? shown : shown.substr(0, end) + " ...";
-  }
-  bool was_silent() const { return lines != nullptr && lines->empty(); }
-};
-
-Error failure(Code code, const std::string& message, const Ended& ended, std::string hint = {}) {
-  Json detail{{"command", ended.shown}};
-  if (ended.call.flag("reads")) {
-    detail["reads"] = true;
-  }
-  if (ended.result.exit) {
-    detail["exit"] = *ended.result.exit;
-  }
-  if (ended.result.signal) {
-    detail["signal"] = *ended.result.signal;
-  }
-  if (ended.lines != nullptr) {
-    detail["lines"] = *ended.lines;
-  }
-  return Error(code, message, std::move(hint), std::move(detail));
-}
-
-std::string signal_text(int signal) {
-  const char* name = sigabbrev_np(signal);
-  return name == nullptr ? fmt::format("signal {}", signal) : fmt::format("SIG{}", name);
-}
-
-std::string hint_for_status(const Ended& ended) {
-  constexpr int kClosedPipe = 128 + SIGPIPE;
-  if (ended.script != nullptr && ended.result.exit == kClosedPipe) {
-    return "a pipe was closed early (SIGPIPE), which process.sh treats as a failure. Make the next "
-           "program in the pipeline read all of its input, or add || true after the pipeline";
-  }
-  if (ended.script != nullptr && ended.lines != nullptr && !ended.lines->empty() &&
-      ended.lines->back().ends_with("unbound variable")) {
-    return "process.sh runs scripts with set -u. Pass the variable in the env option, or write "
-           "${NAME:-} if it may be unset";
-  }
-  if (ended.was_silent()) {
-    return ended.script != nullptr ? "add set -x to the script to log each command before it runs"
-                                   : "look up the exit status in the program's documentation";
-  }
-  return ended.lines == nullptr
-             ? "fix the cause, then runbook resume"
-             : "see the last lines of its output; for the full output: runbook logs";
-}
-
-/// Whether a client's last line reports that its connection broke, in the words of Go programs such
-/// as docker and compose.
-bool has_lost_connection(const Ended& ended) {
-  constexpr std::array<std::string_view, 5> kPhrases = {
-      "unexpected EOF", "connection reset by peer", "broken pipe", "error during connect",
-      "error waiting for container"};
-  if (!ended.call.flag("remote") || ended.lines == nullptr || ended.lines->empty()) {
-    return false;
-  }
-  return std::ranges::any_of(kPhrases, [&](std::string_view phrase) {
-    return ended.lines->back().find(phrase) != std::string::npos;
-  });
-}
-
-Error bad_status(const Ended& ended) {
-  std::string message =
-      fmt::format("{} exited with status {}", ended.name(), ended.result.exit.value_or(-1));
-  if (const int line = ended.script == nullptr ? 0 : ended.script->number(); line > 0) {
-    message += fmt::format(" in line {}", line);
-  }
-  // Only a shell, or the client of a remote command, reports a signal as an exit status.
-  const std::string_view signal = tool::interrupting_signal(ended.result.exit.value_or(0));
-  if (!signal.empty() && (ended.script != nullptr || ended.call.flag("remote"))) {
-    message += fmt::format(": a command was interrupted by {}", signal);
-    return failure(Code::process_failed, message, ended,
-                   std::string(code_info(Code::process_signalled).hint))
-        .with_effect(EffectDone::unknown);
-  }
-  if (has_lost_connection(ended)) {
-    return failure(Code::process_failed, message + ": its connection was lost", ended,
-                   "the command may still be running; check that it has ended before you run "
-                   "runbook resume")
-        .with_effect(EffectDone::unknown);
-  }
-  message += ended.was_silent() ? "; it printed nothing" : "";
-  return failure(Code::process_failed, message, ended, hint_for_status(ended))
-      .with_effect(ended.call.is_probed() ? EffectDone::unknown : EffectDone::none);
-}
-
-// A command that exits before any signal of ours has ended, whatever its code; one that we
-// signalled, or that a signal ended, has ended only if it exited 0. What a client's status says of
-// its server is another matter: where there is a probe, it is asked.
-void judge(const Ended& ended, std::chrono::milliseconds timeout) {
-  const ProcessResult& result = ended.result;
-  // A signalled client may exit 0 while its remote command is still running, as docker exec does.
-  const bool was_detached = result.signalled && ended.call.flag("remote");
-  if (result.exit == 0 && !was_detached) {
-    return;
-  }
-  if (result.timed_out) {
-    throw failure(
-        Code::process_timed_out,
-        fmt::format("{} did not finish within {}", ended.name(), format_duration(timeout)), ended)
-        .with_transient();
-  }
-  if (result.cancelled && result.signalled) {
-    throw Cancelled(ended.call.cancel()->reason());
-  }
-  if (result.signal) {
-    throw failure(Code::process_signalled,
-                  fmt::format("{} was killed by {}", ended.name(), signal_text(*result.signal)),
-                  ended);
-  }
-  if (is_error_status(ended.call.options(), result.exit.value_or(-1))) {
-    throw bad_status(ended);
-  }
 }
 
 /// The log of a call, and its last lines for an error. What may be the beginning of a secret at the
