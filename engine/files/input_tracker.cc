@@ -14,7 +14,7 @@ const std::string& InputTracker::track(const std::string& path) {
     return entry->second;
   }
   // The root also contains the recipe, which an operator may always edit.
-  const std::string file = project_.name_of(path);
+  std::string file = project_.name_of(path);
   if (file.empty() || file == "." || vault_.mentions(file) || vault_.is_masked_in(file)) {
     return entry->second;
   }
@@ -28,7 +28,7 @@ const std::string& InputTracker::track(const std::string& path) {
       add_version(file, states_[file]);
     }
   }
-  entry->second = file;
+  entry->second = std::move(file);
   return entry->second;
 }
 
