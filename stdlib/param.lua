@@ -37,6 +37,7 @@ local types = {
 --- Errors: RB0103 · RB0203
 --- ```lua
 --- local p = recipe {
+---   edition = 2,
 ---   params = {
 ---     host = param.string { env = 'SITE_HOST', default = 'localhost' },
 ---     stage = param.enum { 'dev', 'prod', default = 'dev' },
@@ -57,7 +58,7 @@ local types = {
 --- @field path fun(options?: param.Options): string a local path, which the recipe receives as an absolute path
 --- @field duration fun(options?: param.Options): string a duration, such as '30s' or '1h30m'
 --- @field address fun(options?: param.Options): string an Ethereum address
---- @field secret fun(options?: param.Options): string a credential, which is masked and never stored
+--- @field secret fun(options?: param.Options): string a credential, which is masked and kept out of the journal
 --- @field json fun(options?: param.Options): any any JSON value
 --- @field picker fun(shared: table): fun(names: string[], own?: table): table<string, any> selects shared declarations
 local M = {}

@@ -1,5 +1,5 @@
 #pragma once
-// A plan for programs. docs/dry-runs.md describes the format, which has version 1 and only grows.
+// A plan as JSON. docs/json-output.md describes the format, which has version 1 and only grows.
 
 #include "engine/plan/plan.h"
 
