@@ -57,7 +57,7 @@ end
 
 local FLAGS_OF_OPTIONS = { endpoint = '--endpoint-url', input = '--cli-input-json', profile = '--profile' }
 
---- Returns the options for command.run, with the region of the arguments. Rejects other arguments that the module's
+--- Returns the options for command.run, with the region of the arguments. Reports other arguments that the module's
 --- own flags would override.
 --- @param options aws.call.Options
 --- @return aws.Options
@@ -65,8 +65,10 @@ function call.resolve_options(options)
   for option, flag in pairs(FLAGS_OF_OPTIONS) do
     local value = command.option_value(options, flag)
     if value and options[option] and value ~= options[option] then
-      handles.refuse('RB0306', ('aws.call: the argument %s conflicts with the %s option'):format(flag, option),
-        ('remove the argument, and set the %s option to the intended value'):format(option))
+      handles.fail_from_edition_2('ignored argument', {
+        code = 'RB0306', hint = ('remove the argument, and set the %s option to the intended value'):format(option),
+        message = ('aws.call: the argument %s conflicts with the %s option, which overrides it'):format(flag, option),
+      })
     end
   end
   local format = command.option_value(options, '--output')

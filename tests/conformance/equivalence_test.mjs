@@ -45,7 +45,7 @@ async function compare(t, connect, row) {
   const expected = await reference.state();
   assert.notEqual(expected, initial, 'the direct command changed nothing');
 
-  const { project, launcher, recipe, state, warns, fails } = await prepare(t, connect, row);
+  const { project, launcher, recipe, state, warns, fails, tolerates } = await prepare(t, connect, row);
   project.write('recipe.lua', recipe);
   const { code, output } = await project.start(...launcher, runbook, 'run', 'recipe.lua').ended;
   if (fails) {
@@ -59,7 +59,8 @@ async function compare(t, connect, row) {
     assert.match(output, warns);
     assert.notEqual(await state(), expected, 'the warning is a false alarm');
   } else {
-    assert.doesNotMatch(output, /warning:/);
+    if (tolerates) assert.match(output, tolerates); // a warning, although the result is right in this case
+    else assert.doesNotMatch(output, /warning:/);
     assert.equal(await state(), expected);
   }
 }
