@@ -208,15 +208,52 @@ function M.up(options)
   return is_up and status(options) or error(problem, 0)
 end
 
---- Whether the Compose files declare an external volume. Works without their variables.
-local function has_external_volume(options)
+--- Returns the Compose files as they are written, which needs no variables; nil if they are invalid.
+local function written_model(options)
   local call = { 'config', '--no-interpolate', '--format', 'json', reads = true, quiet = true, decode = 'json' }
-  for _, volume in pairs(compose(options, call).value.volumes or {}) do
+  local is_valid, result = pcall(compose, options, call)
+  if not is_valid and result.code ~= 'RB0612' then
+    error(result, 0)
+  end
+  return is_valid and result.value or nil
+end
+
+--- Whether `down` would delete an external volume if it worked from labels: one that the project once created.
+local function endangers_volume(options, model)
+  local external, volumes = {}, options.volumes and model and model.volumes or {}
+  for key, volume in pairs(volumes) do
     if type(volume) == 'table' and volume.external then
-      return true
+      external[#external + 1] = volume.name or key
+    end
+  end
+  local created = external[1] and client.run(options, {
+    'volume', 'ls', '--format', '{{.Name}} {{.Label "com.docker.compose.volume"}}',
+    '--filter', 'label=com.docker.compose.project=' .. options.project, reads = true, quiet = true,
+  }).stdout or ''
+  for name, key in created:gmatch '(%S+) (%S*)' do
+    local is_managed = volumes[key] and not (type(volumes[key]) == 'table' and volumes[key].external)
+    for _, protected in ipairs(external) do
+      if protected == name or protected:find '%$' and not is_managed then -- a variable may have any value
+        return true
+      end
     end
   end
   return false
+end
+
+--- Whether `down` must use the files. Labels also cover a project that was started with other files or variables, and
+--- a recipe without an edition can rely on that.
+local function needs_files(options)
+  local model = handles.edition() < 2 and options.orphans ~= false and written_model(options)
+  if not model then
+    return true
+  end
+  for _, service in pairs(model.services or {}) do
+    if service.pre_stop then
+      return true
+    end
+  end
+  return endangers_volume(options, model)
 end
 
 --- Returns the services of the files that Compose finds by itself, or nil if `down` has to work from labels. Fails for
@@ -229,7 +266,7 @@ local function default_services(options)
     return result.value
   elseif handles.meaning((result.detail or {}).lines or {}, { { 'no configuration file provided' } }) then
     return nil
-  elseif result.code ~= 'RB0612' or handles.edition() >= 2 or options.volumes and has_external_volume(options) then
+  elseif result.code ~= 'RB0612' or handles.edition() >= 2 or endangers_volume(options, written_model(options)) then
     error(result, 0)
   end
   handles.warn('compose files', 'compose.down ignores the Compose files, which cannot be loaded: ' .. result.message)
@@ -257,14 +294,14 @@ local function with_default_files(options, existing)
   if not services then
     return options
   end
-  resolved.loads_default_files = true
+  resolved.loads_default_files = needs_files(resolved)
   local orphans = orphans_among(existing, services)
   if orphans[1] and options.orphans == nil and handles.edition() < 2 then
     resolved.orphans = true
     handles.warn('compose orphans', ('compose.down also removes %s, which the Compose files do not define; set '
       .. 'orphans = true or false'):format(table.concat(orphans, ', ')))
   end
-  return resolved
+  return resolved.loads_default_files and resolved or options
 end
 
 --- @class compose.down.Options: compose.Options

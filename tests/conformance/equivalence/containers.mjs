@@ -13,7 +13,7 @@ const SERVICE = { image: 'box:1', command: 'sleep 600', stop_signal: 'KILL', net
 const DATABASE = { ...SERVICE, volumes: ['db:/db', '.:/project'], pre_stop: [{ command: 'touch /project/stopped' }] };
 
 /** Starts a project with a volume, and runs `down --volumes` after the shell command `change`. */
-function down({ change, services, before = '', call = 'down { volumes = true }', edition, warns, fails }) {
+function down({ change, services, before = '', call = 'down { volumes = true }', edition, ...expected }) {
   return async (project) => {
     const { id } = project;
     const external = { volumes: { db: { external: true, name: `${id}_db` } } };
@@ -29,8 +29,7 @@ function down({ change, services, before = '', call = 'down { volumes = true }',
       direct: `${before} docker compose down --volumes`,
       recipe: recipeOf('compose', `shop:${call}`, { edition, setup: `local shop = compose.project '${id}'` }),
       state: async () => [await project.sh(list), project.exists('stopped')],
-      warns,
-      fails,
+      ...expected,
     };
   };
 }
@@ -52,6 +51,10 @@ async function replacement(project, image) {
 const PROTECT = 'mv external.yaml compose.yaml';
 const REQUIRE_VARIABLE = "echo 'services: {db: {hostname: \"${HOST:?}\"}}' >compose.override.yaml";
 const ORPHAN = { change: PROTECT, services: { old: SERVICE } };
+const FOREIGN_VOLUME = "echo 'volumes: {shared: {external: true}}' >>compose.override.yaml";
+const WITHOUT_HOOK = { services: { db: { ...SERVICE, volumes: ['db:/db'] } } };
+/** The project was started with another file than the one that Compose finds now. */
+const otherFile = (content) => ({ ...WITHOUT_HOOK, change: `mv compose.yaml used.yaml; echo '${content}' >compose.yaml`, before: 'COMPOSE_FILE=used.yaml' });
 
 export const docker = {
   'compose: down keeps an external volume, and runs hooks': down({ change: PROTECT }),
@@ -64,6 +67,11 @@ export const docker = {
   'compose: down without a file': down({ change: 'rm compose.yaml', before: 'COMPOSE_PROJECT_NAME=$(basename $PWD | tr A-Z a-z)' }),
   'compose: down lacks a variable': down({ change: REQUIRE_VARIABLE, before: 'HOST=db', warns: /ignores the Compose files/ }),
   'compose: down lacks a variable, with an external volume': down({ change: `${PROTECT}; ${REQUIRE_VARIABLE}`, before: 'HOST=db', fails: /has no value/ }),
+  'compose: down lacks a variable, with a foreign volume':
+    down({ change: `${REQUIRE_VARIABLE}; ${FOREIGN_VOLUME}`, before: 'HOST=db', warns: /ignores the Compose files/ }),
+  'compose: down beside another file': down(otherFile('services: {db: {image: box}}')),
+  'compose: down beside an invalid file': down({ ...otherFile('services: ['), tolerates: /ignores the Compose files/ }),
+  'compose: down keeps an external volume without hooks': down({ ...WITHOUT_HOOK, change: 'mv override.yaml compose.override.yaml' }),
   'compose: run with down': down({ change: PROTECT, call: `run { 'down', '-v' }`, edition: 2, fails: /call compose.down/ }),
   // The daemon has its own network, in which nothing listens on this port.
   'docker: the new image cannot be pulled': async (project) => rejected(project, { module: 'docker', ...await replacement(project, '127.0.0.1:1/db:2') }),
