@@ -112,7 +112,9 @@ local function superseded_at_first(options, remote, url, refspecs)
     local commit = client.query(options, 'rev-parse', '--verify', pushes.parse(refspec).source .. '^{}')
     local key = ('git.push %s %s %s'):format(client.without_credentials(url), refspec, commit or '')
     if not handles.step_flag(key) then
-      found[refspec] = states_of(targets, refspec).superseded == true
+      -- The push reports an unreadable repository, unless it creates it.
+      local is_known, states = pcall(states_of, targets, refspec)
+      found[refspec] = not is_known or states.superseded == true
       handles.step_flag(key, not found[refspec])
     end
   end

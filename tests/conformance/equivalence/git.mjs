@@ -36,6 +36,8 @@ function cloneTwice(flags, { fails, edition, options = '' } = {}) {
 
 const SECOND_URL = `git commit -qm v3 --allow-empty; ln -s /bin/false ../second.git/hooks/pre-receive
   for name in origin second; do git remote set-url --add --push origin ../$name.git; done`;
+const CREATED_BY_PUSH = `git remote set-url origin ../new.git
+  git config remote.origin.receivepack 'git init -q --bare ../new.git; git-receive-pack'`;
 
 export const git = {
   'git: a push of an older commit': push('v1^{}:main', { edition: 2 }),
@@ -44,6 +46,7 @@ export const git = {
   'git: a second push URL declines': push('main', { before: SECOND_URL }),
   'git: another tag of the same commit': push('v2', { before: 'git tag -fam corrected v2', edition: 2 }),
   'git: a pre-push hook declines': push('main', { before: 'ln -s /bin/false .git/hooks/pre-push' }),
+  'git: a push creates the repository': push('main', { before: CREATED_BY_PUSH, edition: 2 }),
   'git: clone --branch': cloneTwice(['--branch', 'v1']),
   'git: clone --no-tags': cloneTwice(['--no-tags']),
   'git: clone --branch with another ref': cloneTwice(['-b', 'v1'], { options: `ref = 'main'`, edition: 2, fails: /overrides --branch v1/ }),
