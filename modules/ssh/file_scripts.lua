@@ -49,11 +49,16 @@ replace_file() (
 )
 ]]
 
--- write PATH MODE METHOD: replaces the file; for a symbolic link, its target.
+-- write PATH MODE METHOD LINKS: replaces the file; for a symbolic link, its target. Unless LINKS is "follow", a link
+-- that cannot be resolved is itself replaced.
 files.WRITE = files.REPLACE .. [[set -eu
 file=$1
 case $file in /*) ;; *) file=./$file ;; esac
-[ ! -L "$file" ] || file=$(readlink -f "$file") || { echo "$1 is a broken link" >&2; exit 1; }
+if [ -L "$file" ]; then
+  if target=$(readlink -f "$file"); then file=$target
+  elif [ "${4:-}" = follow ]; then echo "$1 is a broken link" >&2; exit 1
+  fi
+fi
 umask 022
 [ -d "${file%/*}/" ] || mkdir -p "${file%/*}"
 replace_file "$file" "$2" "" "$3"]]

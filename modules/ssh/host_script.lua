@@ -8,7 +8,8 @@
 return [==[
 # Installed by runbook, which removes it when its session ends.
 #   call hello REUSED
-#   call run EFFECT text|streamed|internal RECORD STEP SETTLED SUDO LIMIT any|STATUSES no|yes|pipe|LINES CWD COMMAND...
+#   call run EFFECT text|piped|bounded|streamed|internal RECORD STEP SETTLED SUDO LIMIT any|STATUSES no|yes|pipe|LINES
+#     CWD COMMAND...
 #   call ask RECORD [streamed]
 #   call fetch RECORD
 #   call serve
@@ -30,14 +31,14 @@ begin_output() {
   echo runbook-output >&2
 }
 
-# inspect PID: sets pid and started (pids are reused). Fails if the process has ended.
+# inspect PID: sets pid, activity and started (pids are reused). Fails if the process has ended.
 inspect() {
   pid=0 started=-
   { read -r stat <"/proc/$1/stat"; } 2>/dev/null || return
   pid=${stat%% *}
   # shellcheck disable=SC2086  # numbers, to be split
   set -- ${stat##*) }
-  started=${20}
+  activity=$1 started=${20}
   [ "$1" != Z ]
 }
 # is_running RECORD: also sets its_pid and its_boot.
@@ -141,10 +142,40 @@ record_output() {
   fi
 }
 
+# await_reader PID TURNS: once the command has ended, a reader sleeps only if a daemon keeps its empty pipe open.
+await_reader() {
+  idle=0
+  while inspect "$1"; do
+    [ "$activity" != S ] || idle=$((idle + 1))
+    [ "$idle" -lt "$2" ] || return 0
+    sleep 0.05
+  done
+  wait "$1"
+}
+
+# As record_output, but a command that opens /dev/stdout or /dev/stderr cannot truncate the files. For the kind
+# "bounded", a background process has ten seconds to complete the output.
+record_piped_output() {
+  mkfifo "${record}out.pipe" "${record}err.pipe" 2>/dev/null || { record_output "$@"; return; }
+  cat <"${record}out.pipe" >>"${record}out" &
+  out_reader=$!
+  cat <"${record}err.pipe" >>"${record}err" &
+  err_reader=$!
+  execute "$@" >"${record}out.pipe" 2>"${record}err.pipe"
+  status=$?
+  rm -f "${record}out.pipe" "${record}err.pipe"
+  case $kind in bounded) turns=200 ;; *) turns=10 ;; esac
+  await_reader "$out_reader" "$turns" && await_reader "$err_reader" 10 || return
+  if [ "$kind" = bounded ] && inspect "$out_reader"; then
+    echo 'warning: a background process still has stdout open; stdout_file lacks its later output' >&2
+  fi
+}
+
 # Runs in the background, detached from the connection.
 supervise() {
   register || exit 3
-  if record_output "$@" 2>>"${record}err"; then
+  case $kind in piped | bounded) recorder=record_piped_output ;; *) recorder=record_output ;; esac
+  if "$recorder" "$@" 2>>"${record}err"; then
     echo "$status" >"${record}exit"
   else
     mv "${record}out" "${record}incomplete" && true >"${record}incomplete" # frees a full disk

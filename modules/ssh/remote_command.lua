@@ -107,13 +107,30 @@ local function kind_of_input(options)
   return tostring(select(2, text:gsub('\n', '')))
 end
 
---- @param options ssh.CommandOptions|{ is_internal: boolean? } internal: a file operation of this module
---- @return 'streamed'|'internal'|'text'
-local function kind_of_command(options)
-  if options.stdout_file then
-    return 'streamed'
+--- Returns whether a command or its input names a standard stream. Only then is it worth two more processes on the host
+--- to give it pipes.
+--- @param options ssh.CommandOptions
+--- @param words ssh.Argument[]
+--- @return boolean
+local function names_stream(options, words)
+  for _, word in ipairs(handles.joined({ options.stdin }, words)) do
+    if type(word) == 'string' and (word:find '/dev/std[oe]' or word:find '/fd/[12]%f[%D]') then
+      return true
+    end
   end
-  return options.is_internal and 'internal' or 'text'
+  return false
+end
+
+--- @param options ssh.CommandOptions|{ is_internal: boolean? } internal: a file operation of this module
+--- @param words ssh.Argument[]
+--- @return 'streamed'|'bounded'|'internal'|'piped'|'text'
+local function kind_of_command(options, words)
+  if options.stdout_file then
+    return handles.edition() >= 2 and 'streamed' or 'bounded' -- earlier recipes rely on not waiting for a daemon
+  elseif options.is_internal then
+    return 'internal'
+  end
+  return names_stream(options, words) and 'piped' or 'text'
 end
 
 --- Returns the statuses after which ssh exits with 0. Only then is stdout_file written.
@@ -162,7 +179,7 @@ local function new_request(link, options, words, input_kind)
     limit = tostring(math.ceil(time.duration(options.timeout)))
   end
   request.words = pool.script_words(link, handles.shell_line {
-    'run', effect, kind_of_command(options), request.record or '-', request.step or '-',
+    'run', effect, kind_of_command(options, words), request.record or '-', request.step or '-',
     table.concat(request.discarded, ' '), sudo, limit, accepted_statuses(options), input_kind,
   } .. ' ' .. quoted(words))
   return request

@@ -207,7 +207,8 @@ end
 local function write_file(path, content, options)
   local method = options.in_place and 'in_place' or 'rename'
   command.run(handles.over(options, { idempotent = true, is_internal = true, stdin = content }),
-    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '', method }, 'write ' .. path)
+    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '', method, files.link_rule() },
+    'write ' .. path)
 end
 
 --- Writes a file on a host atomically: readers see either the old or the new content.

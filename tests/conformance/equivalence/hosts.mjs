@@ -94,7 +94,16 @@ async function behindAnotherProxy(project) {
   return { ...operation, state: () => [project.read('home/d/file'), project.read('other/home/d/file')] };
 }
 
+const REOPEN = 'echo a; echo b >&2; echo c | tee /dev/stderr; echo d >/dev/stdout';
+
 export const ssh = {
+  'ssh.sh keeps the output before /dev/stderr, and waits for no daemon': row(':', `${SSH} '${REOPEN}' >home/d/file 2>home/d/errors`,
+    `local result = host:sh '${REOPEN}; sleep 600 & echo $! >daemon'
+     host:sh 'kill $(cat daemon)'; fs.write('home/d/file', result.stdout); fs.write('home/d/errors', result.stderr)`),
+  'ssh.sh with stdout_file does not wait for a daemon without an edition': row(':', `${SSH} echo started >home/d/file`,
+    `host:sh('echo started; sleep 25 & echo $! >daemon', { stdout_file = 'home/d/file' }); host:sh 'grep -q sleep /proc/$(cat daemon)/cmdline; kill $(cat daemon)'`),
+  'ssh.write replaces a broken link without an edition':
+    row('ln -s gone/file link', 'cp --remove-destination new home/d/link', `host:write('d/link', 'new\\n')`),
   'ssh reaches the host that the configuration selects now': behindAnotherProxy,
   'ssh.run streams an archive': row(`echo '${ZIP}' >../zip.py`, `${SSH} python3 zip.py >home/d/file`,
     `host:run { 'python3', 'zip.py', stdout_file = 'home/d/file' }`),
