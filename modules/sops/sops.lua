@@ -5,7 +5,7 @@ local M, handles = ...
 M.preview = {}
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 local json, yaml = require 'json', require 'yaml'
-local metadata = require 'runbook.sops.metadata'
+local metadata, scalars = require 'runbook.sops.metadata', require 'runbook.sops.scalars'
 local joined = handles.joined
 
 -- As handles.explained takes them.
@@ -65,17 +65,14 @@ local function sops(options, file, call)
   error(problem, 0)
 end
 
---- Reads a file without decrypting it. If that fails, the result is empty: every field then counts as encrypted, and
+--- Decodes a file without decrypting it. If that fails, the result is empty: every field then counts as encrypted, and
 --- sops reports the cause.
---- @param file string
+--- @param text string
 --- @param format string
 --- @return table values of the first document
 --- @return boolean has_more_documents
-local function stored_values(file, format)
-  local is_read, text = pcall(fs.read, file)
-  if not is_read then
-    return {}, false
-  elseif format == 'dotenv' or format == 'ini' then
+local function stored_values(text, format)
+  if format == 'dotenv' or format == 'ini' then
     return metadata.decode_lines(text, format), false
   end
   -- sops writes its metadata at the end of each document.
@@ -140,7 +137,8 @@ function M.decrypt(file, options)
       'remove the raw option, or remove the key and plain options')
   end
   local format = type_of(file, options)
-  local stored, has_more_documents = stored_values(file, format)
+  local is_read, text = pcall(fs.read, file)
+  local stored, has_more_documents = stored_values(is_read and text or '', format)
   local call = joined({ '--decrypt', keep = { '' } }, options.type and { '--input-type', options.type })
   if options.raw or (format == 'binary' and options.key == nil and holds_bytes(stored)) then
     call.bytes = true -- sops's JSON output replaces bytes that are not UTF-8
@@ -157,6 +155,7 @@ function M.decrypt(file, options)
   stored.sops = nil
   call.decode, call.plain, call.unencrypted = 'json', options.plain, unencrypted(stored, '', {})
   local value = sops(options, file, joined(call, { '--output-type', 'json', file })).value
+  scalars.remember(file, value, stored, text)
   for _, name in ipairs(type(options.key) == 'table' and options.key or { options.key }) do
     if type(value) == 'table' and value[name] ~= nil then
       value = value[name]
@@ -189,9 +188,10 @@ local function encrypt_with(file, data, options, arguments)
   if type(data) == 'string' then
     call.stdin = data
   elseif format == 'json' or format == 'binary' then
-    call.json, input = data, 'json'
+    call.stdin, input = scalars.encode(file, data, json.encode), 'json'
+    call.json = not call.stdin and data or nil
   else -- sops reads the numbers of JSON as floats, which the other formats print as 1.048576e+07
-    call.stdin, input = yaml.encode(data), 'yaml'
+    call.stdin, input = scalars.encode(file, data, yaml.encode) or yaml.encode(data), 'yaml'
   end
   joined(call, { '--encrypt', '--input-type', input, '--output-type', format }, arguments, { '/dev/stdin' })
   local encrypted = sops(options, file, call)
@@ -243,13 +243,33 @@ end
 
 local ABSENT_OR_BINARY = { RB0801 = true, RB0815 = true }
 
---- Returns the metadata of the file that is about to be replaced; nil if there is no encrypted file.
-local function existing_metadata(file, options)
+--- Returns the text of the file that is about to be replaced; empty if it has none.
+local function existing_text(file, options)
   local is_read, result = pcall(fs.read, file)
-  if not is_read and not ABSENT_OR_BINARY[result.code] then
+  if is_read then
+    return result
+  elseif options.recipients == 'file' and not ABSENT_OR_BINARY[result.code] then
     error(result, 0)
+  elseif not options.recipients and not ABSENT_OR_BINARY[result.code] then
+    handles.fail_from_edition_2('sops recipients', {
+      code = result.code, message = 'sops.encrypt cannot compare the recipients: ' .. result.message,
+      hint = 'make the file readable, or remove it first',
+    })
   end
-  return is_read and metadata.read(result, type_of(file, options)) or nil
+  return ''
+end
+
+--- Warns about values that lose their type: the recipe has replaced them, or an earlier session decrypted them.
+local function report_new_strings(file, format, before, after)
+  if format ~= 'yaml' and format ~= 'json' or before == '' then
+    return
+  end
+  local old, new = stored_values(before, format), stored_values(after, format)
+  local paths = scalars.turned_into_strings(old, new)
+  if paths[1] then
+    handles.warn('sops types', ('sops.encrypt stores these numbers or timestamps of %s as strings: %s. An unchanged '
+      .. 'value keeps its type if the same step decrypts the file'):format(file, table.concat(paths, ', ')))
+  end
 end
 
 --- Returns the ciphertext that replaces a file with the metadata `old`.
@@ -271,6 +291,10 @@ local function encrypt_existing(file, data, options, old)
   end
   local before, after = json.encode(old.settings), json.encode(new.settings)
   if before ~= after and handles.edition() >= 2 then
+    if next(old.settings) and next(new.settings) then -- the rule may cover a new secret, and the file's settings not
+      handles.warn('sops settings', ('sops.encrypt keeps the settings %s of %s, but .sops.yaml has %s, so values may '
+        .. 'stay unencrypted; choose with recipients = "file" or "rule"'):format(before, file, after))
+    end
     return encrypt_configured(file, data, options, metadata.configuration(new, old.settings))
   elseif before ~= after then
     handles.warn('sops settings', ('sops.encrypt changes the settings of %s from %s to %s; a recipe with edition = 2 '
@@ -291,8 +315,13 @@ function M.encrypt(file, data, options)
     handles.refuse('RB0306', 'sops.encrypt: the recipients option cannot be combined with keys in kms, age or env',
       'remove the recipients option, or the keys')
   end
-  local old = options.recipients ~= 'rule' and existing_metadata(file, options)
-  fs.write(file, old and encrypt_existing(file, data, options, old) or encrypt_new(file, data, options))
+  local format, before = type_of(file, options), existing_text(file, options)
+  local old = options.recipients ~= 'rule' and metadata.read(before, format)
+  local after = old and encrypt_existing(file, data, options, old) or encrypt_new(file, data, options)
+  if type(data) ~= 'string' then
+    report_new_strings(file, format, before, after)
+  end
+  fs.write(file, after)
   return file
 end
 

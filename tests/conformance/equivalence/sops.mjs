@@ -26,11 +26,11 @@ const TWO_KEYS = `age: '$PROD,$CI_KEY'`;
 const GROUPS = 'encrypted_regex: ^pass, shamir_threshold: 2, key_groups: [{age: [$PROD]}, {age: [$CI_KEY]}, {age: [$DEV]}]';
 
 /** Changes one value of a file that was created with the rule `created`. .sops.yaml now has `rule`. */
-function edit({ type = 'yaml', created = TWO_KEYS, rule = 'age: $DEV', options = '', then = ':', edition, warns, fails }) {
+function edit({ type = 'yaml', text = PLAINTEXT[type], created = TWO_KEYS, rule = 'age: $DEV', options = '', then = ':', edition, ...expected }) {
   const file = `app.${type}`;
   const path = type === 'ini' ? '["db"]["password"]' : '["password"]';
   return async (project) => {
-    project.write(file, PLAINTEXT[type]);
+    project.write(file, text);
     await project.sh(`${writeRule(created)}; sops encrypt -i ${file}; ${writeRule(rule)}`);
     return {
       direct: `sops set ${file} '${path}' '"new-password"'; ${then}`,
@@ -38,8 +38,7 @@ function edit({ type = 'yaml', created = TWO_KEYS, rule = 'age: $DEV', options =
         values${path} = 'new-password'
         sops.encrypt('${file}', values, { ${options} })`, { edition }),
       state: () => stateOf(project, file),
-      warns,
-      fails,
+      ...expected,
     };
   };
 }
@@ -59,8 +58,20 @@ function create({ before = ':', flags = '', edition }) {
 
 const KEEP = { created: GROUPS, options: `recipients = 'file'` };
 const PARTIAL = { created: `${TWO_KEYS}, encrypted_regex: ^pass`, rule: TWO_KEYS };
+const TYPED = `expires: 2027-01-02T03:04:05Z
+ids: [1234567890123456789, null, "1234567890123456789"]
+none: null
+password: old-password
+since_unencrypted: 2020-01-02
+text: "2027-01-02T03:04:05Z"`;
 
 export const sops = {
+  'sops: an edit keeps timestamps and large integers': edit({ rule: TWO_KEYS, text: TYPED }),
+  'sops: an edit keeps a large integer in JSON':
+    edit({ rule: TWO_KEYS, type: 'json', text: '{"id": 1234567890123456789, "note": "a \\"b\\"\\n", "password": "old-password"}' }),
+  'sops: a string replaces a timestamp': edit({ rule: TWO_KEYS, text: 'password: 2020-01-02', tolerates: /as strings: password/ }),
+  'sops: the rule encrypts more than the file':
+    edit({ ...PARTIAL, rule: `${TWO_KEYS}, encrypted_regex: ^p`, edition: 2, tolerates: /may stay unencrypted/ }),
   'sops: an edit keeps integers and strings': edit({ rule: TWO_KEYS }),
   'sops: an integer in a new dotenv file': create({}),
   'sops: a binary file is overwritten': create({ before: String.raw`printf '\377\376\375' >app.env` }),
