@@ -150,7 +150,7 @@ struct Services::Impl {
              "stop it from inside that container");
     }
     if (supervisor != 0) {
-      const sigval value{.sival_int = static_cast<int>(std::max<long>(grace.count(), 1))};
+      const sigval value{.sival_int = grace.count() == 0 ? 1 : static_cast<int>(grace.count())};
       sigqueue(supervisor, SIGTERM, value);
     }
     milliseconds interval{2};
@@ -226,7 +226,7 @@ Task<void> Services::make_room(std::string name) {
   if (!is_needed || is_needed(name)) {
     refuse(Code::service_running, fmt::format("service {} is already running", name));
   }
-  co_await stop(std::move(name), milliseconds{10'000});
+  co_await stop(std::move(name), own_grace());
 }
 
 int Services::choose_port(const std::string& name) const {

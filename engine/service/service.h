@@ -28,7 +28,15 @@ struct ServiceSpec {
   std::string restart = "never";  ///< "never" | "on-resume" (restarted at resume if gone) |
                                   ///< "always" (also by its supervisor: after 1 s, growing to 30 s)
   std::chrono::milliseconds grace{10'000};
+  std::vector<std::string> unset{};  ///< inherited environment variables to remove
 };
+
+/// A grace for Services::stop(): the one with which the service was started, but at least
+/// `shortest`, which must be positive.
+constexpr std::chrono::milliseconds own_grace(
+    std::chrono::milliseconds shortest = std::chrono::seconds{10}) {
+  return -shortest;
+}
 
 struct ServiceStatus {
   bool running = false;

@@ -47,7 +47,8 @@ void write_order(const std::filesystem::path& path, const ServiceOrder& order) {
                   {"argv", spec.argv},       {"cwd", spec.cwd},
                   {"env", spec.env},         {"port", spec.port},
                   {"restart", spec.restart}, {"grace_ms", spec.grace.count()},
-                  {"run", order.run_id},     {"secrets", order.secrets}};
+                  {"run", order.run_id},     {"secrets", order.secrets},
+                  {"unset", spec.unset}};
   write_file_atomically(path, order_text(json));
 }
 
@@ -59,6 +60,7 @@ ServiceOrder take_order(const std::filesystem::path& path) {
   order.spec.argv = json.at("argv").get<std::vector<std::string>>();
   order.spec.cwd = json.at("cwd").get<std::string>();
   order.spec.env = json.at("env").get<std::vector<std::pair<std::string, std::string>>>();
+  order.spec.unset = json.value("unset", std::vector<std::string>());
   order.spec.port = json.at("port").get<int>();
   order.spec.restart = json.at("restart").get<std::string>();
   order.spec.grace = std::chrono::milliseconds(json.at("grace_ms").get<std::int64_t>());

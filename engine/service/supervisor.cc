@@ -2,7 +2,7 @@
 // it (PDEATHSIG): so "the lock is free" means "the service is gone or about to be".
 //
 // SIGTERM asks it to end the service: sent with sigqueue, its value is the grace in milliseconds
-// between INT, TERM and KILL.
+// between INT, TERM and KILL. A negative value is a lower limit for the service's own grace.
 
 #include "engine/service/supervisor.h"
 
@@ -77,6 +77,9 @@ class Supervisor {
         log_(files_.log, order_.secrets),
         environment_(Environment::inherited()) {
     environment_.unset("RUNBOOK_RUN_ID");
+    for (const std::string& name : order_.spec.unset) {
+      environment_.unset(name);
+    }
     for (const auto& [name, value] : order_.spec.env) {
       environment_.set(name, value);
     }
@@ -235,8 +238,8 @@ void Supervisor::read_signal() {
     return;
   }
   stopping_ = true;
-  const bool has_grace = info.ssi_code == SI_QUEUE && info.ssi_int > 0;
-  const milliseconds grace = has_grace ? milliseconds{info.ssi_int} : order_.spec.grace;
+  const milliseconds given{info.ssi_code == SI_QUEUE ? info.ssi_int : 0};
+  const milliseconds grace = given.count() > 0 ? given : std::max(order_.spec.grace, -given);
   if (state_ == State::resting) {
     state_ = State::done;
   } else if (state_ != State::done && sent_ == StopLevel::none) {

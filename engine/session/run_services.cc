@@ -16,14 +16,12 @@
 namespace runbook {
 namespace {
 
-constexpr std::chrono::milliseconds kGrace{10'000};
-
 Json to_record(const ServiceSpec& spec, const ServiceStatus& status) {
   Json environment = Json::object();
   for (const auto& [name, value] : spec.env) {
     environment[name] = value;
   }
-  return Json{{"argv", spec.argv},
+  Json record{{"argv", spec.argv},
               {"cwd", spec.cwd},
               {"env", std::move(environment)},
               {"port", spec.port},
@@ -32,6 +30,10 @@ Json to_record(const ServiceSpec& spec, const ServiceStatus& status) {
               {"pid", status.pid},
               {"start_time", status.start_time},
               {"boot", status.boot}};
+  if (!spec.unset.empty()) {
+    record["unset"] = spec.unset;
+  }
+  return record;
 }
 
 ServiceSpec from_record(const std::string& name, const Json& record) {
@@ -39,6 +41,7 @@ ServiceSpec from_record(const std::string& name, const Json& record) {
   spec.name = name;
   spec.argv = record.at("argv").get<std::vector<std::string>>();
   spec.cwd = record.value("cwd", "");
+  spec.unset = record.value("unset", std::vector<std::string>());
   spec.port = record.value("port", 0);
   spec.restart = record.value("restart", "never");
   spec.grace = std::chrono::milliseconds(record.value("grace_ms", 10'000));
@@ -242,7 +245,7 @@ Task<void> find_services_again(EngineParts& parts) {
 
 Task<void> end_services(EngineParts& parts) {
   for (const std::string& name : living_services(parts)) {
-    co_await parts.services.stop(name, kGrace);
+    co_await parts.services.stop(name, own_grace());
     tell(parts, fmt::format("service {}: stopped", name));
   }
   const RunState& state = parts.journal.state();

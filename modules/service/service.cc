@@ -12,6 +12,7 @@
 #include "modules/service/port.h"
 #include "modules/service/preview.h"
 #include "modules/service/ready.h"
+#include "modules/service/spec.h"
 
 namespace runbook {
 
@@ -51,28 +52,6 @@ int chosen_port(Call& call) {
   refuse(Code::option_invalid, "service.start: port must be \"auto\" or a port number");
 }
 
-ServiceSpec spec_of(Call& call, int port) {
-  ServiceSpec spec;
-  spec.name = call.text("name");
-  spec.port = port;
-  for (const Json& argument : call.options().at("argv")) {
-    spec.argv.push_back(service::with_port(argument.get<std::string>(), port));
-  }
-  if (spec.argv.empty()) {
-    refuse(Code::option_missing, "service.start: the program is missing");
-  }
-  spec.cwd = call.text_or("cwd", call.host().root.string());
-  spec.restart = call.text_or("restart", "never");
-  spec.grace = call.duration_or("grace", spec.grace);
-  const Json environment = call.options().value("env", Json::object());
-  for (const auto& [name, value] : environment.items()) {
-    spec.env.emplace_back(name, value.is_string()
-                                    ? service::with_port(value.get<std::string>(), port)
-                                    : value.dump());
-  }
-  return spec;
-}
-
 ready::Rule rule_of(Call& call, int port) {
   ready::Rule rule = ready::read_rule(call.options().value("ready", Json::object()), port);
   if (!rule.http.empty()) {
@@ -110,7 +89,7 @@ Task<Intent> prepare(Call& call) {
   const std::string name = call.text("name");
   co_await services_of(call).make_room(name);
   const int port = chosen_port(call);
-  const ServiceSpec spec = spec_of(call, port);
+  const ServiceSpec spec = service::spec_of(call, port);
   rule_of(call, port);
   refuse_secrets(call, spec.argv);
   std::error_code absent;  // a first life: its log begins at 0
@@ -137,7 +116,7 @@ Task<void> wait_until_ready(Call& call, const ready::Rule& rule) {
               ? not_ready(call, Code::service_not_ready,
                           fmt::format("was not ready within {}", format_duration(rule.timeout)))
               : not_ready(call, Code::service_exited, "exited before it was ready");
-      co_await services_of(call).stop(name, milliseconds{10'000});
+      co_await services_of(call).stop(name, service::default_grace(call));
       throw error;
     }
     co_await call.host().loop.sleep(rule.every, call.cancel());
@@ -145,9 +124,10 @@ Task<void> wait_until_ready(Call& call, const ready::Rule& rule) {
 }
 
 Task<Json> start(Call& call) {
+  service::warn_of_false_variables(call);
   const int port = call.intent().at("port").get<int>();
   const ready::Rule rule = rule_of(call, port);
-  const ServiceStatus status = co_await services_of(call).start(spec_of(call, port));
+  const ServiceStatus status = co_await services_of(call).start(service::spec_of(call, port));
   if (!rule.is_empty()) {
     co_await wait_until_ready(call, rule);
   }
@@ -171,7 +151,7 @@ Task<Outcome> probe_start(Call& call) {
   if (!is_ready) {
     co_return Outcome::in_progress(fmt::format("service {} is not ready", name));
   }
-  services_of(call).adopt(spec_of(call, port));
+  services_of(call).adopt(service::spec_of(call, port));
   co_return Outcome::done(result_of(call, status, port));
 }
 
@@ -209,7 +189,7 @@ Task<Json> stop(Call& call) {
   const std::string name = call.text("name");
   Services& owner = service::owner_of(call);
   const bool runs = owner.status(name).supervised;
-  co_await owner.stop(name, call.duration_or("grace", milliseconds{10'000}));
+  co_await owner.stop(name, call.duration_or("grace", service::default_grace(call)));
   Json result = ending(owner.status(name));
   result["stopped"] = runs;
   co_return result;
@@ -218,7 +198,7 @@ Task<Json> stop(Call& call) {
 Task<Preview> preview_start(Call& call) {
   const int port = chosen_port(call);
   rule_of(call, port);
-  refuse_secrets(call, spec_of(call, port).argv);
+  refuse_secrets(call, service::spec_of(call, port).argv);
   co_return service::skip_start(call, port);
 }
 
@@ -271,7 +251,8 @@ std::vector<Option> start_options() {
       name,
       {"cwd", Type::path, Required::no, "working directory; default: the project root"},
       {"env", Type::table, Required::no,
-       "additional environment variables; {port} is replaced by the service's port"},
+       "additional environment variables; {port} is replaced by the service's port. From edition "
+       "2, false unsets a variable"},
       {"port", Type::data, Required::no,
        "a port number, or \"auto\" to choose a free port, which is reused on restart"},
       {"ready", Type::table, Required::no,
@@ -320,9 +301,9 @@ Function stop_function() {
               "Stops a service and all processes it started. Stopping a service that is not "
               "running is not an error.",
           .options = {kName,
-                      with_fallback({"grace", Type::duration, Required::no,
-                                     "delay between SIGINT, SIGTERM and SIGKILL"},
-                                    "10s"),
+                      {"grace", Type::duration, Required::no,
+                       "delay between SIGINT, SIGTERM and SIGKILL; default: that of service.start, "
+                       "and before edition 2 at least 10s"},
                       kOwnerRun},
           .returns =
               table_with({{"stopped", "boolean", "false if the service was not running"},

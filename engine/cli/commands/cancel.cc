@@ -22,11 +22,10 @@ namespace runbook {
 namespace {
 
 Task<void> stop_services(Context& context, Loop& loop, Services& services) {
-  constexpr std::chrono::seconds kGrace{10};
   for (const std::string& name : services.names()) {
     try {
       if (services.status(name).supervised) {
-        co_await services.stop(name, kGrace);
+        co_await services.stop(name, own_grace());
         context.err.write(fmt::format("service {}: stopped\n", name));
       }
     } catch (const Error& error) {

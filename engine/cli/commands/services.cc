@@ -19,8 +19,6 @@ namespace runbook {
 
 namespace {
 
-constexpr std::chrono::milliseconds kGrace{10'000};
-
 // Nothing is recorded: a resume that needs the service says that it is gone, or starts it again.
 int stop_service(Context& context) {
   const Arguments& arguments = context.arguments;
@@ -47,7 +45,7 @@ int stop_service(Context& context) {
                 fmt::format("run {} has no service {}{}", run, name, did_you_mean(name, names)));
   }
   const bool lives = services.status(name).supervised;
-  loop.spawn(services.stop(name, kGrace));
+  loop.spawn(services.stop(name, own_grace()));
   loop.run();
   context.err.write(fmt::format("service {} {}\n", name, lives ? "stopped" : "is not running"));
   return 0;
