@@ -184,17 +184,30 @@ std::vector<std::string> InputTracker::compare() {
   return notes;
 }
 
-std::vector<std::string> InputTracker::end_session(bool is_run_over) {
-  const RunState& state = journal_.state();
-  if (!is_run_over) {
-    arguments_.record(vault_);
+std::vector<std::string> InputTracker::changed_call_inputs(const StepState& step,
+                                                           Sequence since) const {
+  std::vector<std::string> changed;
+  const auto files = call_inputs_.find(step.index);
+  if (files == call_inputs_.end()) {
+    return changed;
   }
-  std::vector<std::string> notes;
+  for (const std::string& file : files->second) {
+    const InputVersions versions = versions_of_input(journal_.state(), file);
+    const std::string& used = version_at(versions, since);
+    if (!used.empty() && used != versions.rbegin()->second) {
+      changed.push_back(file);
+    }
+  }
+  return changed;
+}
+
+void InputTracker::record_own_changes() {
   if (states_.empty()) {  // also if the session has stopped before compare()
-    return notes;
+    return;
   }
+  const RunState& state = journal_.state();
   std::optional<InputHistory> history;
-  for (const auto& [file, before] : states_) {
+  for (auto& [file, before] : states_) {
     const FileState present = read(file);
     if (present == before || present.type == kAbsentInput) {
       continue;
@@ -204,15 +217,33 @@ std::vector<std::string> InputTracker::end_session(bool is_run_over) {
       if (!history) {
         history.emplace(state);
       }
-      add_input_note(notes, file, history->users_of(file), "this session may have changed it");
+      add_input_note(closing_notes_, file, history->users_of(file),
+                     "this session may have changed it");
     }
-  }
-  if (has_too_many_) {
-    notes.push_back(
-        fmt::format("only the run's first {} input files are checked for changes", kMostInputs));
+    before = present;
   }
   journal_.append(records::kInputsVerified.event(state.last));
-  return notes;
+}
+
+void InputTracker::pause() {
+  if (!is_paused_) {
+    is_paused_ = true;
+    arguments_.record(vault_);
+    record_own_changes();
+  }
+}
+
+std::vector<std::string> InputTracker::end_session(bool is_run_over) {
+  if (is_run_over) {
+    record_own_changes();
+  } else {
+    pause();
+  }
+  if (has_too_many_) {
+    closing_notes_.push_back(
+        fmt::format("only the run's first {} input files are checked for changes", kMostInputs));
+  }
+  return closing_notes_;
 }
 
 }  // namespace runbook

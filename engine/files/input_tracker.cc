@@ -32,20 +32,42 @@ const std::string& InputTracker::track(const std::string& path) {
   return entry->second;
 }
 
-void InputTracker::add_input(const StepState& step, const std::string& path, bool keeps_result) {
-  const std::string& file = track(path);
-  if (!file.empty()) {
-    StepUsage& usage = unfinished_[step.index];
-    usage.inputs.try_emplace(file, usage.has_effect);
-    usage.keeps_result = keeps_result;
+// Any side effect but the one that applies a file may be a backup. A command gets its file as an
+// input of its own, whereas other calls usually get the content that the step has read.
+void InputTracker::begin_effect(const StepState& step, bool is_command) {
+  is_paused_ = false;
+  call_inputs_.erase(step.index);
+  StepUsage& usage = unfinished_[step.index];
+  if (usage.has_effect || is_command) {
+    for (auto& input : usage.inputs) {
+      input.second = true;
+    }
   }
 }
 
-void InputTracker::add_effect(const StepState& step) {
-  unfinished_[step.index].has_effect = true;
+void InputTracker::add_call(const StepState& step, const CallUsage& call) {
+  if ((call.has_effect || call.is_once) && !call.is_nested) {
+    begin_effect(step, call.is_command);
+  }
+  for (const std::string& path : call.inputs) {
+    const std::string& file = track(path);
+    if (file.empty()) {
+      continue;
+    }
+    StepUsage& usage = unfinished_[step.index];
+    usage.inputs.try_emplace(file, usage.has_effect);
+    usage.keeps_result = call.keeps_result;
+    if (call.is_once) {
+      call_inputs_[step.index].insert(file);
+    }
+  }
+  if (call.has_effect) {
+    unfinished_[step.index].has_effect = true;
+  }
 }
 
 void InputTracker::end_attempt(const StepState& step, State end) {
+  call_inputs_.erase(step.index);
   StepUsage usage;
   if (auto entry = unfinished_.extract(step.index)) {
     usage = std::move(entry.mapped());

@@ -17,6 +17,16 @@
 
 namespace runbook {
 
+/// What one call of a primitive does.
+struct CallUsage {
+  std::vector<std::string> inputs{};  ///< files and directories; only the project's are tracked
+  bool has_effect = false;
+  bool is_once = false;
+  bool is_command = false;
+  bool is_nested = false;     ///< a primitive in Lua makes it
+  bool keeps_result = false;  ///< as in StepUsage
+};
+
 /// Loop thread only.
 class InputTracker {
  public:
@@ -26,9 +36,9 @@ class InputTracker {
   InputTracker(Journal& journal, const SecretVault& vault, const ProjectPaths& project)
       : journal_(journal), vault_(vault), project_(project), arguments_(journal, project) {}
 
-  /// Notes that a call of the step reads this file or directory. Ignores paths outside the project.
-  void add_input(const StepState& step, const std::string& path, bool keeps_result);
-  void add_effect(const StepState& step);
+  void add_call(const StepState& step, const CallUsage& call);
+  /// Returns the inputs of the step's current once call that had another version at this event.
+  std::vector<std::string> changed_call_inputs(const StepState& step, Sequence since) const;
   ArgumentFiles& arguments() { return arguments_; }
   /// REQUIRES: the next event ends the step's attempt with this state.
   void end_attempt(const StepState& step, State end);
@@ -38,12 +48,19 @@ class InputTracker {
   std::vector<std::string> compare();
   /// Records that all finished steps count as having used the latest version.
   void accept(const std::string& file);
+  /// Records the inputs' states while no step acts, so that compare() treats a later change like
+  /// one between sessions. The pause lasts until end_pause() or the next side effect.
+  void pause();
+  void end_pause() { is_paused_ = false; }
+  bool is_paused() const { return is_paused_; }
   /// Records the states in which the session leaves the inputs. Returns notes about their changes.
   std::vector<std::string> end_session(bool is_run_over);
 
  private:
   /// Returns the path relative to the project, or an empty string if it is not tracked.
   const std::string& track(const std::string& path);
+  void begin_effect(const StepState& step, bool is_command);
+  void record_own_changes();
   FileState read(const std::string& file) const;
   std::string fingerprint(const FileState& state) const;
   void add_version(const std::string& file, const FileState& state);
@@ -61,7 +78,10 @@ class InputTracker {
   std::map<std::uint32_t, StepUsage> unfinished_;       ///< by the index of the step
   std::set<std::uint32_t> earlier_effects_;  ///< the steps whose earlier attempts may have acted
   std::optional<StepUsage> last_recorded_;
+  std::map<std::uint32_t, std::set<std::string>> call_inputs_;  ///< see changed_call_inputs()
+  std::vector<std::string> closing_notes_;
   bool has_too_many_ = false;
+  bool is_paused_ = false;
 };
 
 }  // namespace runbook

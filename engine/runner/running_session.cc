@@ -281,6 +281,10 @@ void RunningSession::on_idle() {
   if (parts_.session.is_stopping() || !parts_.session.waiting->all_wait_for_people()) {
     return;
   }
+  if (parts_.session.settings.has_terminal() && options_.purpose == Purpose::run) {
+    parts_.session.inputs.pause();  // an unattended session would end here
+    parts_.journal.flush();
+  }
   if (stopper_->is_requested()) {
     stopper_->stop(StopLevel::none);
     return;
@@ -320,6 +324,9 @@ Task<void> RunningSession::decide() {
   }
   if (report.phase == RunPhase::ok || report.phase == RunPhase::waiting) {
     questions_->report_unused_flags();
+  }
+  if (result_.has_begun && report.phase == RunPhase::unknown) {
+    parts_.session.inputs.pause();
   }
   const std::vector<OpenConflict> conflicts =
       complete_conflict_report(parts_, options_, result_.report);

@@ -16,6 +16,7 @@
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
+#include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/command_consent.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/retry_rules.h"
@@ -108,6 +109,7 @@ struct AttemptRunner {
   std::uint32_t number = 0;  ///< of the latest attempt
   bool is_retry = false;     ///< see Attempt::is_retry
 
+  void check_inputs() const;
   void begin();
   void interrupt(const Error& error) const;
   Task<AttemptEnd> run_once();
@@ -120,7 +122,14 @@ struct AttemptRunner {
   Task<void> pause(const Error& error) const;
 };
 
+void AttemptRunner::check_inputs() const {
+  if (session.inputs.is_paused()) {
+    check_inputs_after_pause(session, path);
+  }
+}
+
 void AttemptRunner::begin() {
+  check_inputs();
   const StepState* before = session.state().find_step(path);
   is_retry = before != nullptr && before->session == session.state().sessions;
   number = record_begin(session, path, spec);
@@ -326,6 +335,7 @@ Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::stri
     runner.begin();
     AttemptEnd ended = co_await runner.run_once();
     if (ended.value) {
+      runner.check_inputs();
       co_return std::move(*ended.value);
     }
     Error error = std::move(*ended.error);

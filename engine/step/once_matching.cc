@@ -9,6 +9,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/attempt_replay.h"
+#include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/conflict_details.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/step_events.h"
@@ -162,6 +163,7 @@ const CallState* match_once_call(Session& session, Scope& scope, const CallSpec&
   Attempt& attempt = *scope.attempt;
   const CallAction action = OnceMatcher{session, scope}.decide(request);
   if (const auto* claim = std::get_if<Claim>(&action)) {
+    check_inputs_of_kept_call(session, attempt, *claim->call);
     return claim->call;
   }
   const auto* stuck = std::get_if<Stuck>(&action);

@@ -56,8 +56,9 @@ log(('half is %d'):format(half))
 std::string stop_text(const StopRow& row) {
   constexpr std::array<std::string_view, 4> kWhen{"Stops", "Asks at a terminal and in the web UI",
                                                   "Asks at a terminal", "Warns"};
-  constexpr std::array<std::string_view, 3> kPolicy{"Ignored", "'reuse' and 'repeat' continue",
-                                                    "Decides"};
+  constexpr std::array<std::string_view, 4> kPolicy{
+      "Ignored", "'reuse' and 'repeat' continue", "Decides",
+      "Without an edition, 'reuse' and 'repeat' continue"};
   return fmt::format(
       "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Without an edition: {}\n  "
       "on_replay: {}\n",

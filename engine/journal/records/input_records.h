@@ -12,7 +12,7 @@ namespace runbook {
 
 /// What a step's own calls did, without those of its nested steps.
 struct StepUsage {
-  /// By path relative to the project: whether the step had a side effect before it used the file.
+  /// By path relative to the project: whether the step had a side effect besides applying the file.
   std::map<std::string, bool> inputs{};
   bool has_effect = false;
   bool keeps_result = false;  ///< its `on_replay` is 'reuse' or 'repeat'
@@ -41,6 +41,8 @@ inline constexpr ScopedRecord<ArgumentTimes> kArgumentTimes{"later sources", "ar
 inline constexpr ScopedRecord<std::string> kChangedArgument{"later sources", "changed argument"};
 /// Of a loop: the event at which an operator has accepted that finished items left its list.
 inline constexpr ScopedRecord<Sequence> kRemovalAccepted{"later sources", "removal accepted"};
+/// Of a step: the event at which the changed inputs of its finished calls were accepted.
+inline constexpr ScopedRecord<Sequence> kCallInputsAccepted{"later sources", "calls accepted"};
 
 }  // namespace records
 

@@ -60,7 +60,13 @@ std::vector<std::string> reruns_for_rewind(const RunState& state, const std::str
   return reruns;
 }
 
-void add_input_answers(const RunState& state, std::vector<ConflictAnswer>& answers) {
+void add_input_answers(const RunState& state, const OpenConflict& conflict,
+                       std::vector<ConflictAnswer>& answers) {
+  const StepState* step = state.find_step(conflict.step);
+  if (step != nullptr && !has_result(step->state)) {  // one of its calls has used the file
+    add_start_over(state, conflict, answers);
+    return;
+  }
   std::vector<ConflictAnswer> more = answers_for_changed_inputs(state);
   if (!more.empty() && more.front().is_recommended) {
     answers.insert(answers.begin(), more.front());  // the larger rewind is not needed
@@ -112,7 +118,7 @@ std::vector<ConflictAnswer> conflict_answers(const RunState& state, const OpenCo
   } else if (conflict.kind == kRemovedItem) {
     answers.insert(answers.begin(), cancel);
   } else if (conflict.kind == kChangedInput) {
-    add_input_answers(state, answers);
+    add_input_answers(state, conflict, answers);
     answers.push_back(cancel);
   } else {
     add_start_over(state, conflict, answers);

@@ -70,7 +70,7 @@ class InputAdvisor {
            partly_done_call(state_, step) != nullptr;
   }
 
-  /// An earlier side effect of the step, or a copy of a file that the run has replaced since, may
+  /// Another side effect of the step, or a copy of a file that the run has replaced since, may
   /// be a backup.
   bool applies_changed_file(const StepState& step) const {
     const StepUsage* usage = history_.usage_of(step);
@@ -78,11 +78,11 @@ class InputAdvisor {
       return false;
     }
     bool uses_file = false;
-    for (const auto& [file, follows_effect] : usage->inputs) {
+    for (const auto& [file, has_other_effect] : usage->inputs) {
       if (history_.was_overwritten(file, step)) {
         return false;
       }
-      uses_file = uses_file || (files_.contains(file) && !follows_effect);
+      uses_file = uses_file || (files_.contains(file) && !has_other_effect);
     }
     return uses_file;
   }

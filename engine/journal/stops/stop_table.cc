@@ -133,13 +133,15 @@ constexpr auto kStopTable = std::to_array<StopRow>({
     {.kind = "changed_input",
      .on_replay = Policy::waives,
      .is_about_finished_work = true,
-     .condition = "A project file has changed between sessions, after a finished step used it",
+     .condition = "A project file has changed between sessions or at a prompt, after a finished "
+                  "step or non-idempotent call used it",
      .answers = "`rewind`, `--rerun`, `--reuse`",
-     .reuse = "keeps all work that used the earlier content",
+     .reuse = "keeps all work and approvals; the remaining work uses the new content",
      .advice = "Choose reuse only if the finished work does not need the change.",
      .prevention =
          "set on_replay = 'reuse' on a step whose result stays valid when its files change"},
     {.kind = "removed_item",
+     .on_replay = Policy::waives_without_edition,
      .is_about_finished_work = true,
      .condition = "After a step has read its files again, a finished item has left a loop's list, "
                   "and another is about to start",
@@ -183,7 +185,10 @@ const StopRow& stop_row(std::string_view kind) {
 bool must_stop(std::string_view kind, const StopContext& context, const StopCase& found) {
   const StopRow& row = stop_row(kind);
   const bool is_waived = found.on_replay == OnReplay::reuse || found.on_replay == OnReplay::repeat;
-  if (is_waived && row.on_replay != Policy::none) {
+  const bool can_waive = row.on_replay == Policy::waives_without_edition
+                             ? context.edition < row.edition
+                             : row.on_replay != Policy::none;
+  if (is_waived && can_waive) {
     return false;
   }
   if (context.edition >= row.edition ||

@@ -19,7 +19,7 @@ enum class Attendance : std::uint8_t { unattended, web, terminal };
 struct StopRow {
   enum class When : std::uint8_t { always, attended, at_terminal, never };
   /// The role of `on_replay`. `waives`: 'reuse' and 'repeat' continue. `decides`: 'ask' also stops.
-  enum class Policy : std::uint8_t { none, waives, decides };
+  enum class Policy : std::uint8_t { none, waives, decides, waives_without_edition };
 
   std::string_view kind;  ///< stored, and printed in JSON
   Code code = Code::replay_conflict;

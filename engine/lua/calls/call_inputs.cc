@@ -1,6 +1,7 @@
 #include "engine/lua/calls/call_inputs.h"
 
 #include <string>
+#include <vector>
 
 #include "engine/base/path.h"
 #include "engine/lua/calls/call_stack.h"
@@ -26,10 +27,8 @@ std::string directory_of_call(const Json& options) {
   return string_field(options, options.contains("cwd") ? "cwd" : "folder");
 }
 
-void add_declared_inputs(InputTracker& inputs, const StepState& step, const Attempt& attempt,
-                         const Function& function, const Json& options) {
-  const bool keeps_result =
-      attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat;
+std::vector<std::string> declared_inputs(const Function& function, const Json& options) {
+  std::vector<std::string> paths;
   for (const Option& option : function.options) {
     const auto value = option.is_input ? options.find(option.name) : options.end();
     if (value == options.end()) {
@@ -38,12 +37,13 @@ void add_declared_inputs(InputTracker& inputs, const StepState& step, const Atte
     for (const Json& item : *value) {  // a string is its own only item
       const auto* path = item.get_ptr<const std::string*>();
       if (path != nullptr && path->starts_with('/')) {
-        inputs.add_input(step, *path, keeps_result);
+        paths.push_back(*path);
       } else if (path != nullptr && path->find("://") == std::string::npos) {
-        inputs.add_input(step, join_path(directory_of_call(options), *path), keeps_result);
+        paths.push_back(join_path(directory_of_call(options), *path));
       }
     }
   }
+  return paths;
 }
 
 void add_command_words(ArgumentFiles& arguments, const StepState& step, const Json& options) {
@@ -74,12 +74,17 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
   if (step == nullptr) {
     return;
   }
+  CallUsage call{.has_effect = effect != Effect::read && !function.reverts_nothing &&
+                               !function.replay.is_temporary,
+                 .is_once = effect == Effect::once,
+                 .is_command = options.contains("argv") || options.contains("script"),
+                 .is_nested = is_call_of_module(attempt),
+                 .keeps_result =
+                     attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat};
   if (!reads_no_input(L, session, attempt, primitive, options)) {
-    add_declared_inputs(session.inputs, *step, attempt, function, options);
+    call.inputs = declared_inputs(function, options);
   }
-  if (effect != Effect::read && !function.reverts_nothing && !function.replay.is_temporary) {
-    session.inputs.add_effect(*step);
-  }
+  session.inputs.add_call(*step, call);
   if (primitive.module->name == "process" && !is_call_of_module(attempt)) {
     add_command_words(session.inputs.arguments(), *step, options);
   }

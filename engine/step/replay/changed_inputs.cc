@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
+#include "engine/base/shown_text.h"
 #include "engine/journal/stops/input_answers.h"
 #include "engine/step/replay/replay_conflicts.h"
 
@@ -59,13 +60,22 @@ InputHistory::Steps find_removed_items(const Session& session, const std::string
   return removed;
 }
 
-/// The loop is reached later than the check of finished work, which uses up the answer.
-void accept_removed_items(Session& session) {
+void accept_call_inputs(Session& session, const std::string& step) {
+  session.journal.append(records::kCallInputsAccepted.event(session.state().last), step);
+}
+
+/// Loops and calls are reached later than the check of finished work, which uses up the answer.
+void record_input_answers(Session& session) {
   for (const OpenConflict& question : session.settings.open_questions) {
     const auto answers = [&](const std::string& name) { return is_under(question.step, name); };
-    if (question.kind == kRemovedItem && std::ranges::any_of(session.settings.reuse, answers)) {
+    if (std::ranges::none_of(session.settings.reuse, answers)) {
+      continue;
+    }
+    if (question.kind == kRemovedItem) {
       session.journal.append(records::kRemovalAccepted.event(session.state().last),
                              std::string(parent_path(question.step)));
+    } else if (question.kind == kChangedInput) {
+      accept_call_inputs(session, question.step);
     }
   }
 }
@@ -73,10 +83,10 @@ void accept_removed_items(Session& session) {
 }  // namespace
 
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) {
-  accept_removed_items(session);
   for (const std::string& note : session.inputs.compare()) {
     session.notice(note);
   }
+  record_input_answers(session);
   for (const auto& outdated : InputHistory(session.state()).outdated_steps()) {
     OutdatedWork finding;
     finding.conflict.kind = kChangedInput;
@@ -87,13 +97,46 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
   }
 }
 
+void check_inputs_after_pause(Session& session, const std::string& step) {
+  std::vector<OutdatedWork> findings;
+  find_changed_inputs(session, findings);
+  if (!is_ending(step) && !findings.empty()) {
+    resolve_outdated_work(session, std::move(findings));
+  }
+  session.inputs.end_pause();  // after a stop, the pause also holds back concurrent steps
+}
+
+void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const CallState& call) {
+  // An operator who marks a call as done has usually made it by hand, with the corrected file.
+  if (call.end != CallState::End::ok || call.said_done.has_value() || is_ending(attempt.path)) {
+    return;
+  }
+  const RunState& state = session.state();
+  const Sequence accepted = records::kCallInputsAccepted.find(state, attempt.path).value_or(0);
+  const std::vector<std::string> files = session.inputs.changed_call_inputs(
+      *state.find_step(attempt.path), std::max(call.begun, accepted));
+  if (files.empty()) {
+    return;
+  }
+  OutdatedWork finding;
+  finding.conflict.kind = kChangedInput;
+  finding.conflict.step = attempt.path;
+  finding.conflict.text =
+      fmt::format("{} has changed since the finished {} used it, and that call is not repeated",
+                  one_line(files.front()), call.primitive);
+  finding.on_replay = attempt.on_replay;
+  finding.accept = [&session, &attempt] { accept_call_inputs(session, attempt.path); };
+  resolve_outdated_work(session, {finding});
+}
+
 bool may_have_removed_items(const Session& session, const std::string& loop) {
   return session.settings.resumed && !session.settings.replay_only && session.dry_run == nullptr &&
          !is_ending(loop) && session.state().loop_sizes.contains(loop) &&
          records::kInputsVerified.exists(session.state());
 }
 
-Task<void> check_removed_items(Session& session, std::string loop, std::size_t size) {
+Task<void> check_removed_items(Session& session, std::string loop, std::size_t size,
+                               OnReplay on_replay) {
   if (find_removed_items(session, loop, size).empty()) {
     co_return;
   }
@@ -112,7 +155,8 @@ Task<void> check_removed_items(Session& session, std::string loop, std::size_t s
       "the list of {} no longer has {}, whose work is done. A new item may repeat that work under "
       "another key",
       loop, listed_steps(removed));
-  const StopCase found{.is_open_question = !session.settings.open_questions.empty()};
+  const StopCase found{.on_replay = on_replay,
+                       .is_open_question = !session.settings.open_questions.empty()};
   if (!must_stop(kRemovedItem, session.settings.stops, found)) {
     session.record_warning(conflict.step, conflict.kind, conflict.text);
     co_return;

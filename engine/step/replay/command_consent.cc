@@ -70,6 +70,7 @@ Task<void> report_failed_command(Session& session, const Scope& outer, const Cal
   std::vector<std::string> lines;
   lines.push_back(fmt::format("{} failed in {}, but {}. Run it again?", call_command(call),
                               call.step, evidence));
+  const WaitingSteps::PersonWait waiting(session.waiting);
   co_await session.confirm(outer, refusal, lines);
 }
 

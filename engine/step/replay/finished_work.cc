@@ -45,6 +45,12 @@ bool resolve_finding(Session& session, const OutdatedWork& finding) {
 
 void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings) {
   std::vector<ReplayConflict>& questions = session.open_conflicts;
+  for (const OutdatedWork& finding : findings) {  // a concurrent step may have found it too
+    std::erase_if(questions, [&finding](const ReplayConflict& question) {
+      return question.step == finding.conflict.step;
+    });
+  }
+  const std::size_t first_position = questions.size();
   std::map<std::string, std::size_t> positions;
   for (OutdatedWork& finding : findings) {
     if (resolve_finding(session, finding)) {
@@ -65,7 +71,7 @@ void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings)
     }
   }
   if (!positions.empty()) {
-    const ReplayConflict& first = questions.front();
+    const ReplayConflict& first = questions.at(first_position);
     Error error(Code::replay_conflict, first.text, {}, conflict_fields_json(first));
     error.path = first.step;
     throw SessionStop(RunPhase::unknown, error);

@@ -99,6 +99,16 @@ test('a paid item whose key was corrected is not paid again unasked', async (t) 
   assert.deepEqual(project.lines('paid'), ['0xab', '0xcd']);
 });
 
+for (const [edition, question] of [['', null], ['edition = 2', /no longer has/]]) {
+  test(`on_replay waives the question about a removed item only without an edition: { ${edition} }`, async (t) => {
+    const project = new InputProject(t, fund(), LIST, `on_replay = 'repeat', ${edition}`);
+    await project.failAndCorrect({ list: '0xcd\n' });
+    const terminal = new TerminalRun(project, ['resume', '--rerun', 'read']);
+    if (question) await terminal.answer(question, 'u');
+    await terminal.exits(0);
+  });
+}
+
 test('a rerun asks the gates again, although the stopped command had approved them', async (t) => {
   const project = new InputProject(t, fund("gate 'go'"), LIST);
   await project.exits(1, 'run', 'r.lua', '--approve', 'go');
@@ -116,6 +126,8 @@ test('a gate shows the plan of the file that is deployed', async (t) => {
 const UNSAFE = {
   'a backup in a later step': `${READ} step('back up', function() change 'touch backup' end)`,
   'a backup in the same step': "step('install', function() change 'touch backup' fs.copy('conf', 'live') end)",
+  'a backup between upload and activation': "step('install', function() fs.copy('conf', 'next') change 'touch backup' change 'cp next live' end)",
+  'a backup after the read': "step('back up', function() fs.read 'conf' change 'touch backup' end)",
   'a payment in the same step': "step('pay', function() process.sh { 'cat', stdin_file = 'conf' } end)",
   'a step that passes the content on': `${READ} step('parse', function() return text end) each('e', { 1 }, function() change ':' end)`,
 };
