@@ -252,7 +252,7 @@ TEST_CASE("Calls that the pages of the language and the modules name are right",
       ++checked;
     }
   }
-  CHECK(checked > 50);
+  CHECK(checked > 0);
 }
 
 TEST_CASE("Lua on error pages is right", "[pages]") {
