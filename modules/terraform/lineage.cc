@@ -52,6 +52,23 @@ Task<Json> peek_at_state(Call& call) {
   co_return Json::parse(read_file(file, kLargestLocalState), nullptr, false);
 }
 
+void report_unmoved_state(Call& call, const std::string& source) {
+  const std::string problem = fmt::format(
+      "init did not move the state from \"{}\": \"{}\" is still empty. A state is "
+      "migrated only from the backend for which the data directory was initialised",
+      source, backend_of(call));
+  if (call.flag("create") && call.host().edition < 2) {  // the recipe may intend a second state
+    call.warn("unmoved_state", problem);
+    return;
+  }
+  refuse(Code::terraform_workspace, problem,
+         fmt::format(
+             "if these are separate states, remove -migrate-state and -force-copy\n"
+             "otherwise, in a directory that is initialised for the previous backend, run: "
+             "{} state pull >FILE\nthen, in this project: {} state push FILE\nthen runbook resume",
+             call.text("program"), typed(call)));
+}
+
 }  // namespace
 
 Task<void> record_lineage(Call& call, const Json& state) {
@@ -109,15 +126,12 @@ Task<std::string> lineage_difference(Call& call) {
 Task<void> require_migrated_state(Call& call) {
   const Json source = call.recall(Memory::run, migration_source_key(call));
   const Json state = co_await read_state(call);
-  if (source.is_string() && !has_state_content(state)) {
-    refuse(
-        Code::terraform_workspace,
-        fmt::format("init did not move the state from \"{}\": \"{}\" is still empty. A state is "
-                    "migrated only from the backend for which the data directory was initialised",
-                    source.get<std::string>(), backend_of(call)),
-        fmt::format("in a directory that is initialised for the previous backend, run: {} state "
-                    "pull >FILE\nthen, in this project: {} state push FILE\nthen runbook resume",
-                    call.text("program"), typed(call)));
+  // The run may have destroyed the resources of the source itself.
+  const bool is_source =
+      source == backend_of(call) &&
+      call.recall(Memory::run, lineage_key(call)) == string_field(state, "lineage");
+  if (source.is_string() && !is_source && !has_state_content(state)) {
+    report_unmoved_state(call, source.get<std::string>());
   }
   co_await record_lineage(call, state);
 }

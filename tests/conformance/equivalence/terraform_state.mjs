@@ -95,6 +95,29 @@ export const terraform = {
     };
   },
 
+  async 'terraform: -force-copy for a second state that the recipe creates'(project) {
+    const { url, state } = await serveStates(project);
+    return {
+      state,
+      launcher: sessions('exits 0 run recipe.lua >/dev/null; grep -q "warning:.*did not move the state" session'),
+      direct: `terraform init -force-copy -backend-config=address=${url}/c; terraform apply -auto-approve`,
+      recipe: `${HEAD} terraform.workspace { backend = { address = '${url}/a' } }
+        local second = terraform.workspace { backend = { address = '${url}/c' }, create = true }
+        step('apply', function() second:run { 'init', '-force-copy' }; second:apply() end)`,
+    };
+  },
+
+  'terraform: -force-copy after a destroy'(project) {
+    project.write('terraform.tfstate', JSON.stringify(stateOf('a')));
+    project.write('main.tf', OUTPUT);
+    return {
+      state: () => JSON.parse(project.read('terraform.tfstate')).outputs,
+      direct: 'terraform destroy -auto-approve; terraform init -force-copy',
+      recipe: `${HEAD} local infra = terraform.workspace {}
+        step('destroy', function() infra:destroy { may_lose = { '*' } }; infra:run { 'init', '-force-copy' } end)`,
+    };
+  },
+
   'terraform: init -upgrade in a fresh checkout': raisedProvider(':', (url) =>
     `step('upgrade', function() terraform.run { 'init', '-upgrade', backend = { address = '${url}' } } end)`),
   'terraform: init -upgrade through a handle': raisedProvider('terraform init -backend-config=address=$URL', () =>
