@@ -1,9 +1,9 @@
 // Files into a container and out of it.
 
+#include <fcntl.h>
 #include <fmt/core.h>
 
-#include <fstream>
-
+#include "engine/base/file_replacement.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/describe.h"
@@ -58,23 +58,16 @@ Task<Json> upload(Call& call, std::string remote) {
   co_return Json{{"uploaded", local}};
 }
 
-/// kubectl writes into an existing file, which keeps its mode, its owner and the links to it.
+/// As with kubectl, an existing file keeps its mode, its owner and the symbolic links to it.
 void install_download(const fs::path& downloaded, const fs::path& target) {
   if (!fs::exists(target) || !fs::is_regular_file(downloaded)) {
     fs::rename(downloaded, target);
     return;
   }
-  const std::ifstream input(downloaded, std::ios::binary);
-  std::ofstream output(target, std::ios::binary);
-  const bool is_empty = fs::is_empty(downloaded);  // copying nothing counts as a failure
-  if (!is_empty) {
-    output << input.rdbuf();
-  }
-  output.close();
-  if (!output || (!is_empty && input.rdbuf()->sgetc() != std::ifstream::traits_type::eof())) {
-    refuse(Code::file_unwritable, fmt::format("kubectl cp: cannot write {}; the download is in {}",
-                                              target.string(), downloaded.string()));
-  }
+  const FileDescriptor content(::open(downloaded.c_str(), O_RDONLY | O_CLOEXEC));
+  FileReplacement replacement(link_target(target), FileReplacement::Method::rename_unnamed);
+  replacement.write_file(content.get());
+  replacement.commit({});
   fs::remove(downloaded);
 }
 
