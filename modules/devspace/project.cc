@@ -211,9 +211,10 @@ void check_secret_variables(Call& call, std::string_view printed) {
     }
     const std::string problem = fmt::format(
         "devspace does not use the secret in vars.{}, because devspace.yaml gives that variable "
-        "another value",
+        "another value, or devspace converts it to a number",
         name);
-    const std::string hint = fmt::format("declare it as {}: {{ source: env }}", name);
+    const std::string hint = fmt::format(
+        "declare it as {}: {{ source: env }}, and avoid a numeric secret with leading zeros", name);
     if (call.host().edition >= 2) {
       refuse(Code::option_invalid, problem, hint);
     }
