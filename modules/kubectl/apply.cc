@@ -151,11 +151,17 @@ void add_chosen(const Call& call, tool::Command& command) {
   command.arguments.push_back("--selector=" + call.text("selector"));
 }
 
-/// Ignoring one of these options would delete more than the recipe has selected.
-void restrict_manifests(const Call& call, tool::Command& command) {
+/// `object` and `kind` do not restrict manifests, so more may be deleted than the recipe intends.
+void restrict_manifests(Call& call, tool::Command& command) {
   if (call.has("object") || call.has("kind")) {
-    refuse(Code::option_invalid, "kubectl delete: manifests cannot be combined with object or kind",
-           "to delete only some objects of the manifests, set the selector option alone");
+    const std::string hint =
+        "to delete only some objects of the manifests, set the selector option alone";
+    if (call.host().edition >= 2) {
+      refuse(Code::option_invalid,
+             "kubectl delete: manifests cannot be combined with object or kind", hint);
+    }
+    call.warn("ignored_selection",
+              "kubectl.delete ignores object and kind when it is given manifests; " + hint);
   }
   if (call.has("selector")) {
     command.arguments.push_back("--selector=" + call.text("selector"));
