@@ -61,6 +61,32 @@ function upgradeWithoutValues(header, warns) {
   };
 }
 
+/** Kills runbook when helm has finished, and rolls the release back. */
+async function rolledBackUpgrade(project) {
+  chart(project, manifest('ConfigMap', { name: 'app' }, { data: { size: '{{ .Values.size }}' } }));
+  await project.sh('helm install app ./chart --set size=small');
+  project.install('helm', `${await project.sh('command -v helm')} "$@" || exit
+    case "$*" in *' upgrade '*) touch upgraded; until [ -e killed ]; do sleep 0.1; done ;; esac`);
+  return row(project, {
+    header: 'edition = 2',
+    body: `h:upgrade { 'app', './chart', values = { size = 'large' } }`,
+    direct: 'helm upgrade app ./chart --set size=large',
+    session: `"$@" & await test -e upgraded; kill -9 $!; wait $! || :; touch killed; helm rollback app
+      exits 11 "$1" resume >/dev/null; printed 'has since rolled back app.*Next: runbook mark [^ ]* s not-done'
+      "$1" mark @last s not-done --reason checked; "$1" resume`,
+    state: 'kubectl get configmap/app -o jsonpath={.data}',
+  });
+}
+
+function deleteWithKind(options) {
+  return async (project) => {
+    project.write('map.yaml', manifest('ConfigMap', { name: 'app' }));
+    await project.sh('kubectl create -f map.yaml');
+    const body = `k:delete { file = 'map.yaml', kind = 'configmap' }`;
+    return row(project, { body, direct: 'kubectl delete -f map.yaml', state: 'kubectl get configmaps -o name', ...options });
+  };
+}
+
 function writeJob(project, version, pod, spec) {
   const template = { metadata: { labels: { version } }, spec: { ...POD, ...pod } };
   project.write(`${version}.yaml`, manifest('Job', { name: 'migrate' }, { apiVersion: 'batch/v1', spec: { template, ...spec } }));
@@ -144,12 +170,15 @@ export const kubernetes = {
   }),
   'values: an upgrade without values keeps them': upgradeWithoutValues('edition = 2'),
   'values: without an edition, it warns': upgradeWithoutValues('', /discards the values/),
+  'upgrade: rolled back after an interruption': rolledBackUpgrade,
   'jobs: a drained pod finishes': drainedJob,
   'jobs: a corrected volume': missingVolume,
   'jobs: a rejected manifest keeps the finished Job': rejectedJob,
   'delete: objects of a deleted kind': customObjects('v1', 'kubectl delete -f crd.yaml',
     (finalize) => `exits 1 "$@"; printed RB3109; ${finalize}; "$1" resume`),
   'delete: objects in an unknown version': customObjects('v2', ':', (finalize) => `exits 1 "$@"; printed RB3112; ${finalize}`),
+  'delete: manifests with a kind warn': deleteWithKind({ session: `exits 0 "$@" >/dev/null; printed 'ignores object and kind'` }),
+  'delete: manifests with a kind fail in edition 2': deleteWithKind({ header: 'edition = 2', fails: /cannot be combined/ }),
   'delete: manifests with a selector': async (project) => {
     project.write('maps.yaml', ['old', 'new'].map((name) => manifest('ConfigMap', { name, labels: { name } })).join(''));
     await project.sh('kubectl create -f maps.yaml');
