@@ -2,6 +2,7 @@
 // The declaration of a primitive's options, and the options that several modules share. Modules
 // get this header through module.h.
 
+#include <filesystem>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,11 @@ struct OptionReach {
   std::string url{};
 };
 
+/// Returns the files and directories that a tool reads when it is given the absolute `path`. They
+/// need not exist. It must not throw for a missing or invalid file, which the call reports.
+using InputExpansion = std::vector<std::filesystem::path> (*)(const std::filesystem::path& root,
+                                                              const std::filesystem::path& path);
+
 struct Option {
   std::string_view name;
   Type type = Type::string;
@@ -53,13 +59,15 @@ struct Option {
   OptionReach (*reaches)(const Json& value) = nullptr;
   /// As with Type::secret, a probe runs without the option if one of its secrets is missing.
   bool is_credential = false;
-  bool is_input = false;  ///< see as_input()
+  bool is_input = false;                  ///< see as_input()
+  InputExpansion expand_input = nullptr;  ///< null: the tool reads exactly the given path
 };
 
 /// Declares that the call reads the files or directories that the option names, so that a resume
 /// notices their changes. A relative path starts at the call's `cwd` or `folder`, if it has one.
-inline Option as_input(Option option) {
+inline Option as_input(Option option, InputExpansion expand = nullptr) {
   option.is_input = true;
+  option.expand_input = expand;
   return option;
 }
 

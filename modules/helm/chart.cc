@@ -8,6 +8,7 @@
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/secrets/mask.h"
 #include "modules/declaration.h"
+#include "modules/helm/chart_inputs.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/flags.h"
 #include "modules/kubectl/connection.h"
@@ -169,7 +170,8 @@ std::vector<Option> with_chart(std::vector<Option> more) {
       {kReleaseOption,
        positional(as_input(
            {"chart", Type::string, Required::yes,
-            "directory, archive, chart reference such as \"bitnami/nginx\", oci://… or URL"})),
+            "directory, archive, chart reference such as \"bitnami/nginx\", oci://… or URL"},
+           chart_inputs)),
        {"version", Type::string, Required::no,
         "chart version; default: the latest version (the selected version is logged)"},
        {"repository", Type::url, Required::no,
@@ -212,7 +214,7 @@ void reject_masked_values(Call& call) {
     std::error_code missing;  // helm reports that, and also accepts URLs
     if (std::filesystem::is_regular_file(call.host().root / file, missing)) {
       const std::string text = read_file(call.host().root / file);
-      reject_file_masks(call, file, [&] { reject_masks_in_text(text, file, kHint); });
+      reject_file_masks(call, {file}, [&] { reject_masks_in_text(text, file, kHint); });
     }
   }
 }

@@ -52,6 +52,42 @@ void require_current_bases(const Host& host, const std::filesystem::path& direct
   }
 }
 
+/// Many fields name files, so every string counts that is the path of one, or is KEY=PATH.
+void add_named_files(const std::filesystem::path& directory, const Json& value,
+                     std::set<std::filesystem::path>& files) {
+  if (value.is_structured()) {
+    for (const Json& item : value) {
+      add_named_files(directory, item, files);
+    }
+  } else if (value.is_string()) {
+    const auto text = value.get<std::string>();
+    const std::filesystem::path file = directory / text.substr(text.find('=') + 1);
+    std::error_code absent;
+    if (!text.starts_with('/') && std::filesystem::is_regular_file(file, absent)) {
+      files.insert(file.lexically_normal());
+    }
+  }
+}
+
+void add_kustomize_files(const std::filesystem::path& directory,
+                         std::set<std::filesystem::path>& files) {
+  for (const std::string_view name : kKustomizationNames) {
+    const std::filesystem::path file = (directory / name).lexically_normal();
+    if (!is_kustomization(file) || !files.insert(file).second) {
+      continue;
+    }
+    Json kustomization = read_kustomization(file);
+    add_named_files(directory, kustomization, files);
+    for (const char* field : {"resources", "bases", "components", "generators", "transformers"}) {
+      for (const Json& base : kustomization[field]) {
+        if (base.is_string()) {
+          add_kustomize_files(directory / base.get<std::string>(), files);
+        }
+      }
+    }
+  }
+}
+
 }  // namespace
 
 bool is_kustomization(const std::filesystem::path& file) {
@@ -69,6 +105,16 @@ bool uses_kustomize(Call& call) {
   return call.has("file") && std::ranges::any_of(kKustomizationNames, [&](std::string_view name) {
            return is_kustomization(call.host().root / call.text("file") / name);
          });
+}
+
+std::vector<std::filesystem::path> manifest_inputs(const std::filesystem::path& /*root*/,
+                                                   const std::filesystem::path& path) {
+  std::set<std::filesystem::path> files;
+  add_kustomize_files(path, files);
+  if (files.size() <= 1) {  // also a kustomization that only kubectl can parse
+    return {path};
+  }
+  return {files.begin(), files.end()};
 }
 
 Task<std::string> build_kustomization(Call& call) {

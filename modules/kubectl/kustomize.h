@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "modules/kubectl/connection.h"
 
@@ -13,6 +14,11 @@ bool is_kustomization(const std::filesystem::path& file);
 
 /// Returns whether the option `file` names a directory with a kustomization.
 bool uses_kustomize(Call& call);
+
+/// An InputExpansion. Replaces a kustomize directory with the local files that it and its bases
+/// name.
+std::vector<std::filesystem::path> manifest_inputs(const std::filesystem::path& root,
+                                                   const std::filesystem::path& path);
 
 /// Returns the manifests that `kubectl apply --kustomize` would send. Throws as run() does, and
 /// Error(tool_output) above 64 MiB. REQUIRES: uses_kustomize().

@@ -24,7 +24,8 @@ constexpr std::array<const char*, 4> kSources{"file", "url", "text", "objects"};
 
 const Option kFileOption = as_input(
     positional({"file", Type::string, Required::no,
-                "manifest file, directory or kustomize directory, relative to the project root"}));
+                "manifest file, directory or kustomize directory, relative to the project root"}),
+    manifest_inputs);
 const Option kUrlOption{"url", Type::url, Required::no, "URL of a manifest"};
 const Option kTextOption{
     "text", Type::string, Required::no,
@@ -94,13 +95,19 @@ void check_file(Call& call, const fs::path& file, std::map<std::string, std::str
 
 void reject_masked_files(Call& call, const std::map<std::string, std::string>& masked) {
   for (const auto& file : masked) {
-    reject_file_masks(call, file.first,
+    reject_file_masks(call, {file.first},
                       [&] { reject_masked_manifest(call, file.second, file.first); });
   }
 }
 
-void check_input(const Call& call, const std::string& input) {
+void check_input(Call& call, const std::string& input) {
   if (call.flag(kLiteralMasks)) {
+    return;
+  }
+  if (contains_mask(input) && uses_kustomize(call)) {
+    const fs::path& root = call.host().root;
+    reject_file_masks(call, masked_files(manifest_inputs(root, root / call.text("file"))),
+                      [&] { reject_masked_manifest(call, input, call.text("file")); });
     return;
   }
   if (!call.has("objects")) {

@@ -6,8 +6,11 @@
 #include <filesystem>
 #include <optional>
 #include <set>
+#include <string_view>
+#include <system_error>
 #include <utility>
 
+#include "modules/input_text.h"
 #include "modules/nomad/program.h"
 
 namespace runbook::nomad {
@@ -57,7 +60,32 @@ void report_ambiguous_files(Call& call, const std::filesystem::path& file) {
       fmt::format("{}. runbook uses the first, and `nomad job run` the second; {}", problem, hint));
 }
 
+std::vector<std::string> literal_file_arguments(const std::string& source) {
+  std::vector<std::string> paths;
+  for (const std::string_view opening : {"file(\"", "filebase64(\"", "file(abspath(\""}) {
+    for (auto at = source.find(opening); at != std::string::npos; at = source.find(opening, at)) {
+      at += opening.size();
+      paths.push_back(source.substr(at, source.find('"', at) - at));
+    }
+  }
+  return paths;
+}
+
 }  // namespace
+
+std::vector<std::filesystem::path> job_inputs(const std::filesystem::path& root,
+                                              const std::filesystem::path& file) {
+  std::vector<std::filesystem::path> files{file};
+  for (const std::string& path : literal_file_arguments(input_text(file))) {
+    for (const std::filesystem::path& directory : {file.parent_path(), root}) {
+      std::error_code absent;
+      if (std::filesystem::is_regular_file(directory / path, absent)) {
+        files.push_back(directory / path);
+      }
+    }
+  }
+  return files;
+}
 
 Task<Json> read_with_included_files(Call& call, std::string source, std::string variables) {
   const std::filesystem::path root = call.host().root;

@@ -1,7 +1,9 @@
 #pragma once
-// Chooses the directory in which file() and similar functions of a job file resolve relative paths.
+// The files that a job file reads with file() and similar functions.
 
+#include <filesystem>
 #include <string>
+#include <vector>
 
 #include "engine/lua/module.h"
 
@@ -11,5 +13,9 @@ namespace runbook::nomad {
 /// `nomad job run` looks. If both work and the jobs differ, throws Error(nomad_job_invalid) from
 /// edition 2, and otherwise warns. Also throws as read_by_program().
 Task<Json> read_with_included_files(Call& call, std::string source, std::string variables);
+
+/// An InputExpansion. Returns the job file, and the files that it reads by a literal path.
+std::vector<std::filesystem::path> job_inputs(const std::filesystem::path& root,
+                                              const std::filesystem::path& file);
 
 }  // namespace runbook::nomad

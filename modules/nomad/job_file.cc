@@ -237,9 +237,9 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
 std::vector<Option> with_job(std::vector<Option> own) {
   return joined(
       with_submitter_tokens(
-          {as_input(
-               positional({"file", Type::path, Required::no,
-                           "job file in HCL, or in the JSON format of nomad job run -output"})),
+          {as_input(positional({"file", Type::path, Required::no,
+                                "job file in HCL, or in the JSON format of nomad job run -output"}),
+                    job_inputs),
            {"text", Type::string, Required::no,
             "the job specification as a string; alternative to the file option"},
            {"job", Type::table, Required::no,

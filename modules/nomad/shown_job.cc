@@ -14,6 +14,7 @@
 #include "engine/base/shown_text.h"
 #include "modules/masks.h"
 #include "modules/nomad/fields.h"
+#include "modules/nomad/included_files.h"
 
 namespace runbook::nomad {
 
@@ -153,12 +154,21 @@ void reject_masked_job(const Json& job, const std::string& name) {
 
 void reject_masked_source(Call& call, const Json& job) {
   const auto reject = [&job] { reject_masked_job(job, "job"); };
-  const bool are_options_literal =
-      call.flag(kLiteralMasks) || masked_fields(call.options(), "").empty();
-  if (!are_options_literal || call.has("var_files")) {
+  const bool has_literal_masks = call.flag(kLiteralMasks);
+  if (!has_literal_masks && !masked_fields(call.options(), "").empty()) {
     reject();
-  } else if (call.has("file")) {
-    reject_file_masks(call, call.text("file"), reject);
+  }
+  const std::filesystem::path& root = call.host().root;
+  std::vector<std::filesystem::path> files;
+  if (call.has("file")) {
+    files = job_inputs(root, root / call.text("file"));
+  }
+  for (const std::string& file : call.options().value("var_files", std::vector<std::string>())) {
+    files.push_back(root / file);
+  }
+  const std::vector<std::filesystem::path> sources = masked_files(std::move(files));
+  if (!sources.empty() || !has_literal_masks) {
+    reject_file_masks(call, sources, reject);
   }
 }
 

@@ -178,6 +178,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/streams.h",
                                      "modules/hcl.h",
                                      "modules/masks.h",
+                                     "modules/input_text.h",
                                      "modules/interruption.h",
                                      "engine/store/shared_store.h",
                                      "engine/step/masked_diff.h",

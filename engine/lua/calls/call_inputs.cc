@@ -1,6 +1,7 @@
 #include "engine/lua/calls/call_inputs.h"
 
 #include <string>
+#include <vector>
 
 #include "engine/base/path.h"
 #include "engine/lua/calls/call_stack.h"
@@ -26,10 +27,20 @@ std::string directory_of_call(const Json& options) {
   return string_field(options, options.contains("cwd") ? "cwd" : "folder");
 }
 
-void add_declared_inputs(InputTracker& inputs, const StepState& step, const Attempt& attempt,
-                         const Function& function, const Json& options) {
-  const bool keeps_result =
-      attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat;
+void add_input_paths(std::vector<std::string>& paths, const Option& option,
+                     const std::filesystem::path& root, const std::string& path) {
+  if (option.expand_input == nullptr) {
+    paths.push_back(path);
+    return;
+  }
+  for (const std::filesystem::path& file : option.expand_input(root, root / path)) {
+    paths.push_back(file.string());
+  }
+}
+
+std::vector<std::string> declared_inputs(const std::filesystem::path& root,
+                                         const Function& function, const Json& options) {
+  std::vector<std::string> paths;
   for (const Option& option : function.options) {
     const auto value = option.is_input ? options.find(option.name) : options.end();
     if (value == options.end()) {
@@ -38,12 +49,13 @@ void add_declared_inputs(InputTracker& inputs, const StepState& step, const Atte
     for (const Json& item : *value) {  // a string is its own only item
       const auto* path = item.get_ptr<const std::string*>();
       if (path != nullptr && path->starts_with('/')) {
-        inputs.add_input(step, *path, keeps_result);
+        add_input_paths(paths, option, root, *path);
       } else if (path != nullptr && path->find("://") == std::string::npos) {
-        inputs.add_input(step, join_path(directory_of_call(options), *path), keeps_result);
+        add_input_paths(paths, option, root, join_path(directory_of_call(options), *path));
       }
     }
   }
+  return paths;
 }
 
 void add_command_words(ArgumentFiles& arguments, const StepState& step, const Json& options) {
@@ -75,7 +87,11 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
     return;
   }
   if (!reads_no_input(L, session, attempt, primitive, options)) {
-    add_declared_inputs(session.inputs, *step, attempt, function, options);
+    const bool keeps_result =
+        attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat;
+    for (const std::string& path : declared_inputs(session.settings.root, function, options)) {
+      session.inputs.add_input(*step, path, keeps_result);
+    }
   }
   if (effect != Effect::read && !function.reverts_nothing && !function.replay.is_temporary) {
     session.inputs.add_effect(*step);
