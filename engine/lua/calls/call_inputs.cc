@@ -27,7 +27,19 @@ std::string directory_of_call(const Json& options) {
   return string_field(options, options.contains("cwd") ? "cwd" : "folder");
 }
 
-std::vector<std::string> declared_inputs(const Function& function, const Json& options) {
+void add_input_paths(std::vector<std::string>& paths, const Option& option,
+                     const std::filesystem::path& root, const std::string& path) {
+  if (option.expand_input == nullptr) {
+    paths.push_back(path);
+    return;
+  }
+  for (const std::filesystem::path& file : option.expand_input(root, root / path)) {
+    paths.push_back(file.string());
+  }
+}
+
+std::vector<std::string> declared_inputs(const std::filesystem::path& root,
+                                         const Function& function, const Json& options) {
   std::vector<std::string> paths;
   for (const Option& option : function.options) {
     const auto value = option.is_input ? options.find(option.name) : options.end();
@@ -37,9 +49,9 @@ std::vector<std::string> declared_inputs(const Function& function, const Json& o
     for (const Json& item : *value) {  // a string is its own only item
       const auto* path = item.get_ptr<const std::string*>();
       if (path != nullptr && path->starts_with('/')) {
-        paths.push_back(*path);
+        add_input_paths(paths, option, root, *path);
       } else if (path != nullptr && path->find("://") == std::string::npos) {
-        paths.push_back(join_path(directory_of_call(options), *path));
+        add_input_paths(paths, option, root, join_path(directory_of_call(options), *path));
       }
     }
   }
@@ -82,7 +94,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                  .keeps_result =
                      attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat};
   if (!reads_no_input(L, session, attempt, primitive, options)) {
-    call.inputs = declared_inputs(function, options);
+    call.inputs = declared_inputs(session.settings.root, function, options);
   }
   session.inputs.add_call(*step, call);
   if (primitive.module->name == "process" && !is_call_of_module(attempt)) {
