@@ -34,4 +34,6 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DeploymentStatus, owners, first, last, open_s
 inline constexpr ScopedRecord<ContentChange> kContentChange{"changed", "content "};
 inline constexpr RunRecord<DeploymentStatus> kDeploymentStatus{"later sources", "deployment "};
 
+using ContentChangeEntry = ScopedRecord<ContentChange>::Entry;
+
 }  // namespace runbook::records

@@ -15,7 +15,7 @@ namespace runbook {
 std::unique_ptr<DeploymentLog> make_deployment_log(Session& session, const Attempt* attempt);
 
 /// The run's changes of one deployment, one for each step, oldest first. It is never empty.
-using DeploymentHistory = std::vector<records::ScopedRecord<records::ContentChange>::Entry>;
+using DeploymentHistory = std::vector<records::ContentChangeEntry>;
 
 /// Returns the deployments whose last change a resume keeps, in the order of those changes.
 std::vector<DeploymentHistory> kept_deployments(const RunState& state);
