@@ -7,6 +7,7 @@
 local accounts = require 'accounts'
 local deployment = require 'deployment'
 local eth = require 'eth'
+local faucets = require 'faucets'
 local fs = require 'fs'
 local hardhat = require 'hardhat'
 local health = require 'health'
@@ -68,6 +69,7 @@ local p = recipe {
 
 -- Of the 20 transactions of the deployment, and half as much again: prices rise.
 local GAS = 33000000
+local LOOPBACK = '127.0.0.1'
 
 local function refuse(is_wrong, message, hint)
   if is_wrong then
@@ -108,8 +110,21 @@ end)
 local main = hosts.of(p.host)
 local provider = p.provider_host and hosts.of(p.provider_host) or main
 local saas = p.saas_host and hosts.of(p.saas_host)
-step('check that Docker is running', function()
+
+--- Whether the solver already listens only on loopback. Omitting the certificate must not expose it without TLS.
+local function is_solver_on_loopback()
+  local file = p.app_folder .. '/solver.env'
+  if main:run({ 'sed', '-n', 's/^SERVER_HOST=//p', file, reads = true, check = false }).text ~= LOOPBACK then
+    return false
+  end
+  log(('certificate is not set, so the solver keeps listening only on loopback. For a proxy on another machine, delete '
+    .. 'the line SERVER_HOST from %s on %s, and start a new run'):format(file, p.host))
+  return true
+end
+
+local keeps_loopback = step('check that Docker is running', function()
   health.check_docker(provider)
+  return not p.certificate and is_solver_on_loopback()
 end)
 if p.certificate then
   step('find the certificate', function()
@@ -124,14 +139,16 @@ if p.certificate then
     end
   end)
 end
+local faucet_warning
 if saas then
-  step('find the faucet checkout', function()
+  faucet_warning = step('find the faucet checkout', function()
     if not fs.exists(p.eth_faucet) then
       fail {
         'there is no checkout of eth-faucet in ' .. p.eth_faucet,
         hint = 'to clone it, run recipes/coophive/install; then resume this run',
       }
     end
+    return faucets.remember(saas, p)
   end)
 end
 
@@ -201,7 +218,7 @@ local all = programs.of {
   people = people, controller = known.contracts.CoopHiveController, genesis = known.genesis, ws_url = p.ws_url,
   chain_id = p.chain_id, solver_url = p.url, port = p.solver_port, gpu = p.offer_gpu, folder = p.app_folder,
 }
-all.solver.env.SERVER_HOST = p.certificate and '127.0.0.1' or nil -- then only the proxy has to reach it
+all.solver.env.SERVER_HOST = (p.certificate or keeps_loopback) and LOOPBACK or nil -- only the proxy has to reach it
 local places = { bacalhau = provider, ['resource-provider'] = provider }
 local ports = { solver = p.solver_port, bacalhau = all.bacalhau.ready.port }
 local units, silent = {}, {} -- silent: those that do not say that they work
@@ -251,5 +268,9 @@ step('check the programs', function()
   for _, unit in ipairs(units) do
     health.check_unit(unit.host, unit.name)
   end
+  faucets.check_previous(p.saas_host)
 end)
+if faucet_warning then
+  log('warning: ' .. faucet_warning)
+end
 output { solver = p.url, controller = known.contracts.CoopHiveController }

@@ -329,7 +329,7 @@ function M.hosts(jobs, dead)
       elseif words[1] == 'sha256sum' then
         return { text = files[at(call, words[2])] or '' }
       elseif words[1] == 'sed' then
-        return { text = (files[at(call, words[4])] or ''):match 'SERVER_PORT=(%d+)' or '' }
+        return { text = (files[at(call, words[4])] or ''):match(words[3]:match '[%u_]+=' .. '(%S+)') or '' }
       elseif words[1] == 'systemctl' and (words[2] == 'stop' or words[2] == 'disable') then
         local what = words[2] == 'disable' and disabled or stopped
         what[at(call, words[#words]:match '^[^.]+')] = true
