@@ -12,6 +12,7 @@ local program = require 'program'
 local seed = require 'seed'
 local services = require 'services'
 local starting = require 'starting'
+local stores = require 'stores'
 
 local function refuse(message, hint)
   fail { message, hint = hint, exit = 2, final = true }
@@ -50,11 +51,13 @@ local p = recipe {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     blockchain_store = param.secret {
       env = 'BLOCKCHAIN_STORE', required = false,
-      help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/NAME (default: a local file)',
+      help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/NAME (default: the current store, or a '
+        .. 'local file)',
     },
     utxostore = param.secret {
       env = 'UTXOSTORE', required = false,
-      help = 'URL of the UTXO store: aerospike://HOST:3000/utxo-store?… or postgres://… (default: a local file)',
+      help = 'URL of the UTXO store: aerospike://HOST:3000/utxo-store?… or postgres://… (default: the current store, '
+        .. 'or a local file)',
     },
     queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: an in-memory queue)' },
     seed = param.string {
@@ -78,6 +81,9 @@ local p = recipe {
     return 'teranode ' .. p.folder
   end,
 }
+
+local first_node = p.nodes > 1 and p.network .. '1' or p.network
+p = stores.with_current(p, p.folder .. '/' .. first_node, 'processes')
 
 local snapshot = p.seed or p.seed_url
 configuration.check_parameters(p)

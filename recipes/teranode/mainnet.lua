@@ -128,12 +128,30 @@ local id = step('make the secrets', function()
   end)
   return cluster.secrets(one.place, name)
 end)
-local is_public = p.public_url and p.public_address
-local function node_settings()
+
+--- Returns the public addresses, or nil for a listen-only node. A public node keeps those that the parameters omit.
+local function public_addresses()
+  local url, address = p.public_url, p.public_address
+  local current = (one.place:get 'configmap/teranode-config' or {}).data or {}
+  if not (url and address) and current.listen_mode == 'full' and current.p2p_advertise_addresses then
+    url, address = url or current.asset_httpPublicAddress, address or current.p2p_advertise_addresses
+    if not (p.settings.listen_mode or config.settings.listen_mode) then
+      log(('%s stays public, at %s. To make it listen-only, pass -p settings=%s')
+        :format(name, address, [['{"listen_mode": "listen_only"}']]))
+    end
+  end
+  if url and address then
+    return { url = url, address = address }
+  elseif url or address then
+    log 'warning: public_url and public_address take effect only together. To announce blocks, pass both'
+  end
+end
+
+local function node_settings(public)
   local values = { network = p.network, p2p_peer_id = id, KAFKA_HOSTS = p.queue }
-  if is_public then
-    values.listen_mode, values.asset_httpPublicAddress = 'full', p.public_url
-    values.p2p_advertise_addresses = p.public_address
+  if public then
+    values.listen_mode, values.asset_httpPublicAddress = 'full', public.url
+    values.p2p_advertise_addresses = public.address
   end
   definitions.add_settings(values, config.services, config.settings)
   for key, value in pairs(p.settings) do
@@ -141,9 +159,14 @@ local function node_settings()
   end
   return values
 end
-step('write the settings', function()
-  miner.configure(one, node_settings())
+local is_public = step('write the settings', function()
+  local values = node_settings(public_addresses())
+  miner.configure(one, values)
+  return values.listen_mode == 'full'
 end)
+if is_public == nil then -- an earlier release finished that step
+  is_public = p.public_url and p.public_address
+end
 local made = {
   image = found.image, storage_class = found.class, storage = p.storage, secrets = { 'teranode', 'teranode-given' },
 }

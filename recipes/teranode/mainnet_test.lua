@@ -161,3 +161,20 @@ test("an unreachable store does not replace a running node's, and a resume uses 
   given.env.UTXOSTORE = STORE
   test.equal({ run:resume({ env = given.env }).status, played.objects()['mainnet/secret/teranode-check'] }, { 'ok' })
 end)
+
+test('a public node keeps the addresses that a later run omits, until it is made listen-only', function()
+  local played = miners.cluster()
+  local url = 'https://node.test/api/v1'
+  local run = test.run('mainnet.lua', options(played, { public_url = url, public_address = '/dns4/a' }))
+  local function again(params)
+    run = test.run('mainnet.lua', { after = run, params = options(played, params).params })
+    test.equal(run.status, 'ok')
+    local data = played.objects()['mainnet/configmap/teranode-config'].data
+    return { data.listen_mode, data.asset_httpPublicAddress, data.p2p_advertise_addresses }
+  end
+  test.equal(again {}, { 'full', url, '/dns4/a' })
+  test.equal(again { public_address = '/dns4/b' }, { 'full', url, '/dns4/b' })
+  test.equal(again({ settings = { listen_mode = 'listen_only' } })[1], 'listen_only')
+  test.equal(again({ public_url = url })[1], 'listen_only')
+  assert(table.concat(run.log):find 'take effect only together')
+end)

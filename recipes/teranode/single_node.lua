@@ -27,11 +27,13 @@ local p = recipe {
     folder = param.path { default = 'teranode', help = "directory for the node's files" },
     blockchain_store = param.url {
       env = 'BLOCKCHAIN_STORE', required = false,
-      help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/NAME (default: start a container)',
+      help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/NAME (default: the current store, or a '
+        .. 'container)',
     },
     utxostore = param.url {
       env = 'UTXOSTORE', required = false,
-      help = 'URL of the UTXO store: aerospike://HOST:3000/utxo-store?… or postgres://… (default: start a container)',
+      help = 'URL of the UTXO store: aerospike://HOST:3000/utxo-store?… or postgres://… (default: the current store, '
+        .. 'or a container)',
     },
     queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: start a container)' },
     ports = param.integer { default = 0, help = 'offset added to each port on this machine' },
@@ -46,7 +48,7 @@ local p = recipe {
 configuration.check_parameters(p)
 local name = 'single-' .. p.network
 local its = containers.project(p, name, { name })
-containers.check_dependencies(p)
+containers.check_dependencies(its)
 if p.images then
   containers.load_images(p.images)
 end

@@ -15,6 +15,7 @@ local node_log = require 'node_log'
 local peers = require 'peers'
 local settings = require 'settings'
 local starting = require 'starting'
+local stores = require 'stores'
 
 local containers = {}
 
@@ -137,7 +138,7 @@ end
 function containers.project(p, place, names)
   local known = { place = ('%s/%s'):format(p.folder, place), names = names }
   known.project = ('%s-%s'):format(p.folder:match '([^/]+)/*$', place):lower():gsub('[^%w_-]', '-'):gsub('^[_-]+', '')
-  for key, value in pairs(p) do
+  for key, value in pairs(stores.with_current(p, known.place, 'containers')) do
     known[key] = value
   end
   return known
