@@ -3,6 +3,7 @@
 --   runbook run recipes/plutus/deploy_job -p environment=erin -p job=marlowe-run
 
 local jobs = require 'jobs'
+local leftovers = require 'leftovers'
 local parameters = require 'parameters'
 
 local p = recipe {
@@ -44,6 +45,9 @@ local done = each('deploy', rendered, { jobs = 4, keep_going = true }, function(
   end
   return jobs.run(cluster, job, plans[name].index, plan_again, START_OVER)
 end)
+if not p.job then
+  leftovers.report_jobs(cluster, p.environment, rendered)
+end
 
 local versions = {}
 for name, one in pairs(done) do

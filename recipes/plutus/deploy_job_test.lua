@@ -120,3 +120,22 @@ test('a current cue is used if it accepts the checkout, and the dev shell if it 
   run = with_current_cue 'conflicting values'
   test.equal({ run.error.path, run.error.message }, { 'render', 'cue vet: conflicting values' })
 end)
+
+test('jobs that the checkout does not define are reported, and keep running', function()
+  local options, nomad = world()
+  local running = nomad.state().running
+  running.staging, running.removed, running.default = { old = true }, { play = true }, { proxy = true }
+  local function reported(recipe)
+    local run, found = test.run(recipe, options), {}
+    test.equal({ run.status, running.staging.old }, { 'ok', true })
+    for _, line in ipairs(run.log) do
+      found[#found + 1] = line:match 'nomad job stop %-namespace=(.*)' or line:match 'cannot check'
+    end
+    return found
+  end
+  test.equal(reported 'redeploy_changed.lua', { 'removed play', 'staging old' })
+  options.params.environment = 'staging'
+  test.equal(reported 'deploy_job.lua', { 'staging old' })
+  nomad['nomad.run'] = test.failure('RB3603', 'permission denied')
+  test.equal(reported 'deploy_job.lua', { 'cannot check' })
+end)

@@ -4,6 +4,7 @@
 
 local infrastructure = require 'infrastructure'
 local jobs = require 'jobs'
+local leftovers = require 'leftovers'
 local parameters = require 'parameters'
 
 local p = recipe {
@@ -54,6 +55,7 @@ local all_run, problem = pcall(each, 'deploy', rendered, { jobs = 4, keep_going 
   return jobs.run(cluster, job)
 end)
 local is_known, report = pcall(infrastructure.report, p)
+leftovers.report_jobs(cluster, '*', rendered)
 output { for_a_person = is_known and report or report.message }
 
 if not all_run then

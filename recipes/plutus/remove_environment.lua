@@ -9,6 +9,7 @@ local core = require 'core'
 local environments = require 'environments'
 local fs = require 'fs'
 local jobs = require 'jobs'
+local leftovers = require 'leftovers'
 local parameters = require 'parameters'
 local secrets = require 'secrets'
 local sharing = require 'sharing'
@@ -158,4 +159,10 @@ if not is_gone then
     return true
   end)
 end
-secrets.forget(p, before.jobs, before.secrets_of_others or {})
+if before.available then
+  leftovers.report_unknown_secrets(p)
+elseif p.vault then
+  secrets.forget(p, before.jobs, before.secrets_of_others or {})
+else
+  leftovers.report_unreachable_secrets(before.jobs, before.secrets_of_others or {})
+end

@@ -133,3 +133,18 @@ test('no job is stopped if the checkout is invalid without the environment', fun
   local run = test.run('remove_environment.lua', options)
   test.equal({ run.status, nomad.state().running }, { 'cancelled', { pioneers = { play = true } } })
 end)
+
+test("secrets that stay are reported: without Vault's address, and after an earlier run's merge", function()
+  local options, _, _, vault = world()
+  local function expect(command)
+    local run = test.run('remove_environment.lua', options)
+    test.equal({ run.status, table.concat(run.log, '\n'):match 'run: (vault [^\n]*)' }, { 'ok', command })
+  end
+  local path = 'kv/nomad-cluster/pioneers/github'
+  options.params.vault = nil
+  expect('vault kv delete ' .. path)
+  expect 'vault kv list kv/nomad-cluster/pioneers/'
+  options.params.vault = 'http://vault.test'
+  expect('vault kv delete ' .. path)
+  assert(vault.state()[path])
+end)

@@ -91,8 +91,11 @@ function M.nomad(options)
       local space = call.path:match '^/v1/namespace/(.+)$'
       if call.path == '/v1/jobs' then
         local list = {}
-        for id in pairs(running[call.query.namespace] or {}) do
-          list[#list + 1] = { ID = id, CreateIndex = 10 + restart_count }
+        for namespace, ids in pairs(running) do
+          local is_selected = call.query.namespace == '*' or call.query.namespace == namespace
+          for id in pairs(is_selected and ids or {}) do
+            list[#list + 1] = { ID = id, Namespace = namespace, CreateIndex = 10 + restart_count }
+          end
         end
         return { value = list }
       elseif call.path == '/v1/namespaces' then
@@ -147,6 +150,15 @@ function M.vault()
     ['vault.connect'] = { cluster = 'a', name = 'vault' },
     ['vault.get'] = function(call)
       return kept[call.path] and { data = files.copy(kept[call.path]), version = 1 }
+    end,
+    ['vault.list'] = function(call)
+      local names = {}
+      for path in pairs(kept) do
+        if path:sub(1, #call.path) == call.path then
+          table.insert(names, path:match('^[^/]+/?', #call.path + 1))
+        end
+      end
+      return names
     end,
     ['vault.put'] = function(call)
       if call.check and call.check ~= (kept[call.path] and 1 or 0) then
