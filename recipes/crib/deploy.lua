@@ -12,8 +12,8 @@ local own = deployment.parameters { stored = true }
 own.context = param.string { help = 'kube context of the cluster' }
 own.clean = param.boolean {
   default = false,
-  help = 'deploy from scratch. New contracts are deployed the next time you run the 01_deploy_contracts or provision '
-    .. 'recipe',
+  help = 'deploy from scratch, without the stored overrides. This can destroy funded node keys without asking. New '
+    .. 'contracts are deployed the next time you run the 01_deploy_contracts or provision recipe',
 }
 
 local p = recipe {

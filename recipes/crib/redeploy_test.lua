@@ -118,3 +118,11 @@ end)
 test('a plain helm values file is rejected with the expected format', function()
   crib.says(cluster()({ overrides = 'bare.yaml' }, 2), 'helm: { values:')
 end)
+
+test('a clean deployment names the funded keys that it destroys', function()
+  local deploy = cluster()
+  deploy { overrides = 'db.yaml' }
+  local logged = table.concat(deploy({ clean = true }).log)
+  assert(logged:find('warning: clean=true.*' .. crib.OTHER .. ' has 0.05 ether'), logged)
+  assert(not table.concat(deploy({ clean = true }).log):find 'warning')
+end)

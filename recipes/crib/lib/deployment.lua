@@ -352,7 +352,9 @@ function deployment.deploy(to, p, options)
     for name, value in pairs(settings) do
       variables[name] = value
     end
-    if not options.clean then
+    if options.clean then
+      key_loss.warn(to, before, text)
+    else
       key_loss.confirm(to, before, text)
     end
     pod_configuration.observe(to.cluster, before.nodes)
