@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <system_error>
+#include <vector>
 
 #include "engine/base/file.h"
 #include "engine/base/path.h"
@@ -54,6 +55,51 @@ class ModificationSearch {
   const ProjectPaths& project_;
 };
 
+/// Returns the text itself, its quoted parts and its words, because a path may contain spaces.
+std::vector<std::string_view> possible_paths(std::string_view text) {
+  std::vector<std::string_view> paths{text.starts_with('-') ? text.substr(text.find('=') + 1)
+                                                            : text};
+  for (std::size_t start = text.find_first_of("'\""); start != std::string_view::npos;) {
+    const std::size_t end = text.find_first_of(std::string{text[start], '\n'}, start + 1);
+    if (end == std::string_view::npos) {
+      break;
+    }
+    paths.push_back(text.substr(start + 1, end - start - 1));
+    start = text.find_first_of("'\"", end + 1);
+  }
+  while (!text.empty()) {
+    paths.push_back(text.substr(0, text.find_first_of(" \t\n'\"=;<|&()")));
+    text.remove_prefix(std::min(paths.back().size() + 1, text.size()));
+  }
+  std::erase_if(paths, [](std::string_view path) {
+    return path.empty() || path.starts_with('-') || path.find('\n') != std::string_view::npos;
+  });
+  return paths;
+}
+
+/// The result ends with a slash if the word is written as a path, and so is not a subcommand.
+std::string located_word(const std::string& directory, std::string_view word) {
+  const std::string path = word.starts_with('/') ? std::string(word) : join_path(directory, word);
+  return word.find_first_of("./ ") == std::string_view::npos ? path : path + "/";
+}
+
+struct ChangedArgument {
+  std::string step, name;
+  bool is_directory = false;
+};
+
+bool is_project_directory(const ProjectPaths& project, const std::string& name) {
+  std::error_code absent;
+  return std::filesystem::is_directory(project.root / name, absent);
+}
+
+bool contains_named_file(const std::string& directory,
+                         const std::vector<ChangedArgument>& changes) {
+  return std::ranges::any_of(changes, [&directory](const ChangedArgument& change) {
+    return !change.is_directory && (directory == "." || is_under(change.name, directory));
+  });
+}
+
 }  // namespace
 
 std::string ProjectPaths::name_of(const std::filesystem::path& path) const {
@@ -68,14 +114,14 @@ std::string ProjectPaths::name_of(const std::filesystem::path& path) const {
 
 void ArgumentFiles::add_words(const StepState& step, const std::string& directory,
                               std::string_view text) {
-  constexpr std::size_t kMostWords = 500;
-  while (!text.empty() && words_.size() < kMostWords) {
-    const std::string_view word = text.substr(0, text.find_first_of(" \t\n'\"=;<|&()"));
-    if (!word.empty() && !word.starts_with('-')) {
-      words_.try_emplace(word.starts_with('/') ? std::string(word) : join_path(directory, word),
-                         step.index);
+  constexpr std::size_t kMostWords = 1'000;
+  if (words_.size() >= kMostWords) {
+    return;
+  }
+  for (const std::string_view word : possible_paths(text)) {
+    if (words_.size() < kMostWords) {
+      words_.try_emplace(located_word(directory, word), step.index);
     }
-    text.remove_prefix(std::min(word.size() + 1, text.size()));
   }
 }
 
@@ -97,6 +143,10 @@ void ArgumentFiles::record(const SecretVault& vault) {
         vault.is_masked_in(name)) {
       continue;
     }
+    // A bare word, as in `openssl req`, is too little evidence to repeat a non-idempotent call.
+    if (!word.ends_with('/') && !step.calls.empty() && is_project_directory(project_, name)) {
+      continue;
+    }
     if (const std::int64_t time = search.latest_in(name); time != 0) {
       by_step[step.path][name] = time;
     }
@@ -111,6 +161,7 @@ void ArgumentFiles::record(const SecretVault& vault) {
 void ArgumentFiles::compare() {
   const RunState& state = journal_.state();
   const ModificationSearch search(state, project_);
+  std::vector<ChangedArgument> changes;
   for (const auto& entry : records::kArgumentTimes.all(state)) {
     const StepState* step = state.find_step(entry.scope);
     if (step == nullptr || was_elsewhere(state, step->started)) {
@@ -119,9 +170,13 @@ void ArgumentFiles::compare() {
     for (const auto& [name, time] : entry.value) {
       const std::int64_t present = search.latest_in(name);
       if (present != 0 && present != time) {
-        journal_.append(records::kChangedArgument.event(name), entry.scope);
-        break;
+        changes.push_back({entry.scope, name, is_project_directory(project_, name)});
       }
+    }
+  }
+  for (const ChangedArgument& change : changes) {
+    if (!change.is_directory || !contains_named_file(change.name, changes)) {
+      journal_.append(records::kChangedArgument.event(change.name), change.step);
     }
   }
   has_compared_ = true;

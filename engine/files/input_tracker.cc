@@ -27,6 +27,13 @@ const std::string& InputTracker::track(const std::string& path) {
     if (!records::kInputVersions.exists(journal_.state(), file)) {
       add_version(file, states_[file]);
     }
+  } else if (!is_paused_) {  // a step may have generated it again since compare()
+    const FileState present = read(file);
+    if (present != states_[file] && present.type != "absent" &&
+        InputHistory(journal_.state()).users_of(file).empty()) {
+      replace_version(file, present);
+      states_[file] = present;
+    }
   }
   entry->second = std::move(file);
   return entry->second;

@@ -98,9 +98,9 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
   const std::string ended = ended_with_session(
       session.logs.file(session.state().find_step(call.step)->index + 1, call.step, call.attempt));
   if (!ended.empty()) {
-    outcome.text +=
-        fmt::format("{}the processes that the call started were stopped with its session: {}",
-                    outcome.text.empty() ? "" : "; ", ended);
+    outcome.text += fmt::format(
+        "{}it was probably cut short, because its processes were stopped with its session: {}",
+        outcome.text.empty() ? "" : "; ", ended);
   }
   co_return outcome;
 }

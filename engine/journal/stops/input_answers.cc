@@ -139,6 +139,15 @@ class InputAdvisor {
     return item != nullptr && !is_discarded_by_rerun(*item);
   }
 
+  bool is_in_unfinished_item(const StepState& step) const {
+    for (const StepState* item = &step; item != nullptr; item = enclosing_step(state_, *item)) {
+      if (item->kind == Kind::item && !has_result(item->state) && !is_discarded_by_rerun(*item)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   bool is_later_work(const StepState& step) const {
     return step.index > outdated_.front()->index && step.state != State::pending &&
            !is_ending(step.path);
@@ -190,6 +199,11 @@ class InputAdvisor {
     answer.meaning = fmt::format("runs only {} again", listed_steps(repeated));
     if (!kept.empty()) {
       answer.meaning += "; keeps " + listed_steps(kept);
+    }
+    if (std::ranges::any_of(
+            kept, [this](const StepState* step) { return is_in_unfinished_item(*step); })) {
+      answer.is_recommended = false;
+      answer.meaning += ", so a partly done item may continue with the earlier content";
     }
     return answer;
   }

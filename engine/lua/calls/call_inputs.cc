@@ -1,6 +1,8 @@
 #include "engine/lua/calls/call_inputs.h"
 
+#include <algorithm>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/path.h"
@@ -46,6 +48,27 @@ std::vector<std::string> declared_inputs(const Function& function, const Json& o
   return paths;
 }
 
+/// Replaces $NAME and ${NAME} with the values of the call's `env` option.
+std::string with_call_variables(std::string text, const Json& options) {
+  constexpr std::string_view kNameCharacters =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
+  const auto variables = options.find("env");
+  if (variables == options.end()) {
+    return text;
+  }
+  for (std::size_t at = text.find('$'); at != std::string::npos; at = text.find('$', at + 1)) {
+    const std::size_t brace = text[at + 1] == '{' ? 1 : 0;
+    const std::size_t start = at + 1 + brace;
+    const std::size_t end = std::min(text.find_first_not_of(kNameCharacters, start), text.size());
+    const std::string name = text.substr(start, end - start);
+    if (const std::string& value = string_field(*variables, name.c_str()); !value.empty()) {
+      text.replace(at, end + brace - at, value);
+      at += value.size() - 1;
+    }
+  }
+  return text;
+}
+
 void add_command_words(ArgumentFiles& arguments, const StepState& step, const Json& options) {
   const auto command = options.find(options.contains("argv") ? "argv" : "script");
   if (command == options.end()) {
@@ -54,7 +77,7 @@ void add_command_words(ArgumentFiles& arguments, const StepState& step, const Js
   const std::string directory = directory_of_call(options);
   for (const Json& item : *command) {
     if (const auto* text = item.get_ptr<const std::string*>()) {
-      arguments.add_words(step, directory, *text);
+      arguments.add_words(step, directory, with_call_variables(*text, options));
     }
   }
 }

@@ -78,6 +78,18 @@ SessionContext capture_context(const PreparedRun& run, const RunOptions& options
   return context;
 }
 
+/// Lets the note about modified files say how to repeat the run's finished steps.
+void name_run_with_kept_steps(const PreparedRun& run, std::vector<ContextDifference>& differences) {
+  const std::optional<GitState>& git = run.session_context.git;
+  const StepList& steps = run.parts.journal.state().steps;
+  const auto files =
+      std::ranges::find(differences, ContextDifference::Kind::files, &ContextDifference::kind);
+  if (files != differences.end() && git && !git->files.empty() &&
+      std::ranges::find(steps, State::ok, &StepState::state) != steps.end()) {
+    files->name = run.opened.id;
+  }
+}
+
 }  // namespace
 
 SessionContext ambient_context(const std::filesystem::path& root, const RunState& state) {
@@ -136,6 +148,9 @@ std::vector<ContextDifference> establish_context(PreparedRun& run, const RunOpti
     previous->options.reset();
   }
   std::vector<ContextDifference> differences = context_differences(*previous, run.session_context);
+  if (options.purpose == Purpose::run && !options.follows_answer) {
+    name_run_with_kept_steps(run, differences);
+  }
   // Any difference keeps an approval from continuing the run.
   compare_kubeconfig_targets(
       run.parts,

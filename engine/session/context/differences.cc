@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
 
 namespace runbook {
@@ -76,6 +77,13 @@ void compare_git_states(const GitState& before, const GitState& after,
   }
 }
 
+/// Unlike a rewind, --rerun also works after the run has succeeded.
+std::string kept_steps_advice(const std::string& run) {
+  return ". Finished steps and items do not run again with these files. To repeat them, with their "
+         "side effects, name each one: " +
+         command_text("resume", {run}, "--rerun STEP");
+}
+
 }  // namespace
 
 std::string ContextDifference::sentence() const {
@@ -98,13 +106,14 @@ std::string ContextDifference::sentence() const {
     case Kind::files:
       break;
   }
+  const std::string consequence = name.empty() ? "" : kept_steps_advice(name);
   if (before == after) {
     return is_unknown
                ? "the project's files cannot be compared, because their Git status is not available"
-               : "at least one of these uncommitted files has changed: " + after;
+               : "at least one of these uncommitted files has changed: " + after + consequence;
   }
-  return fmt::format("the uncommitted changes {} (before: {}; now: {})",
-                     is_unknown ? verdict : "are different", before, after);
+  return fmt::format("the uncommitted changes {} (before: {}; now: {}){}",
+                     is_unknown ? verdict : "are different", before, after, consequence);
 }
 
 std::vector<ContextDifference> context_differences(const SessionContext& before,

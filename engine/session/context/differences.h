@@ -12,7 +12,7 @@ namespace runbook {
 struct ContextDifference {
   enum class Kind : std::uint8_t { parameter, option, variable, cluster_setting, commit, files };
   Kind kind = Kind::parameter;
-  std::string name{};             ///< may be empty for `commit` and `files`
+  std::string name{};             ///< optional for `commit`, and for `files`, where it is the run
   std::string before{}, after{};  ///< for display
   bool is_unknown = false;        ///< one side is unknown, so the two may be equal
 

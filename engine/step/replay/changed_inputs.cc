@@ -1,12 +1,20 @@
 #include "engine/step/replay/changed_inputs.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
+#include <sstream>
 #include <utility>
 
+#include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/files/git_refs.h"
+#include "engine/io/process/git_query.h"
+#include "engine/journal/locations/left_files.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/input_answers.h"
 #include "engine/step/replay/replay_conflicts.h"
 
@@ -80,12 +88,61 @@ void record_input_answers(Session& session) {
   }
 }
 
+/// Returns the tags of the commit at which the run has left HEAD; none if HEAD is still there.
+std::string tags_behind_head(const Session& session, const std::map<std::string, LeftRef>& refs,
+                             const std::string& head) {
+  std::set<std::string> commits;
+  if (const Json* end = records::kGitAtEnd.find(session.state())) {
+    commits.insert(commit_or_empty(string_field(*end, "commit")));
+  }
+  if (refs.contains("HEAD")) {  // a killed session has recorded only this
+    commits.insert(commit_or_empty(refs.at("HEAD").id));
+  }
+  commits.erase("");
+  if (head.empty() || commits.empty() || commits.contains(head)) {
+    return {};
+  }
+  std::vector<std::string> arguments{"for-each-ref", "--format=%(refname:strip=2)"};
+  for (const std::string& commit : commits) {
+    arguments.push_back("--points-at=" + commit);
+  }
+  arguments.emplace_back("refs/tags");
+  return run_git(session.settings.root, arguments).value_or(ProcessResult()).out;
+}
+
+/// This is no stop, because the new commit may only correct the recipe.
+void warn_of_outdated_tags(Session& session) {
+  const std::map<std::string, LeftRef> refs = left_refs(session.state(), {});
+  if (refs.empty()) {
+    return;
+  }
+  const std::string head = GitRefs(session.settings.root).resolve("HEAD");
+  std::map<std::string, std::vector<std::string>> by_step;
+  std::istringstream names(tags_behind_head(session, refs, head));
+  for (std::string name; std::getline(names, name);) {
+    if (const auto tag = refs.find("refs/tags/" + name); tag != refs.end()) {
+      by_step[tag->second.steps.back()].push_back(shell_word(name));
+    }
+  }
+  for (const auto& [step, tags] : by_step) {
+    session.record_warning(
+        step, "outdated_tag",
+        fmt::format(
+            "HEAD has moved to {:.12}, but the tag {} still names the earlier commit. If it "
+            "needs the change, repeat the whole step, and replace any pushed copy of the tag: "
+            "git tag -d {} && {}",
+            head, fmt::join(tags, ", "), fmt::join(tags, " "),
+            command_text("resume", {session.journal.run()}, "--rerun " + shell_word(step))));
+  }
+}
+
 }  // namespace
 
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) {
   for (const std::string& note : session.inputs.compare()) {
     session.notice(note);
   }
+  warn_of_outdated_tags(session);
   record_input_answers(session);
   for (const auto& outdated : InputHistory(session.state()).outdated_steps()) {
     OutdatedWork finding;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/value_outline.h"
 #include "engine/journal/loops/loop_progress.h"
@@ -154,6 +155,20 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
 }
 
+/// The first command looks like the default, and no mark is safe without a check.
+std::vector<NextStep> steps_with_check_first(const CardFacts& facts, const StepState* step) {
+  std::vector<NextStep> steps = next_steps(facts.state, facts.run, facts.phase, facts.now);
+  const std::vector<NextStep> printed = printed_steps(steps);
+  if (step != nullptr && !printed.empty() &&
+      printed.front().command.find(" call-done") != std::string::npos) {
+    const char* command = log_of(facts, step).empty() ? "show" : "logs";
+    steps.insert(steps.begin(),
+                 {command_text(command, {facts.run, step->path}),
+                  "check this and the affected system first: no mark is a safe default"});
+  }
+  return steps;
+}
+
 }  // namespace
 
 std::string unknown_card(const CardFacts& facts, const Style& style) {
@@ -184,7 +199,7 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   card.say(kept_sentence(facts.state) +
            (facts.state.cancel ? " The run will end once the call can no longer take effect."
                                : " Check whether the call took effect, then record the outcome."));
-  add_next_steps(card, facts);
+  card.next(titled_commands(facts.titles, steps_with_check_first(facts, step)));
   return card.take();
 }
 

@@ -87,8 +87,9 @@ void add_words(std::vector<NextStep>& steps, const RunState& state, const std::s
   if (const auto open = state.open_calls_of(path); !open.empty()) {
     const std::string& primitive = open.front()->primitive;
     if (!has_unfinished_call(step)) {
-      steps.push_back({command_text("mark", {run, path, "call-done"}, kReason),
-                       primitive + " finished, or you finished it by hand: the step continues"});
+      steps.push_back(
+          {command_text("mark", {run, path, "call-done"}, kReason),
+           "only if " + primitive + " finished, or you finished it: the step continues"});
     }
     const bool is_unsafe = !step.value.empty() &&
                            Error::from_json(step.value.parse()).detail.contains("rerun_is_unsafe");
@@ -101,7 +102,7 @@ void add_words(std::vector<NextStep>& steps, const RunState& state, const std::s
     steps.push_back(
         {command_text("mark", {run, path, "not-done"}, kReason),
          is_unsafe ? "only if the work under \"evidence\" may be done twice: runs the call again"
-                   : "it did not finish: it runs again from its start; partial changes remain"});
+                   : "only if it did not finish: it starts over, and partial changes remain"});
   } else if (!is_under(path, "undo")) {
     steps.push_back({command_text("resume", {run}, "--new " + shell_word(path)),
                      "treats the changed call as new and executes it"});

@@ -6,6 +6,24 @@
 #include "engine/view/errors/repeating_commands.h"
 
 namespace runbook {
+namespace {
+
+/// Returns the condition under which a finished step inside a failed one has to run again.
+std::string reason_to_start_over(const RunState& state, const StepState& kept) {
+  for (const StepState& step : state.steps) {
+    if (step.kind != Kind::step || step.state != State::ok || step.index > kept.index ||
+        step.started < kept.finished) {
+      continue;
+    }
+    const StepState* outer = enclosing_step(state, step);
+    if (outer == nullptr || is_under(kept.path, outer->path)) {
+      return "if the kept work needs the new result of " + shown_step(state, step.path);
+    }
+  }
+  return "if the kept work is outdated or was reverted";
+}
+
+}  // namespace
 
 Error error_of_step(const StepState& step) {
   return Error::from_json(step.value.empty() ? Json() : step.value.parse());
@@ -36,7 +54,7 @@ std::vector<NextStep> ways_back(const RunState& state, const std::string& run,
         is_under(failed.path, outer)) {
       steps.push_back(rewind_suggestion(
           state, run, outer,
-          "if the kept work was reverted: starts " + shown_step(state, outer) + " over"));
+          reason_to_start_over(state, *kept) + ": starts " + shown_step(state, outer) + " over"));
       steps.back().rank = NextStep::Rank::alternative;
       break;
     }

@@ -139,7 +139,7 @@ const std::vector<Mishap> kMishaps = {
      .recipe = "step('a', function() work 'a' work 'b' end)",
      .cause = kCutOff,
      .ledger = "a\nb\n",
-     .after = kResume},
+     .after = "runbook mark @last a call-done --reason checked; " + kResume},
     {.name = "a step was marked as failed",
      .recipe =
          "step('a', function() work 'a' end) step('b', function() check 'ready' work 'b' end)",

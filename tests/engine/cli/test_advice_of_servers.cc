@@ -223,14 +223,16 @@ TEST_CASE("the first line under Next helps once a server is there", "[cli][advic
   check_advice(advice, folder);
 }
 
-TEST_CASE("the first line under Next helps where a server did it and its answer was lost",
+TEST_CASE("Next offers a check and then the mark if the response of a server was lost",
           "[cli][advice]") {
   const std::string line = GENERATE(as<std::string>(), "http.post { 'URL', body = 'x' }",
                                     "require('jsonrpc').call { 'URL', 'x' }");
   const Folder folder;
   const HttpServer server([](const SeenRequest&) { return Reply{"", true}; });
   const std::string advice = advice_after({"RB1207", line}, folder, server.url());
-  check_advice(advice + "; runbook resume", folder);
+  CHECK(type(folder.path(), advice).exit == 0);
+  const std::string mark = advice_in(type(folder.path(), "runbook resume").err).at(1);
+  check_advice(mark + "; runbook resume", folder);
   CHECK(server.seen().size() == 1);
 }
 

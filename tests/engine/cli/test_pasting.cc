@@ -69,7 +69,7 @@ TEST_CASE("What a waiting run suggests can be pasted", "[cli][pasting]") {
 }
 
 TEST_CASE("What a run of unknown outcome suggests can be pasted", "[cli][pasting]") {
-  // mark call-done, mark not-done, mark done
+  // logs or show, mark call-done, mark not-done
   CHECK(exits_of_suggested("step('-pay', { timeout = '2s' }, function()\n"
                            "  require('process').run { 'sleep', '30' }\n"
                            "end)",

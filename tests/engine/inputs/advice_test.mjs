@@ -36,6 +36,78 @@ test('the advice names the step whose argument has changed, and not the precedin
   await project.follow(0, rewind);
 });
 
+for (const call of ["process.run { 'ls', 'my site', idempotent = true }", `change 'ls "my site"'`]) {
+  test(`an argument may contain a space: ${call}`, async (t) => {
+    const project = new InputProject(t, `step('pack', function() ${call} end) step('s', function() change 'false' end)`, { 'my site/a': 'old' });
+    await project.failAndCorrect({ 'my site/a': 'new' });
+    assert.match(advice(await project.exits(1, 'resume'))[1], /--to pack .*reads my site,/);
+  });
+}
+
+test('a subcommand is not taken for a directory', async (t) => {
+  const steps = "step('root', function() process.sh 'echo req' end) step('s', function() change 'false' end)";
+  const project = await new InputProject(t, steps, { 'req/a': 'old' }).failAndCorrect({ 'req/a': 'new' });
+  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /rewind/);
+});
+
+test('the item that names the changed file is preferred to a step that names its directory', async (t) => {
+  const project = new InputProject(t, `step('list', function() change 'ls req/' end)
+    each('request', { 'a', 'b' }, function(key) process.sh { 'cp "req/$X.cnf" $X', env = { X = key } } end)
+    each('sign', { 'a', 'b' }, function(key) process.sh('grep good ' .. key .. ' >>signed') end)`, { 'req/a.cnf': 'good a', 'req/b.cnf': 'bad' });
+  await project.failAndCorrect({ 'req/b.cnf': 'good b' });
+  const [, rerun] = advice(await project.exits(1, 'resume'));
+  assert.match(rerun, /--rerun request\/b .*reads req\/b.cnf/);
+  await project.follow(0, rerun);
+  assert.deepEqual(project.lines('signed'), ['good a', 'good b']);
+});
+
+test('a rerun that keeps a part of an unfinished item is not recommended', async (t) => {
+  const project = await new InputProject(t, `local text = step('read', function() return fs.read 'conf' end)
+    each('t', { 'a' }, function()
+      step('render', function() change('echo ' .. text .. ' >out') end)
+      step('apply', function() change 'grep new out' end)
+    end)`).failAndCorrect();
+  assert.doesNotMatch(await project.exits(11, 'resume'), /recommended/);
+  const [, rewind] = advice(await project.exits(1, 'resume', '--rerun', 'read'));
+  assert.match(rewind, /--to t\/a .*needs the new result of read/);
+  await project.follow(0, rewind);
+});
+
+test('after a kill, the first printed command is not a mark', async (t) => {
+  const project = new InputProject(t, "step('s', function() process.sh 'kill -9 $PPID; exec sleep 60' end)");
+  await project.exits(null, 'run', 'r.lua');
+  const commands = advice(await project.exits(11, 'resume'));
+  assert.match(commands.join('\n'), /^runbook (logs|show) .*\n.* call-done .*# only if.*\n.* not-done .*# only if.*$/);
+  await project.follow(0, commands[0]);
+  assert.match((await status(project)).next[0], /call-done/);
+});
+
+const REPOSITORY = 'git init -q; git config user.name a; git config user.email a@example.com; git add conf; git commit -qm one';
+
+test('a resume warns of a tag that lacks a later commit, and the printed command moves it', async (t) => {
+  const project = new InputProject(t, `step('archive', function() process.sh 'git tag old HEAD~' end)
+    step('tag', function() process.sh 'git tag -am v1 v1' end) step('push', verify)`);
+  await project.sh(`${REPOSITORY}; git commit -qm two --allow-empty`);
+  await project.failAndCorrect({ conf: 'new' });
+  await project.sh('rm online');
+  assert.doesNotMatch(await project.exits(1, 'resume'), /HEAD has moved/);
+  await project.sh('touch online; git commit -qam fix');
+  const output = await project.exits(0, 'resume');
+  assert.match(output, /warning: tag: .*the tag v1 [^]*running +push[^]*the tag v1 /);
+  assert.deepEqual((await status(project)).warnings.map((warning) => warning.kind), ['outdated_tag']);
+  assert.doesNotMatch(await project.follow(0, /git tag -d.*/.exec(output)[0]), /HEAD has moved/);
+  assert.equal(await project.sh('git show v1:conf'), 'new');
+});
+
+test('the note about uncommitted files says how to repeat finished steps', async (t) => {
+  const project = new InputProject(t, "each('copy', { 'a' }, function() change 'cp con? out' end) step('s', verify)");
+  await project.sh(REPOSITORY);
+  await project.failAndCorrect();
+  const [, command] = /now: conf\). Finished steps .*(runbook .*)STEP/.exec(await project.exits(0, 'resume'));
+  await project.follow(0, `${command}copy`);
+  assert.equal(project.read('out'), 'new');
+});
+
 test('rewind and mark describe a call as the plan does, with secrets masked', async (t) => {
   const project = new InputProject(t, `local token = secret('token', { env = 'TOKEN' })
     step('a', function() process.run { 'ls', '-l', cwd = 'bin' } end)

@@ -162,6 +162,11 @@ for (const [name, { steps, code = 1, flags = [], note }] of Object.entries(NO_QU
   });
 }
 
+test('a file that is generated again before its use has not changed since', async (t) => {
+  const project = await corrected(t, "step('pack', function() change 'cp conf archive' end) step('install', function() fs.read 'archive' verify() end)");
+  assert.doesNotMatch(await project.exits(0, 'resume', '--rerun', 'pack'), /has changed since/);
+});
+
 test('a kill outside a side effect does not hide a later correction', async (t) => {
   const steps = `${READ} wait_until('w', { timeout = '1m' }, function()
     return process.sh { 'test -e online || { until runbook status | grep -q "ok  *read"; do :; done; kill -9 $PPID; }', reads = true }
