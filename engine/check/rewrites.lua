@@ -77,7 +77,7 @@ return {
         local encode = source_of(calls[format .. '.encode'], write, 2)
         local decode = encode and source_of(calls[format .. '.decode'], encode, 1)
         local read = decode and source_of(calls['fs.read'], decode, 1)
-        if read and path_text(read) == path_text(write) and not is_record(format, encode, write) then
+        if encode and read and path_text(read) == path_text(write) and not is_record(format, encode, write) then
           program:warn(write.file, write.tree, ('%s.encode rewrites the whole file: it %s'):format(format, loss),
             ("to change only one value: fs.write(path, %s.set(fs.read(path), 'image.tag', value))"):format(format))
         end

@@ -89,7 +89,7 @@ local CLOSE = 'for socket in %s; do ssh -F none -S "$socket" -O stop -- host || 
 --- @param in_background? boolean
 local function close(sockets, in_background)
   if #sockets > 0 then
-    process.sh { CLOSE:format(shell_line(sockets), in_background and '&' or ''), reads = true }
+    process.sh { script = CLOSE:format(shell_line(sockets), in_background and '&' or ''), reads = true }
   end
 end
 

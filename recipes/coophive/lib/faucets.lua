@@ -32,8 +32,9 @@ end
 local function check_host(name, current)
   local has_responded, result = pcall(loopback.get, ssh.host(name), PORT, '/api/info')
   if not has_responded then
+    local problem = result --[[@as { message: string }]]
     return ('cannot check whether the previous faucet still runs on %s (%s). To stop it, run there: %s. If that host '
-      .. 'is gone, run: runbook state remove %s'):format(name, result.message, STOP, HOSTS)
+      .. 'is gone, run: runbook state remove %s'):format(name, problem.message, STOP, HOSTS)
   elseif result:find('"account"', 1, true) then
     return ('the previous faucet still runs on %s, with the same key. Unless %s is the same machine, stop that faucet '
       .. 'and its web application by running on %s: %s'):format(name, current, name, STOP)

@@ -43,7 +43,8 @@ end
 function leftovers.report_jobs(cluster, namespace, rendered)
   report('cannot check for jobs that were removed from plutus-ops', function()
     local warnings = {}
-    for _, job in ipairs(cluster:run({ 'GET', '/v1/jobs', query = { namespace = namespace } }).value) do
+    local listed = cluster:run { method = 'GET', path = '/v1/jobs', query = { namespace = namespace } }
+    for _, job in ipairs(listed.value) do
       if is_environment_job(job) and job.Status ~= 'dead' and not job.Stop and not is_defined(job, rendered) then
         table.insert(warnings, ('the job %s of %s is not in this checkout, but keeps running. To stop it, run: nomad '
           .. 'job stop -namespace=%s %s'):format(job.ID, job.Namespace, job.Namespace, quoted(job.ID)))
@@ -54,11 +55,12 @@ function leftovers.report_jobs(cluster, namespace, rendered)
 end
 
 local function add_secret_warnings(warnings, directory, p)
-  for _, name in ipairs(vault.list { directory, address = p.vault, token = p.vault_token }) do
+  local login = { address = p.vault, token = p.vault_token }
+  for _, name in ipairs(vault.list(directory, login)) do
     local path = directory .. name
     if name:find '/$' then
       add_secret_warnings(warnings, path, p)
-    elseif vault.get { path, address = p.vault, token = p.vault_token } then -- Vault also lists deleted secrets
+    elseif vault.get(path, login) then -- Vault also lists deleted secrets
       table.insert(warnings, ('the secret %s stays in Vault. If no other environment reads it, run: vault kv delete %s')
         :format(path, quoted(path)))
     end

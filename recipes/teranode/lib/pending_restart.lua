@@ -27,7 +27,9 @@ end
 function pending_restart.record(one)
   local names = table.concat(service_pods(one), ' ')
   if names ~= '' then
-    one.place:annotate { cluster.KIND .. '/' .. one.name, { [ANNOTATION] = names }, overwrite = true }
+    one.place:annotate {
+      object = cluster.KIND .. '/' .. one.name, annotations = { [ANNOTATION] = names }, overwrite = true,
+    }
   end
 end
 
@@ -36,7 +38,10 @@ end
 function pending_restart.report(one)
   local object = one.place:get(cluster.KIND .. '/' .. one.name)
   local outdated = object and (object.metadata.annotations or {})[ANNOTATION]
-  for _, name in ipairs(outdated and service_pods(one) or {}) do
+  if not outdated then
+    return
+  end
+  for _, name in ipairs(service_pods(one)) do
     if outdated:find(name, 1, true) then
       local restart = hints.cluster_recipe(one.place, ('restart -p miner=%s -p service=blockchain'):format(one.name))
       return log(('%s has new settings. To apply them, run: %s'):format(one.name, restart))

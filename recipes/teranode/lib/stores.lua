@@ -32,8 +32,8 @@ end
 
 local function read_secret(file, name)
   return process.sh({
-    [[sed -n "s/^$NAME='\(.*\)'\$/\1/p" "$FILE"]], env = { NAME = name, FILE = file }, keep = 'current ' .. name,
-    reads = true, quiet = true,
+    script = [[sed -n "s/^$NAME='\(.*\)'\$/\1/p" "$FILE"]], env = { NAME = name, FILE = file },
+    keep = 'current ' .. name, reads = true, quiet = true,
   }).text
 end
 

@@ -28,7 +28,7 @@ end
 --- @param one teranode.Miner
 function transactions.configure(one)
   if not read_topic(one) and not has_validator(one) then
-    one.place:patch { CONFIG_MAP, type = 'merge', patch = { data = { [TOPIC] = '' } } }
+    one.place:patch { object = CONFIG_MAP, type = 'merge', patch = { data = { [TOPIC] = '' } } }
   end
 end
 
@@ -66,7 +66,7 @@ end
 --- Restores Teranode's default for a miner that has got a validator. Pods that bypass the topic lose nothing.
 local function use_topic(one, patience)
   if read_topic(one) == '' then
-    one.place:patch { CONFIG_MAP, type = 'json', patch = { { op = 'remove', path = '/data/' .. TOPIC } } }
+    one.place:patch { object = CONFIG_MAP, type = 'json', patch = { { op = 'remove', path = '/data/' .. TOPIC } } }
   end
   if find_pods(one, 'empty', patience)[1] then
     local restart = hints.cluster_recipe(one.place, ('restart -p miner=%s -p service=propagation'):format(one.name))
