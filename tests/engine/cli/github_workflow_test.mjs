@@ -278,7 +278,9 @@ test('after a killed job, the re-run asks about the interrupted step, and the ne
   await ended;
   await waitUntil(async () => (await shop.runs())[0].state === 'interrupted', { every: 0.5 });
   await shop.system.sh('rm migrate.hangs');
-  await shop.unblock(await run.start(), 'release', /^runbook mark/);
+  await shop.unblock(await run.start(), 'release', /^runbook logs/);
+  const [mark] = /runbook mark \S+ migrate call-done --reason \S+/.exec(run.jobs.release.log);
+  assert.equal((await shop.operate(run, mark)).code, 0);
   await shop.expectDeployed();
   const next = await shop.push();
   await shop.unblock(next, 'prepare', /^runbook cancel/);

@@ -25,10 +25,12 @@ const fs::path kHere = fs::path(SOURCE_FOLDER) / "tests/modules/ssh";
 constexpr const char* kCuttingSsh = R"sh(#!/bin/sh
 here=$(dirname -- "$0")
 printf '%s\n' "$*" >>"$here/asked"
+# The request to close a connection can outlive the engine.
+case " $* " in *" -O stop "*) exec "$here/uncut_ssh" "$@" ;; esac
 # The ssh of a service is not below the engine, nor does it end with it. Those before it were.
 if [ -z "${RUNBOOK_SERVICE:-}" ]; then
   pid=$PPID
-  while [ "$(cat "/proc/$pid/comm")" != runbook ]; do pid=$(cut -d ' ' -f 4 "/proc/$pid/stat"); done
+  while [ "$(cat "/proc/$pid/comm")" != runbook ]; do pid=$(cut -d ' ' -f 4 "/proc/$pid/stat") || exit 255; done
   echo "$pid" >"$here/engine.$$"
   mv "$here/engine.$$" "$here/engine"  # at once: another ssh may be reading it
 fi
