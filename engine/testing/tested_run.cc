@@ -304,8 +304,9 @@ int tested_main(const std::vector<std::string>& arguments, const ModuleList& mod
   RunOptions options = options_of(told, *store);
   // A killed session has not reported the time that passed after its last call.
   const Timestamp last_event = store->find_run(options.run).value_or(RunRow()).updated;
-  PassingClock clock(std::max(told.at("at").get<Timestamp>(), last_event) +
-                     parse_duration(told.value("later", "0s")).count());
+  const Timestamp requested =
+      told.at("at").get<Timestamp>() + parse_duration(told.value("later", "0s")).count();
+  PassingClock clock(std::max(requested, last_event));
   LinkedAnswers answers(link, clock, told);
   options.call_answers = &answers;
   if (told.value("plan", false)) {
