@@ -33,10 +33,10 @@ std::vector<Option> with_command_options(std::vector<Option> own) {
 }
 
 const std::vector<OptionClass>& command_option_classes() {
-  static const std::vector<OptionClass> kClasses = {
+  static const std::vector<OptionClass> classes = {
       {"command.BasicOptions", basic_command_options()},
       {"command.Options", all_command_options()}};
-  return kClasses;
+  return classes;
 }
 
 bool is_expected_status(const Json& options, int status) {

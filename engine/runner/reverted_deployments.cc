@@ -40,7 +40,7 @@ class DeploymentReader {
   }
 
  private:
-  void note_failure(const records::ContentChange& change, const std::string& reason) {
+  void note_failure(const records::ContentChange& change, const std::string& reason) const {
     parts_.session.notice(
         fmt::format("cannot check that {} is still deployed: {}", change.name, reason));
   }

@@ -312,12 +312,26 @@ Task<void> AttemptRunner::pause(const Error& error) const {
   }
 }
 
+/// Updates the error of an interrupted attempt. Returns whether its call counts as not done.
+bool apply_finding(const ExaminationResult& examined, const StepSpec& spec, Error& error) {
+  if (examined.has_not_done) {
+    error.effect = EffectDone::none;
+  }
+  return examined.has_not_done || spec.options.idempotent;
+}
+
+/// Returns the step if it has made calls, and its last attempt was in an earlier session.
+const StepState* with_earlier_calls(const Session& session, const std::string& path) {
+  const StepState* step = session.settings.resumed ? session.state().find_step(path) : nullptr;
+  const bool has_calls = step != nullptr && !step->calls.empty();
+  return has_calls && step->started < session.state().starts.back() ? step : nullptr;
+}
+
 }  // namespace
 
 Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::string& path,
                            const StepSpec& spec, const Body& body) {
-  if (const StepState* step = session.settings.resumed ? session.state().find_step(path) : nullptr;
-      step != nullptr && !step->calls.empty() && step->started < session.state().starts.back()) {
+  if (const StepState* step = with_earlier_calls(session, path); step != nullptr) {
     co_await require_command_consent(session, outer, *step, spec);
     if (is_ended_by_hand(session.state(), path)) {
       co_return recorded_end(session, *step, spec);
@@ -349,10 +363,7 @@ Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::stri
       if (examined.has_done) {
         continue;  // the interrupted call took effect, so the body continues after it
       }
-      if (examined.has_not_done) {
-        error.effect = EffectDone::none;
-      }
-      nothing_done = examined.has_not_done || spec.options.idempotent;
+      nothing_done = apply_finding(examined, spec, error);
     }
     ++runner.retries.failed;
     if (!runner.is_tried_again(error, nothing_done)) {

@@ -41,7 +41,8 @@ Task<Json> describe_calls(Session& session, const Scope& scope) {
     }
     list.push_back(std::move(entry));
   }
-  co_return session.vault.from_references(std::move(list));
+  Json described = session.vault.from_references(std::move(list));
+  co_return described;
 }
 
 }  // namespace

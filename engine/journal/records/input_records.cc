@@ -23,9 +23,9 @@ void from_json(const Json& json, StepUsage& usage) {
 }
 
 const std::string& version_at(const InputVersions& versions, Sequence end) {
-  static const std::string kUnknown;
+  static const std::string unknown;
   const auto later = versions.upper_bound(end);
-  return later == versions.begin() ? kUnknown : std::prev(later)->second;
+  return later == versions.begin() ? unknown : std::prev(later)->second;
 }
 
 InputHistory::InputHistory(const RunState& state) : state_(state) {

@@ -132,10 +132,10 @@ int host_command_options(Globals& globals, lua_State* L) {
 int host_session(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&globals](lua_State* state) {
     const RunState& run = globals.session.state();
-    static const std::string kProcess = new_uuid();
+    static const std::string process = new_uuid();
     const bool has_ended = run.phase == RunPhase::ok || run.phase == RunPhase::cancelled ||
                            run.phase == RunPhase::undone;
-    push(state, Json{{"id", kProcess + "/" + std::to_string(run.sessions)},
+    push(state, Json{{"id", process + "/" + std::to_string(run.sessions)},
                      {"may_resume", globals.session.dry_run == nullptr && !has_ended}});
     return 1;
   });
