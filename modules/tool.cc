@@ -88,12 +88,13 @@ Output readable_output(const Call& call, const ProcessResult& result) {
 // A command that exits before any signal of ours has ended, whatever its code.
 void judge(Call& call, const Tool& tool, const Command& command, const ProcessResult& result) {
   const std::string name = fmt::format("{} {}", tool.program.name, command.name);
-  if (result.timed_out && result.exit != 0) {
+  const bool has_finished = result.exit == 0 && !(result.signalled && tool.hides_interruption);
+  if (result.timed_out && !has_finished) {
     throw with_prospect(
         Error(Code::process_timed_out, fmt::format("{} did not finish in time", name)),
         Prospect::unclear);
   }
-  if (result.cancelled && result.signalled && result.exit != 0) {
+  if (result.cancelled && result.signalled && !has_finished) {
     throw Cancelled(command.cancel->reason());
   }
   if (result.signal) {

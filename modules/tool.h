@@ -50,6 +50,8 @@ struct Tool {
   /// How long the tool has after one signal, before it is killed: a second signal would make it
   /// drop its work. nullopt: INT, TERM and KILL, 10 s apart.
   std::optional<std::chrono::milliseconds> grace{};
+  /// The tool can exit with status 0 after a signal has cancelled its work.
+  bool hides_interruption = false;
 };
 
 /// The part of a command's output that goes into the step's log; `errors` is stderr.

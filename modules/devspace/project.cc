@@ -224,13 +224,13 @@ void check_secret_variables(Call& call, std::string_view printed) {
 
 tool::Tool project_tool(Call& call) {
   require_harmless_in_dry_run(call);
-  return {
-      .program = program(),
-      .diagnose = [place = place_of(call)](
-                      const tool::Failure& failure) { return diagnose(failure, place); },
-      .env = {{"DEVSPACE_SKIP_VERSION_CHECK", "true"}},
-      .unset = variables_to_remove(),
-      .grace = std::chrono::minutes{10}};  // it runs helm, which then gives its release a status
+  return {.program = program(),
+          .diagnose = [place = place_of(call)](
+                          const tool::Failure& failure) { return diagnose(failure, place); },
+          .env = {{"DEVSPACE_SKIP_VERSION_CHECK", "true"}},
+          .unset = variables_to_remove(),
+          .grace = std::chrono::minutes{10},  // it runs helm, which then gives its release a status
+          .hides_interruption = true};
 }
 
 Task<tool::Output> run_devspace(Call& call, std::vector<std::string> arguments) {

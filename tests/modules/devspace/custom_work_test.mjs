@@ -62,3 +62,10 @@ for (const [header, code, deploys] of [['edition = 2', 11, 1], ['', 0, 2]]) {
     assert.equal(project.lines('deploys').length, deploys);
   });
 }
+
+test('status 0 after Ctrl-C is an interruption, because devspace reports a cancelled pipeline as a success', async (t) => {
+  const project = mockProject(t, "trap 'exit 0' INT; kill -INT $PPID; for i in $(seq 600); do sleep 0.1; done");
+  writeRecipe(project, { header: 'edition = 2' });
+  await project.exits(130, 'run', 'recipe.lua', '--grace', '0s');
+  assert.match(await project.exits(11, 'resume'), /its\s+dependency\s+db/);
+});

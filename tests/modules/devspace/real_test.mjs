@@ -23,7 +23,7 @@ function writeRecipe(project, call, { header = '', options = '' } = {}) {
 async function interruptAfterSeed(project) {
   project.write('seed', 'echo seeded >>"$HOME/seeds"; until [ -e "$HOME/go" ]; do sleep 0.1; done');
   const run = project.start(runbook, 'run', 'recipe.lua', '--grace', '0s');
-  await waitUntil(() => project.exists('seeds'), { process: run });
+  await waitUntil(() => project.exists('seeds') && project.read('seeds') !== '', { process: run });
   run.child.kill('SIGINT');
   await run.ended;
   project.write('go', '');
@@ -60,8 +60,8 @@ test('devspace', async (t) => {
     await check(`other recipes warn that they repeat a ${kind}`, config, async (project) => {
       writeRecipe(project, 'deploy {}');
       await interruptAfterSeed(project);
-      await project.exits(0, 'resume');
-      assert.equal(project.lines('seeds').length, 2);
+      const output = await project.exits(0, 'resume');
+      assert.equal(project.lines('seeds').length, 2, output);
       assert.match(await project.exits(0, 'status', '@last'), /runs the interrupted pipeline again/);
     });
   }
