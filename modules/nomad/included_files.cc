@@ -17,7 +17,7 @@ namespace runbook::nomad {
 namespace {
 
 struct ParsedJob {
-  Json job;
+  Json job = Json::object();
   std::optional<Error> error;
 };
 
