@@ -9,7 +9,7 @@
 namespace runbook::kubectl {
 
 struct JobEnd {
-  Json job;                        ///< null if the Job was deleted or replaced
+  Json job = Json::value_t::null;  ///< null if the Job was deleted or replaced
   std::optional<Error> failure{};  ///< kubernetes_job_failed, with the exit code and the last lines
   bool has_lost_pod = false;  ///< it has failed, but every failed pod was deleted, as by a drain
 };
