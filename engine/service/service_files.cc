@@ -43,12 +43,14 @@ ServiceFiles ServiceFiles::in(const std::filesystem::path& folder, const std::st
 
 void write_order(const std::filesystem::path& path, const ServiceOrder& order) {
   const ServiceSpec& spec = order.spec;
-  const Json json{{"v", kVersion},           {"name", spec.name},
-                  {"argv", spec.argv},       {"cwd", spec.cwd},
-                  {"env", spec.env},         {"port", spec.port},
-                  {"restart", spec.restart}, {"grace_ms", spec.grace.count()},
-                  {"run", order.run_id},     {"secrets", order.secrets},
-                  {"unset", spec.unset}};
+  Json json{{"v", kVersion},           {"name", spec.name},
+            {"argv", spec.argv},       {"cwd", spec.cwd},
+            {"env", spec.env},         {"port", spec.port},
+            {"restart", spec.restart}, {"grace_ms", spec.grace.count()},
+            {"run", order.run_id},     {"secrets", order.secrets}};
+  if (!spec.unset.empty()) {
+    json["unset"] = spec.unset;
+  }
   write_file_atomically(path, order_text(json));
 }
 
