@@ -5,7 +5,7 @@
 
 namespace runbook::bench {
 
-/// The store cannot prepare its statements, because they must work through PgBouncer.
+/// The store prepares its statement only on a direct connection, not through PgBouncer.
 enum class Insert { unprepared, prepared };
 
 /// Inserts rows of the size of an event, each in its own transaction. Returns the seconds that this

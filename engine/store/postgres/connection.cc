@@ -30,6 +30,31 @@ constexpr milliseconds kLongestRetryPause{1'000};
 constexpr int kPollMilliseconds = 100;
 constexpr std::size_t kBytesPerMillisecond = 1'000;  // the server needs time for a large statement
 constexpr const char* kReadOnlyState = "25006";
+constexpr const char* kNotPreparedState = "26000";
+constexpr const char* kAlreadyPreparedState = "42P05";
+constexpr const char* kPreparedName = "runbook_frequent";
+constexpr std::uint64_t kExecutionsBeforePreparing = 200;  // preparing costs two round trips
+
+/// A statement with its arguments in the form that libpq takes. It refers to both.
+struct BoundStatement {
+  BoundStatement(const char* text, const Arguments& arguments) : sql(text) {
+    for (const Arguments::Value& value : arguments.values()) {
+      types.push_back(value.type);
+      values.push_back(value.bytes ? value.bytes->data() : nullptr);
+      lengths.push_back(value.bytes ? static_cast<int>(value.bytes->size()) : 0);
+      size += static_cast<std::size_t>(lengths.back());
+    }
+    formats.assign(types.size(), 1);
+  }
+  int count() const { return static_cast<int>(types.size()); }
+
+  const char* sql;
+  std::vector<Oid> types;
+  std::vector<const char*> values;
+  std::vector<int> lengths;
+  std::vector<int> formats;  ///< all binary
+  std::size_t size = 0;      ///< of all values, in bytes
+};
 
 /// libpq's messages have several lines, indented with tabs.
 std::string single_line(const char* text) {
@@ -104,8 +129,16 @@ struct Connection::Socket {
   void wait(short events, milliseconds limit, const std::function<bool()>& is_abandoned) const;
   /// Sends the queued statement, and returns its last result.
   Result finish(milliseconds limit, const std::function<bool()>& is_abandoned) const;
+  Result execute(const BoundStatement& statement, milliseconds limit,
+                 const std::function<bool()>& is_abandoned) const;
+  Result execute_frequent(const BoundStatement& statement, milliseconds limit,
+                          const std::function<bool()>& is_abandoned);
+  void prepare_unless_pooled(const BoundStatement& statement, milliseconds limit,
+                             const std::function<bool()>& is_abandoned);
 
   std::unique_ptr<PGconn, void (*)(PGconn*)> handle{nullptr, libpq().PQfinish};
+  std::uint64_t frequent_executions = 0;
+  bool is_prepared = false;
 };
 
 Connection::Socket::Socket(const SharedStoreSettings& settings, const std::string& password,
@@ -163,29 +196,63 @@ Result Connection::Socket::finish(milliseconds limit,
   return last;
 }
 
+Result Connection::Socket::execute(const BoundStatement& statement, milliseconds limit,
+                                   const std::function<bool()>& is_abandoned) const {
+  if (libpq().PQsendQueryParams(handle.get(), statement.sql, statement.count(),
+                                statement.types.data(), statement.values.data(),
+                                statement.lengths.data(), statement.formats.data(), 1) == 0) {
+    fail();
+  }
+  return finish(limit, is_abandoned);
+}
+
+// A pooler reports an invented process ID at login, because it routes cancellations by that ID.
+void Connection::Socket::prepare_unless_pooled(const BoundStatement& statement, milliseconds limit,
+                                               const std::function<bool()>& is_abandoned) {
+  Result process = execute({"SELECT pg_backend_pid()::bigint", Arguments()}, limit, is_abandoned);
+  if (!process.next() || process.integer(0) != libpq().PQbackendPID(handle.get())) {
+    return;
+  }
+  if (libpq().PQsendPrepare(handle.get(), kPreparedName, statement.sql, statement.count(),
+                            statement.types.data()) == 0) {
+    fail();
+  }
+  finish(limit, is_abandoned);
+  is_prepared = true;
+}
+
+Result Connection::Socket::execute_frequent(const BoundStatement& statement, milliseconds limit,
+                                            const std::function<bool()>& is_abandoned) {
+  try {
+    if (++frequent_executions == kExecutionsBeforePreparing) {
+      prepare_unless_pooled(statement, limit, is_abandoned);
+    }
+    if (is_prepared) {
+      if (libpq().PQsendQueryPrepared(handle.get(), kPreparedName, statement.count(),
+                                      statement.values.data(), statement.lengths.data(),
+                                      statement.formats.data(), 1) == 0) {
+        fail();
+      }
+      return finish(limit, is_abandoned);
+    }
+  } catch (const Failure& failure) {
+    if (failure.state != kNotPreparedState && failure.state != kAlreadyPreparedState) {
+      throw;
+    }
+    is_prepared = false;  // an undetected pooler has switched sessions; nothing was executed
+  }
+  return execute(statement, limit, is_abandoned);
+}
+
 Connection::Connection(SharedStoreSettings settings) : settings_(std::move(settings)) {}
 Connection::~Connection() = default;
 
-Result Connection::execute(const char* sql, const Arguments& arguments) {
-  std::vector<Oid> types;
-  std::vector<const char*> values;
-  std::vector<int> lengths;
-  std::size_t size = 0;
-  for (const Arguments::Value& value : arguments.values()) {
-    types.push_back(value.type);
-    values.push_back(value.bytes ? value.bytes->data() : nullptr);
-    lengths.push_back(value.bytes ? static_cast<int>(value.bytes->size()) : 0);
-    size += static_cast<std::size_t>(lengths.back());
-  }
-  const std::vector<int> binary(types.size(), 1);
+Result Connection::execute(const char* sql, const Arguments& arguments, bool is_frequent) {
+  const BoundStatement statement(sql, arguments);
   return with_retries([&] {
-    if (libpq().PQsendQueryParams(socket_->handle.get(), sql, static_cast<int>(types.size()),
-                                  types.data(), values.data(), lengths.data(), binary.data(),
-                                  1) == 0) {
-      socket_->fail();
-    }
-    return socket_->finish(timeout() + milliseconds(size / kBytesPerMillisecond),
-                           policy.is_abandoned);
+    const milliseconds limit = timeout() + milliseconds(statement.size / kBytesPerMillisecond);
+    return is_frequent ? socket_->execute_frequent(statement, limit, policy.is_abandoned)
+                       : socket_->execute(statement, limit, policy.is_abandoned);
   });
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // A connection to PostgreSQL that reconnects. Each statement is one round trip and one transaction,
-// and uses no session state, so that a pooler in transaction mode can be in between.
+// and needs no session state, so that a pooler in transaction mode can be in between.
 
 #include <chrono>
 #include <cstdint>
@@ -56,8 +56,16 @@ class Connection {
     (arguments.add(values), ...);
     return execute(sql, arguments);
   }
-  /// Like query(), with arguments that have been collected.
-  Result execute(const char* sql, const Arguments& arguments);
+  /// Like query(), but prepares the statement after many executions, unless there is a pooler.
+  /// REQUIRES: all calls pass the same statement and argument types.
+  template <typename... Values>
+  Result query_frequent(const char* sql, const Values&... values) {
+    Arguments arguments;
+    (arguments.add(values), ...);
+    return execute(sql, arguments, true);
+  }
+  /// Like query() or query_frequent(), with arguments that have been collected.
+  Result execute(const char* sql, const Arguments& arguments, bool is_frequent = false);
   /// Executes several statements as one transaction. Throws as query() does.
   void execute_script(const std::string& sql);
 

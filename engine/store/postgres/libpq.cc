@@ -48,6 +48,9 @@ Libpq open_libpq() {
   find_function(library, "PQsetNoticeProcessor", functions.PQsetNoticeProcessor);
   find_function(library, "PQsendQuery", functions.PQsendQuery);
   find_function(library, "PQsendQueryParams", functions.PQsendQueryParams);
+  find_function(library, "PQbackendPID", functions.PQbackendPID);
+  find_function(library, "PQsendPrepare", functions.PQsendPrepare);
+  find_function(library, "PQsendQueryPrepared", functions.PQsendQueryPrepared);
   find_function(library, "PQflush", functions.PQflush);
   find_function(library, "PQconsumeInput", functions.PQconsumeInput);
   find_function(library, "PQisBusy", functions.PQisBusy);

@@ -21,6 +21,9 @@ struct Libpq {
   decltype(&::PQsetNoticeProcessor) PQsetNoticeProcessor = nullptr;
   decltype(&::PQsendQuery) PQsendQuery = nullptr;
   decltype(&::PQsendQueryParams) PQsendQueryParams = nullptr;
+  decltype(&::PQbackendPID) PQbackendPID = nullptr;
+  decltype(&::PQsendPrepare) PQsendPrepare = nullptr;
+  decltype(&::PQsendQueryPrepared) PQsendQueryPrepared = nullptr;
   decltype(&::PQflush) PQflush = nullptr;
   decltype(&::PQconsumeInput) PQconsumeInput = nullptr;
   decltype(&::PQisBusy) PQisBusy = nullptr;

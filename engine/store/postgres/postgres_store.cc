@@ -288,7 +288,7 @@ class PostgresStore final : public SharedTables {
     const std::uint64_t token = project_.fence(append.run).token;
     try {
       const bool checks_inbox = token != 0 && is_inbox_check_due(append.run);
-      Result is_inbox_empty = database().query(
+      Result is_inbox_empty = database().query_frequent(
           "SELECT runbook.append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)",
           project_.id(), append.run, token, append.expected_head,
           Bytea{hash_bytes(append.head_hash)}, append.run_state, append.run_exit, batch.numbers,
