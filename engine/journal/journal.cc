@@ -3,7 +3,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <thread>
 #include <utility>
@@ -63,6 +65,13 @@ void log_commit(const BatchWriter::Batch& batch) {
     }
   }
   log_debug(line);
+}
+
+/// Keeps `state` until the next call. The process usually exits first, and freeing the state piece
+/// by piece would take a fifth of a long resume.
+void free_later(RunState&& state) {
+  static std::atomic<RunState*> latest = nullptr;
+  const std::unique_ptr<RunState> previous(latest.exchange(new RunState(std::move(state))));
 }
 
 }  // namespace
@@ -230,6 +239,9 @@ Journal::Journal(Loop& loop, Store& store, std::string run, Writer writer, Journ
 
 Journal::~Journal() {
   impl_->stop();
+  if (impl_->state.finished && impl_.use_count() == 1) {
+    free_later(std::move(impl_->state));
+  }
 }
 
 const RunState& Journal::state() const {

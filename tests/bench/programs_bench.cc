@@ -30,6 +30,14 @@ end
 fail "not yet"
 )";
 
+constexpr const char* kFailingLast = R"(
+local fs, process = require "fs", require "process"
+for i = 1, {} do
+  step("machine " .. i, function() {} end)
+end
+step("last", function() assert(fs.exists "repaired") end)
+)";
+
 /// A folder with recipe.lua and the rows of a run, for SQLite alone to read.
 struct Project {
   Project(const std::string& recipe, int rows) {
@@ -136,6 +144,26 @@ Figure resume_of(int steps, double floor, double goal) {
       [&] { return bare_resume(project); });
 }
 
+/// Resumes a failed run to its end. Each round starts from a copy of the same database.
+Figure resume_to_end(const std::string& kind, const std::string& body, int events_per_step) {
+  const Project project(fmt::format(kFailingLast, kSteps, body), kSteps * events_per_step);
+  const std::filesystem::path root = project.folder.path();
+  run_runbook({"run", "recipe.lua"}, root, 1);
+  write_file_atomically(root / "repaired", "");
+  const std::filesystem::path database = root / ".runbook" / "state.db";
+  const std::string failed = read_file(database);
+  return measure(
+      timed(fmt::format("finishing after {} {}", kSteps, kind), 80, 40,
+            "/bin/true, and SQLite reading as many rows",
+            "reading, hashing and decoding the events"),
+      kProgramsRounds,
+      [&] {
+        write_file_atomically(database, failed);
+        return run_runbook({"resume"}, root, 0).milliseconds;
+      },
+      [&] { return bare_resume(project); });
+}
+
 Figure memory_of_run() {
   Figure figure{.name = "peak memory of a run of 10,000 steps",
                 .unit = "MB",
@@ -180,8 +208,13 @@ std::vector<Figure> bench_memory() {
 }
 
 std::vector<Figure> bench_programs() {
-  return {cold_run(), check_of_a_recipe(), resume_of_finished(), resume_of(kSteps, 60, 40),
-          resume_of(kManySteps, 600, 300)};
+  return {cold_run(),
+          check_of_a_recipe(),
+          resume_of_finished(),
+          resume_of(kSteps, 60, 40),
+          resume_of(kManySteps, 600, 300),
+          resume_to_end("plain steps", "return i", kEventsOfStep),
+          resume_to_end("commands", "process.run { 'true' }", 2 * kEventsOfStep)};
 }
 
 }  // namespace runbook::bench

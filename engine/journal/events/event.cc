@@ -125,7 +125,10 @@ struct Reading {
       wrong_type(stored, field, "an integer in the valid range");
     }
   }
-  void into(Json& value) const { value = parse_field(stored, field, text); }
+  void into(Json& value) const {
+    // Most intents are empty, and starting the parser is expensive.
+    value = text == "{}" ? Json::object() : parse_field(stored, field, text);
+  }
   void into(RawJson& value) const { value = RawJson(std::string(text)); }
   void into(std::vector<std::string>& value) const {
     const Json list = parse_field(stored, field, text);
