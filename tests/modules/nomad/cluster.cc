@@ -8,6 +8,7 @@
 
 #include "tests/modules/nomad/agent_process.h"
 #include "tests/support/client.h"
+#include "tests/support/program.h"
 
 namespace runbook::test {
 
@@ -40,6 +41,14 @@ bool is_settled(const Json& deployments, const Json& index) {
     const bool waits = group.at("DesiredCanaries") > 0 && group.at("HealthyAllocs") > 0;
     return deployment.at("JobSpecModifyIndex") == index &&
            (deployment.at("Status") != "running" || waits);
+  });
+}
+
+/// A delayed evaluation is pending too, but the scheduler is not working on it.
+bool is_scheduling(const Json& evaluations) {
+  return std::ranges::any_of(evaluations, [](const Json& evaluation) {
+    const std::string& until = string_field(evaluation, "WaitUntil");
+    return evaluation.at("Status") == "pending" && (until.empty() || until.starts_with("0001"));
   });
 }
 
@@ -89,6 +98,11 @@ void NomadCluster::register_job(const Json& job) const {
 }
 
 void NomadCluster::purge(const std::string& id) const {
+  // Nomad 1.11.3 can crash if a job is purged while the scheduler applies a plan for it.
+  const auto is_idle = [&] { return !is_scheduling(ask("job/" + id + "/evaluations")); };
+  if (!real_.empty() && !eventually(is_idle)) {
+    throw std::runtime_error("Nomad is still scheduling job " + id);
+  }
   exchange(address(), "DELETE", "/v1/job/" + id + "?purge=true", "");
 }
 
