@@ -8,6 +8,7 @@ local checkout = require 'checkout'
 local core = require 'core'
 local environments = require 'environments'
 local fs = require 'fs'
+local git = require 'git'
 local jobs = require 'jobs'
 local leftovers = require 'leftovers'
 local parameters = require 'parameters'
@@ -113,8 +114,11 @@ local function stop(name)
 end
 
 local found = step('look for its jobs', function()
-  if edit ~= '' then -- before any job is stopped
-    branches.check_push(p, branch)
+  if edit ~= '' then -- a rejected push must fail the run before any job is stopped
+    git.run {
+      'push', '--dry-run', '--no-verify', '--quiet', 'origin', '+HEAD:refs/heads/' .. branch.name,
+      folder = branch.folder, reads = true, password = p.github_token,
+    }
   end
   return running()
 end)

@@ -153,16 +153,6 @@ function branches.approve(diff, question, show)
   gate('publish it', { text = ('%s\n\n%s'):format(question, diff), show = show })
 end
 
---- Fails if the remote refuses pushes with these credentials. It changes nothing. Call it inside a step.
---- @param p table parameter github_token
---- @param branch plutus.Branch
-function branches.check_push(p, branch)
-  run(branch, {
-    'push', '--dry-run', '--no-verify', '--quiet', 'origin', '+HEAD:refs/heads/' .. branch.name,
-    reads = true, password = p.github_token,
-  })
-end
-
 --- Commits and pushes what has changed, and opens the pull request.
 --- @param p table parameters github, github_token
 --- @param branch plutus.Branch
