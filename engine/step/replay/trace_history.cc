@@ -24,6 +24,12 @@ const TracedCall* next_failure_or_kept_work(const replay::Trace& trace, const Tr
   return next == trace.calls.end() ? nullptr : &*next;
 }
 
+bool precedes_effect(const replay::Trace& trace, const TracedCall& earlier) {
+  return std::ranges::any_of(trace.calls, [&earlier](const TracedCall& call) {
+    return &call > &earlier && call.attempt == earlier.attempt && call.is_effect();
+  });
+}
+
 bool is_marked_done(const RunState& state, const std::string& step, const TracedCall& call) {
   if (!call.is_own() || call.type != CallClass::once || call.end.status == CallStatus::ok) {
     return false;
@@ -84,7 +90,7 @@ bool precedes_only_reaction(const replay::Trace& trace, const TracedCall& change
     if (next->end.status != CallStatus::failed) {
       return false;
     }
-    has_reaction |= ending_failure_after(trace, made) != nullptr;
+    has_reaction |= ending_failure_after(trace, made) != nullptr && precedes_effect(trace, *next);
   }
   return has_reaction;
 }

@@ -130,6 +130,9 @@ std::vector<NextStep> steps_for_unknown(const RunState& state, const std::string
                      state.cancel ? "checks the outcome again, then cancels the run"
                                   : "checks the outcome again"});
   }
+  if (unknown.empty() && !state.open_calls_of(string_field(state.error, "path")).empty()) {
+    unknown.push_back(state.find_step(string_field(state.error, "path")));  // no longer reached
+  }
   for (const StepState* step : unknown) {
     add_words(steps, state, run, *step);
   }

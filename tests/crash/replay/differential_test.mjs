@@ -105,7 +105,9 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
     const hasCauses = plan.faults.every(({ at }) => !at.startsWith('point'));
     plan.takesFirst = random.below(3) === 0 && hasCauses && !plan.startsOver;
     const isShared = random.below(100) < POSTGRES_PERCENT;
-    const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}-${edition ?? 1}`);
+    const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}-${edition ?? 1}`).catch((cause) => {
+      throw new Error(`RUNBOOK_SEED=${seed} REPLAY_CASE=${number}: ${cause.message}`, { cause });
+    });
     const verdict = judge(shape, trial, reference, plan);
 
     const policy = edition ? `edition ${edition}` : `on_replay ${onReplay ?? 'not set'}`;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { serve, status } from '../../engine/web/server.mjs';
 import { sampledTest as test } from '../../support/share.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
-import { asks, assertFiles, create, exits, failAndRepair, follow, startOver, suggestions } from './session.mjs';
+import { asks, assertFiles, create, exits, failAndRepair, follow, reuseAll, startOver, suggestions } from './session.mjs';
 
 const DEPLOY = `process.sh 'echo v2 >live'`;
 const UNDO = `process.sh 'echo v1 >live'`;
@@ -221,3 +221,38 @@ for (const [name, recipe] of Object.entries(NO_ROLLBACKS)) {
     assert.doesNotMatch((await exits(await failed(t, { recipe }), 0, 'resume')).report, /warning/);
   });
 }
+
+test('work before a failure is not taken for a rollback', async (t) => {
+  const body = `fs.copy('default', 'live') if fs.exists 'new' then fs.copy('new', 'live') fs.remove 'new' end verify()`;
+  const project = create(t, { body, files: { default: 'v1', new: 'v2' } }, 'ask');
+  await exits(project, 1, 'run a.lua');
+  project.write('online', '');
+  const question = await asks(project, 'repeated_change');
+  assert.match(suggestions(question.report)[0], /--reuse s/);
+  await reuseAll(project, question);
+  assert.equal(project.read('live'), 'v2');
+});
+
+/** Returns a project whose run was killed in its rollback, and whose check now passes. */
+async function killedInRollback(t, header) {
+  const rollback = step('react', `once 'kill -9 $PPID; sleep 10'`);
+  const project = create(t, { recipe: [header, step('release', DEPLOY), step('check', guarded('finish()', rollback))].join('\n') });
+  await exits(project, null, 'run a.lua');
+  project.write('online', '');
+  return project;
+}
+
+test('the advice marks an interrupted rollback that the recipe no longer reaches', async (t) => {
+  const project = await killedInRollback(t, '');
+  const { report } = await exits(project, 11, 'resume');
+  assert.match(suggestions(report).join('\n'), /mark \S+ check\/react not-done/);
+  await project.exits(0, 'mark', '@last', 'check/react', 'not-done', '--reason', 'checked');
+  await exits(project, 0, 'resume');
+});
+
+test('a suggested rewind says that an interrupted rollback must be marked first', async (t) => {
+  const project = await killedInRollback(t, 'recipe { edition = 2 }');
+  await asks(project, 'caught_failure');
+  const { report } = await asks(project, 'rollback', 'resume --repeat check');
+  assert.match(report, /runbook rewind .*# after you mark the interrupted call/);
+});

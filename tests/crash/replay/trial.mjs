@@ -29,10 +29,19 @@ function takeInjected(project, pending, { events }) {
   });
 }
 
+async function markInterruptedCall(project, step) {
+  // A kill in a later read can also leave a call open, if its end has not been committed yet.
+  const outcome = project.read('unapplied') === '' ? 'call-done' : 'not-done';
+  await project.exits(0, 'mark', '@last', step, outcome, '--reason', 'checked');
+}
+
 /** Follows the first suggestion that matches. Returns the flags of the next resume, or null after `cancel`. */
 async function takeFirstSuggestion(project, { report }, pattern = /./) {
   const [command, run, ...flags] = suggestions(report).find((line) => pattern.test(line)).trim().split(' ');
   if (command === 'resume') return flags;
+  if (command === 'rewind' && report.includes('after you mark the interrupted call')) {
+    await markInterruptedCall(project, /unknown +\S+ in (\S+):/.exec(report)[1]);
+  }
   await project.exits(0, command, run, ...flags, ...(command === 'rewind' ? ['--yes'] : []));
   return command === 'cancel' ? null : [];
 }
@@ -52,10 +61,7 @@ async function react(project, plan, ended, wasInjected) {
   }
   if (ended.code === 10) return ['--approve', ended.events.findLast(({ kind }) => kind === 'gate').step];
   if (ended.code === 11 && /was interrupted in/.test(ended.error.message)) {
-    // A kill in a later read can also leave a call open, if its end has not been committed yet.
-    const outcome = project.read('unapplied') === '' ? 'call-done' : 'not-done';
-    const marked = await project.runbook('mark', '@last', ended.error.path, outcome, '--reason', 'checked');
-    assert.equal(marked.code, 0, marked.output);
+    await markInterruptedCall(project, ended.error.path);
     return [];
   }
   return wasInjected && [1, 130, null].includes(ended.code) ? [] : null;
