@@ -21,7 +21,8 @@ scenario('a failed script is repeated only if it sent nothing', [2, 3], CALLS.ru
 scenario('a killed script reports its transactions', [2], CALLS.run, async (project) => {
   project.fail(SEND, 2, 'kill');
   await project.expect(null);
-  await project.expect(UNKNOWN, /nonce went from 0 to 2.*by hand.*cancel.*not-done .* # only if the work/);
+  await project.expect(UNKNOWN, /nonce went from 0 to 2.*by hand.*call-done.*cancel.*status command lists more/);
+  assert.match((await project.runbook('status', '@last')).output, /not-done .* # only if the work/);
 });
 
 scenario('a cancelled deployment reports its transactions', [2], CALLS.ignition_deploy, async (project) => {

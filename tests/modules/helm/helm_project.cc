@@ -21,11 +21,12 @@ esac
 exec "$real" "$@"
 )sh";
 
-/// Runs the real one until the cluster answers the question with something.
+/// Runs helm until the query finds an object. Fails if helm exits first.
 constexpr const char* kUntil =
     "exec 4<&0; \"$real\" \"$@\" <&4 & helm=$!\n"  // sh gives what is behind & no stdin
-    "until kubectl --context=admin --namespace=SPACE get --output=name QUESTION | grep -q .; do "
-    "sleep 0.1; done\n";
+    "until kill -0 $helm || has_exited=1\n"
+    "  kubectl --context=admin --namespace=SPACE get --output=name QUESTION | grep -q .\n"
+    "do [ -z \"$has_exited\" ] || exit 1; sleep 0.1; done\n";
 
 std::string replaced(std::string text, const std::string& word, const std::string& with) {
   return text.replace(text.find(word), word.size(), with);

@@ -211,7 +211,8 @@ TEST_CASE("What a run has left half-way it may take back in its finally", "[.rel
 }
 
 TEST_CASE("A first install that was cut off while helm took it back is made again", "[.releases]") {
-  const HelmProject project(any_version(),
+  // helm 3 does not wait for the finalizer, so its uninstall is too short to interrupt reliably.
+  const HelmProject project(HelmVersion::four,
                             upgrade_recipe("{ node = 'still', hold = true }",
                                            ", rollback_on_failure = true, timeout = '5s'"));
   project.cut(Cut::during, "upgrade", true, "secrets --selector=owner=helm,status=uninstalling");
