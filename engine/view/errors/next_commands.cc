@@ -74,8 +74,8 @@ std::string options_for(const RunState& state, Code code, const char* list,
 }
 
 /// Its primitive, or its own probe, looked and could not tell yet.
-bool can_look_again(const StepState& step) {
-  const Json error = step.value.empty() ? Json() : step.value.parse();
+bool can_look_again(const StepState* step) {
+  const Json error = step->value.empty() ? Json() : step->value.parse();
   return error.is_object() && error.contains("detail") && error["detail"].is_object() &&
          error["detail"].value("looked", Json()) == true;
 }
@@ -94,7 +94,7 @@ void add_words(std::vector<NextStep>& steps, const RunState& state, const std::s
     const bool is_unsafe = !step.value.empty() &&
                            Error::from_json(step.value.parse()).detail.contains("rerun_is_unsafe");
     if (is_unsafe && !state.cancel) {
-      if (can_look_again(step)) {
+      if (can_look_again(&step)) {
         steps.front().rank = NextStep::Rank::alternative;  // the probe has found partial work
       }
       steps.push_back({command_text("cancel", {run}), "ends the run without repeating anything"});
@@ -124,14 +124,14 @@ std::vector<NextStep> steps_for_unknown(const RunState& state, const std::string
   std::vector<const StepState*> unknown = steps_in(state, State::unknown);
   std::erase_if(unknown, [&](const StepState* step) { return !is_still_done(state, step->path); });
   std::vector<NextStep> steps;
-  if (unknown.empty() ||
-      std::ranges::any_of(unknown, [](const StepState* step) { return can_look_again(*step); })) {
+  if (unknown.empty() || std::ranges::any_of(unknown, can_look_again)) {
     steps.push_back({continue_command(state, run),
                      state.cancel ? "checks the outcome again, then cancels the run"
                                   : "checks the outcome again"});
   }
-  if (unknown.empty() && !state.open_calls_of(string_field(state.error, "path")).empty()) {
-    unknown.push_back(state.find_step(string_field(state.error, "path")));  // no longer reached
+  const std::string& path = string_field(state.error, "path");
+  if (unknown.empty() && is_still_done(state, path) && !state.open_calls_of(path).empty()) {
+    unknown.push_back(state.find_step(path));  // the recipe no longer reaches this step
   }
   for (const StepState* step : unknown) {
     add_words(steps, state, run, *step);
