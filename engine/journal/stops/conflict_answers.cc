@@ -89,9 +89,9 @@ std::string repetition_clause(const RunState& state, const std::string& path, bo
 
 ConflictAnswer rewind_answer(const RunState& state, const std::string& path) {
   const std::string repeated = repetition_clause(state, path, true);
-  const bool needs_outcome = std::ranges::any_of(
-      calls_made_again(state, path, forgotten_by_rewind(state, path)),
-      [](const CallState* call) { return call->end == CallState::End::open; });
+  const bool needs_outcome =
+      std::ranges::any_of(calls_made_again(state, path, forgotten_by_rewind(state, path)),
+                          [](const CallState* call) { return call->end == CallState::End::open; });
   const std::string condition = needs_outcome ? "after you mark the interrupted call: " : "";
   return {.name = "rewind",
           .meaning = condition + "lets a resume start over from " + path + repeated,
