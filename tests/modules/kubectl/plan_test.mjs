@@ -204,7 +204,7 @@ async function checkHelm(t, project) {
       `h:rollback('shop')`,
     ]);
     const lines = [/runs the hook pre-upgrade ConfigMap\/migrate/, /helm will reject/, /secret\/shop.*not shown/];
-    expectPlan(result, 4, /3 to change, 1 unchanged/, /deletes Deployment\/shop/, ...lines);
+    expectPlan(result, 4, /3 to change, 1 to run/, /without them, there is nothing to do/, /deletes Deployment\/shop/, ...lines);
     assert.deepEqual(await snapshot(project), before);
     await assert.rejects(project.sh('helm -n shop upgrade shop charts/shop --set image=shop:1'), /conflict/);
     expectPlan(await project.runbook('run', ...example), 0);
