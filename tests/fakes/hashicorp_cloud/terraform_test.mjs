@@ -104,7 +104,7 @@ for (const program of programs) {
     ['the remote backend with a prefix', remote, 'core'],
     ['a cloud block', cloudBlock, 'infra-production_core'],
   ]) {
-    if (program === 'terraform-0.12' && backend === cloudBlock) continue;
+    if (program.startsWith('terraform-0.') && backend === cloudBlock) continue; // the block needs 1.1
     test(`${program}: runbook connects to ${kind} without creating a workspace`, async (t) => {
       const { cloud } = await begin(t, program, backend);
       const { CLOUD_URL: url, CLOUD_TOKEN: token } = cloud.environment;
