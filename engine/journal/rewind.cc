@@ -192,4 +192,9 @@ std::vector<const CallState*> calls_made_again(const RunState& state, std::strin
   return calls;
 }
 
+const CallState* call_blocking_rewind(const std::vector<const CallState*>& calls) {
+  const auto open = std::ranges::find(calls, CallState::End::open, &CallState::end);
+  return open == calls.end() ? nullptr : *open;
+}
+
 }  // namespace runbook

@@ -27,5 +27,7 @@ std::vector<std::string> forgotten_by_rewind(const RunState& state, std::string_
 /// those that are done, and those of which nobody knows whether they are. `state` owns them.
 std::vector<const CallState*> calls_made_again(const RunState& state, std::string_view path,
                                                const std::vector<std::string>& forgotten);
+/// Returns the first of those calls whose outcome is unknown, which prevents a rewind; else null.
+const CallState* call_blocking_rewind(const std::vector<const CallState*>& calls);
 
 }  // namespace runbook

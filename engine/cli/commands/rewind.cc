@@ -50,13 +50,10 @@ void refuse_ended(const RunState& state, const std::string& run) {
   }
 }
 
-/// Whether it happened must be known before it may happen again.
+/// The outcome of a call must be known before the call may be repeated.
 void refuse_open(const RunState& state, const std::vector<const CallState*>& calls,
                  const std::string& run) {
-  for (const CallState* call : calls) {
-    if (call->end != CallState::End::open) {
-      continue;
-    }
+  if (const CallState* call = call_blocking_rewind(calls)) {
     const std::string step = shown_step(state, call->step);
     throw Error(
         Code::outcome_unknown,

@@ -21,6 +21,24 @@ std::string with_result(std::string_view meaning, const std::string& result) {
   return result.empty() ? std::string(meaning) : fmt::format("{} ({})", meaning, result);
 }
 
+std::string repetition_clause(const std::vector<const CallState*>& calls) {
+  std::vector<std::string> commands;
+  commands.reserve(calls.size());
+  for (const CallState* call : calls) {
+    commands.push_back(call_command(*call));
+  }
+  return commands.empty() ? "" : ", which can repeat " + listed_calls(commands);
+}
+
+std::string rewind_condition(const std::vector<const CallState*>& calls) {
+  const CallState* open = call_blocking_rewind(calls);
+  if (open == nullptr) {
+    return {};
+  }
+  return open->resource.empty() ? "after you mark the interrupted call: "
+                                : "after a resume has determined the interrupted call's outcome: ";
+}
+
 void add_start_over(const RunState& state, const OpenConflict& conflict,
                     std::vector<ConflictAnswer>& answers) {
   const bool rewinds = !conflict.rewind_to.empty();
@@ -30,14 +48,14 @@ void add_start_over(const RunState& state, const OpenConflict& conflict,
     return;  // it was renamed
   }
   if (rewinds) {
-    answers.push_back(rewind_answer(state, path));
+    answers.push_back(rewind_answer(state, path, "lets a resume start over from " + path));
     if (!stop_row(conflict.kind).is_about_finished_work) {
       answers.back().reruns.clear();
     }
     return;
   }
-  const std::string repeated = repetition_clause(state, path, false);
-  answers.push_back({"--rerun", "starts the step over" + repeated, !repeated.empty()});
+  const auto calls = calls_made_again(state, path, forgotten_by_rerun(state, path));
+  answers.push_back({"--rerun", "starts the step over" + repetition_clause(calls), !calls.empty()});
 }
 
 /// Returns none if a call is open: `rewind` rejects that, but --rerun would abandon the call.
@@ -77,25 +95,12 @@ void add_input_answers(const RunState& state, const OpenConflict& conflict,
 
 }  // namespace
 
-std::string repetition_clause(const RunState& state, const std::string& path, bool rewinds) {
-  const std::vector<std::string> forgotten =
-      rewinds ? forgotten_by_rewind(state, path) : forgotten_by_rerun(state, path);
-  std::vector<std::string> repeated;
-  for (const CallState* call : calls_made_again(state, path, forgotten)) {
-    repeated.push_back(call_command(*call));
-  }
-  return repeated.empty() ? "" : ", which can repeat " + listed_calls(repeated);
-}
-
-ConflictAnswer rewind_answer(const RunState& state, const std::string& path) {
-  const std::string repeated = repetition_clause(state, path, true);
-  const bool needs_outcome =
-      std::ranges::any_of(calls_made_again(state, path, forgotten_by_rewind(state, path)),
-                          [](const CallState* call) { return call->end == CallState::End::open; });
-  const std::string condition = needs_outcome ? "after you mark the interrupted call: " : "";
+ConflictAnswer rewind_answer(const RunState& state, const std::string& path,
+                             const std::string& effect) {
+  const auto calls = calls_made_again(state, path, forgotten_by_rewind(state, path));
   return {.name = "rewind",
-          .meaning = condition + "lets a resume start over from " + path + repeated,
-          .repeats_calls = !repeated.empty(),
+          .meaning = rewind_condition(calls) + effect + repetition_clause(calls),
+          .repeats_calls = !calls.empty(),
           .rewind_to = path,
           .reruns = reruns_for_rewind(state, path)};
 }

@@ -24,9 +24,9 @@ struct ConflictAnswer {
   std::string shown_meaning() const { return is_recommended ? "recommended: " + meaning : meaning; }
 };
 
-/// Returns ", which can repeat CALLS" for a rewind or a --rerun; empty if it repeats no once call.
-std::string repetition_clause(const RunState& state, const std::string& path, bool rewinds);
-ConflictAnswer rewind_answer(const RunState& state, const std::string& path);
+/// Its meaning is `effect`, with the rewind's precondition and the once calls that it can repeat.
+ConflictAnswer rewind_answer(const RunState& state, const std::string& path,
+                             const std::string& effect);
 
 /// Returns the answers in the order in which they are suggested. Starting over is first only if it
 /// is recommended.

@@ -96,7 +96,6 @@ class InputAdvisor {
 
   ConflictAnswer rewind() const {
     const std::string target = rewind_target();
-    ConflictAnswer answer = rewind_answer(state_, target);
     bool has_effect = false;
     bool is_safe = true;
     Steps finished;
@@ -111,9 +110,9 @@ class InputAdvisor {
         finished.push_back(step);
       }
     }
+    ConflictAnswer answer = rewind_answer(
+        state_, target, fmt::format("lets a resume run {} again", listed_steps(finished)));
     answer.is_recommended = (is_safe || !has_effect) && !answer.repeats_calls;
-    answer.meaning = fmt::format("lets a resume run {} again{}", listed_steps(finished),
-                                 repetition_clause(state_, target, true));
     if (!answer.is_recommended && !answer.repeats_calls) {
       answer.meaning += "; unsafe if that work saves an earlier state, as a backup does";
     }
