@@ -35,7 +35,7 @@ constexpr const char* kAlreadyPreparedState = "42P05";
 constexpr const char* kPreparedName = "runbook_frequent";
 constexpr std::uint64_t kExecutionsBeforePreparing = 200;  // preparing costs two round trips
 
-/// A statement with its arguments in the form that libpq takes. It refers to both.
+/// A statement with its arguments in the form that libpq takes. Both must outlive it.
 struct BoundStatement {
   BoundStatement(const char* text, const Arguments& arguments) : sql(text) {
     for (const Arguments::Value& value : arguments.values()) {
