@@ -245,6 +245,7 @@ async function killedInRollback(t, header) {
 test('the advice marks an interrupted rollback that the recipe no longer reaches', async (t) => {
   const project = await killedInRollback(t, '');
   const { report } = await exits(project, 11, 'resume');
+  assert.match(suggestions(report)[0], /^logs /, 'a plain resume would stop again');
   assert.match(suggestions(report).join('\n'), /mark \S+ check\/react not-done/);
   await project.exits(0, 'mark', '@last', 'check/react', 'not-done', '--reason', 'checked');
   await exits(project, 0, 'resume');
