@@ -189,6 +189,9 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     if (outer.cancel->requested() || (deadline && deadline->passed())) {
       throw Cancelled(scope.cancel->reason());
     }
+    if (number > 1 && attempt.replay) {
+      RollbackWatch::of(session).resolve_bypassed_failures(attempt);
+    }
   } catch (const std::exception&) {
     thrown = std::current_exception();
   }

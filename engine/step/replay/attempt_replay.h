@@ -47,6 +47,7 @@ class AttemptReplay {
   bool has_earlier_calls() const { return !earlier_.empty(); }
   /// Returns the facts about the same call; null if no earlier attempt made it.
   const replay::EarlierCall* match(const std::string& key);
+  bool has_reached(const replay::TracedCall& call) const { return matched_.contains(call.key); }
   /// Returns an earlier change with other arguments that this one takes the place of, or null.
   const replay::EarlierCall* match_by_position(const MadeCall& call);
   /// Returns whether the recipe was edited after this event.

@@ -219,6 +219,23 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
   resolve(attempt);
 }
 
+void RollbackWatch::resolve_bypassed_failures(Attempt& attempt) {
+  if (session_.dry_run != nullptr || session_.settings.replay_only) {
+    return;
+  }
+  const replay::Trace& trace = attempt.replay->trace;
+  // The latest failure is first, because its answer also covers the earlier ones.
+  for (std::size_t index = trace.calls.size(); index-- > 0;) {
+    const replay::TracedCall& call = trace.calls[index];
+    const bool has_failed = call.is_own() && call.type != replay::CallClass::failed_step &&
+                            call.end.status == replay::CallStatus::failed && !call.reverts_nothing;
+    if (has_failed && !trace.attempts[call.attempt].has_ended &&
+        !attempt.replay->has_reached(call)) {
+      resolve_new_branch(attempt, call);
+    }
+  }
+}
+
 void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
   using Status = Rollback::Status;
   ReplayConflicts& conflicts = AttemptReplay::of(session_, attempt).conflicts;

@@ -37,6 +37,9 @@ class RollbackWatch {
   /// Does the same when the attempt skips an idempotent change from its trace. From then on, the
   /// change counts as one that can be rolled back.
   void resolve_skipped_change(Attempt& attempt, const replay::TracedCall& change);
+  /// Does the same when the body has succeeded without reaching a call that failed in an
+  /// interrupted attempt, as after a correction of the call's arguments.
+  void resolve_bypassed_failures(Attempt& attempt);
 
  private:
   std::vector<Rollback> possible_rollback(const std::string& failed, Sequence failure,

@@ -257,3 +257,18 @@ test('a suggested rewind says that an interrupted rollback must be marked first'
   const { report } = await asks(project, 'rollback', 'resume --repeat check');
   assert.match(report, /runbook rewind .*# after you mark the interrupted call/);
 });
+
+for (const [corrected, channel] of [['channel', "fs.read 'channel'"], ['a.lua', "'stabel'"]]) {
+  for (const [answer, live] of [['--rerun', 'v2'], ['--reuse', 'v1']]) {
+    test(`an interrupted rollback is reported after its check was corrected in ${corrected}, and ${answer} answers`, async (t) => {
+      const rollback = `idempotent 'echo v1 >live; kill -9 $PPID; sleep 10'`;
+      const body = `${DEPLOY} ${guarded(`query('test stable = ' .. ${channel})`, rollback)}`;
+      const project = create(t, { recipe: `recipe { edition = 2 } ${step('s', body)}`, files: { channel: 'stabel' } });
+      await exits(project, null, 'run a.lua');
+      project.write(corrected, project.read(corrected).replace('stabel', 'stable'));
+      await asks(project, 'rollback', 'resume --repeat s');
+      await exits(project, 0, `resume ${answer} s`);
+      assertFiles(project, { live });
+    });
+  }
+}
