@@ -22,13 +22,13 @@
 #include "engine/cli/shared/steering_command.h"
 #include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/load.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/mocked_run.h"
 #include "engine/view/errors/next_commands.h"
-#include "engine/view/errors/repeating_commands.h"
 
 namespace runbook {
 

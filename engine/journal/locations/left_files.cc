@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/path.h"
+#include "engine/base/shown_text.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
@@ -133,6 +134,26 @@ std::map<std::string, LeftFile> left_files(const RunState& state,
     });
   }
   return files;
+}
+
+std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten) {
+  constexpr std::size_t kMostNamed = 3;
+  const std::set<std::string> steps(forgotten.begin(), forgotten.end());
+  std::set<std::string> files;
+  for (const auto& writer : records::kFileWriter.all(state)) {
+    if (steps.contains(writer.scope) && !writer.value.is_state && !writer.value.creates) {
+      files.insert(writer.key);
+    }
+  }
+  std::string text;
+  std::size_t count = 0;
+  for (const std::string& file : files) {
+    if (++count > kMostNamed) {
+      return text + ", …";
+    }
+    text += (text.empty() ? "" : ", ") + plain_text(file);
+  }
+  return text;
 }
 
 bool is_in_left_file(const std::map<std::string, LeftFile>& left, std::string_view name) {

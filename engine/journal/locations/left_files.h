@@ -30,6 +30,10 @@ std::map<std::string, LeftFile> left_files(const RunState& state,
 /// Such a path is compared with its latest recorded state, whichever step left that.
 bool is_in_left_file(const std::map<std::string, LeftFile>& left, std::string_view name);
 
+/// Lists the project files that these steps wrote, and would write again if they started over. One
+/// of them may be a backup from before the run's changes.
+std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten);
+
 /// Decides whether a resume needs the edits of a call whose step has not finished.
 enum class EditingCall : std::uint8_t {
   once,        ///< it does, unless the call has failed

@@ -8,6 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/stops/input_answers.h"
@@ -54,8 +55,13 @@ void add_start_over(const RunState& state, const OpenConflict& conflict,
     }
     return;
   }
-  const auto calls = calls_made_again(state, path, forgotten_by_rerun(state, path));
-  answers.push_back({"--rerun", "starts the step over" + repetition_clause(calls), !calls.empty()});
+  const std::vector<std::string> forgotten = forgotten_by_rerun(state, path);
+  const auto calls = calls_made_again(state, path, forgotten);
+  std::string meaning = "starts the step over" + repetition_clause(calls);
+  if (const std::string files = rewritten_files(state, forgotten); !files.empty()) {
+    meaning += "; overwrites " + files;
+  }
+  answers.push_back({"--rerun", meaning, !calls.empty()});
 }
 
 /// Returns none if a call is open: `rewind` rejects that, but --rerun would abandon the call.

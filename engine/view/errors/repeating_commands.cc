@@ -1,7 +1,6 @@
 #include "engine/view/errors/repeating_commands.h"
 
 #include <algorithm>
-#include <set>
 #include <string_view>
 #include <utility>
 
@@ -25,21 +24,6 @@ NextStep with_repeated_calls(NextStep step, const std::vector<const CallState*>&
 }
 
 }  // namespace
-
-std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten) {
-  constexpr std::size_t kMostNamed = 3;
-  const std::set<std::string> paths(forgotten.begin(), forgotten.end());
-  const auto is_forgotten = [&paths](const std::string& step) { return paths.contains(step); };
-  std::string text;
-  std::size_t count = 0;
-  for (const auto& [name, file] : left_files(state, {})) {
-    if (!file.is_state && !file.is_created && std::ranges::any_of(file.steps, is_forgotten) &&
-        ++count <= kMostNamed) {
-      text += (text.empty() ? "" : ", ") + plain_text(name);
-    }
-  }
-  return count > kMostNamed ? text + ", …" : text;
-}
 
 NextStep rerun_suggestion(const RunState& state, const std::string& run,
                           const std::vector<std::string>& steps, std::string meaning,

@@ -14,10 +14,6 @@ namespace runbook {
 /// Returns whether the effect of a finished call is gone, so that repeating it doubles nothing.
 using IsLostCall = std::function<bool(const CallState& call)>;
 
-/// Lists the project files that these finished steps wrote, and would write again. One of them may
-/// be a backup from before the run's changes.
-std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten);
-
 NextStep rerun_suggestion(const RunState& state, const std::string& run,
                           const std::vector<std::string>& steps, std::string meaning,
                           const IsLostCall& is_lost = nullptr);

@@ -148,3 +148,12 @@ test('the web UI resumes a run that is older than a successful one', async (t) =
   await project.exits(0, 'run', 'r.lua', '--fresh');
   await resumeWith(project, run, 'accept-changes', /RB1235/);
 });
+
+test('starting an unfinished step over names the backup that it overwrites', async (t) => {
+  const project = new InputProject(t, `step('s', function()
+    fs.copy('live', 'backup') fs.copy('conf', 'live') process.sh 'echo more >>live' verify()
+  end)`, { conf: 'old', live: 'original' });
+  await project.failAndCorrect();
+  assert.match(await project.exits(11, 'resume'), /--rerun s .*; overwrites backup, live/);
+  assert.match(await project.exits(0, 'rewind', '@last', '--to', 's', '--yes'), /copy any backup first: backup, live/);
+});
