@@ -102,6 +102,11 @@ bool contains_named_file(const std::string& directory,
 
 }  // namespace
 
+Timestamp latest_modification(const RunState& state, const ProjectPaths& project,
+                              const std::string& name) {
+  return ModificationSearch(state, project).latest_in(name) / 1'000'000;
+}
+
 std::string ProjectPaths::name_of(const std::filesystem::path& path) const {
   const std::filesystem::path full = (root / path).lexically_normal();
   std::string name = full.lexically_relative(root).generic_string();

@@ -22,6 +22,10 @@ struct ProjectPaths {
   std::string name_of(const std::filesystem::path& path) const;
 };
 
+/// Returns the latest modification of a project file, or among the first files of a directory.
+Timestamp latest_modification(const RunState& state, const ProjectPaths& project,
+                              const std::string& name);
+
 class ArgumentFiles {
  public:
   /// `journal` must outlive this.

@@ -28,7 +28,9 @@ Sequence input_last_seen(const RunState& state, const InputVersions& versions) {
 }
 
 /// Returns why the run itself may have changed a file after `seen`, or else an empty string.
-std::string doubt_about_change(const RunState& state, const InputHistory& history, Sequence seen) {
+/// Attempts that started before `idle` had ended before the change.
+std::string doubt_about_change(const RunState& state, const InputHistory& history, Sequence seen,
+                               Timestamp idle) {
   const Sequence verified = records::kInputsVerified.find(state).value_or(0);
   for (const StepState& step : state.steps) {
     if (step.kind == Kind::manual && (step.state == State::waiting || step.finished > seen)) {
@@ -36,7 +38,7 @@ std::string doubt_about_change(const RunState& state, const InputHistory& histor
     }
     // Its session was killed, or was that of an older version.
     if (step.started > verified && (step.finished == 0 || step.finished > seen) &&
-        history.may_have_effect(step)) {
+        step.started_time >= idle && history.may_have_effect(step)) {
       return "the previous session may have changed it";
     }
   }
@@ -143,7 +145,8 @@ std::vector<std::string> InputTracker::record_changes(
       replace_version(file, present);
       continue;
     }
-    std::string doubt = doubt_about_change(state, history, seen);
+    const bool was_idle = !has_moved && latest_modification(state, project_, file) > idle_since_;
+    std::string doubt = doubt_about_change(state, history, seen, was_idle ? idle_since_ : 0);
     if (has_moved && present.type == "directory") {
       doubt = "the two checkouts may differ only in ignored files";
     }

@@ -43,6 +43,9 @@ class InputTracker {
   /// REQUIRES: the next event ends the step's attempt with this state.
   void end_attempt(const StepState& step, State end);
 
+  /// Sets when the processes of earlier sessions had all ended. Even if such a session was killed,
+  /// it has not made a later change.
+  void set_idle_since(Timestamp time) { idle_since_ = time; }
   /// Records the inputs that have changed since the previous session, so that InputHistory finds
   /// the outdated steps. Returns notes about the changes that the run itself may have made.
   std::vector<std::string> compare();
@@ -80,6 +83,7 @@ class InputTracker {
   std::optional<StepUsage> last_recorded_;
   std::map<std::uint32_t, std::set<std::string>> call_inputs_;  ///< see changed_call_inputs()
   std::vector<std::string> closing_notes_;
+  Timestamp idle_since_ = 0;  ///< 0 if it is unknown
   bool has_too_many_ = false;
   bool is_paused_ = false;
 };

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/secrets/protected_values.h"
+#include "engine/io/process/children_record.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -34,8 +35,8 @@ std::string process_owner(const RunOptions& options, const std::string& run_id) 
   return options.dry_run == nullptr ? run_id : run_id + "-plan";
 }
 
-SessionSettings settings_of(const RunOptions& options, const std::filesystem::path& run_folder,
-                            bool resumed) {
+SessionSettings settings_of(const RunOptions& options, const std::string& run_id,
+                            const std::filesystem::path& run_folder, bool resumed) {
   SessionSettings settings;
   settings.resumed = resumed;
   settings.replay_only = options.purpose != Purpose::run;
@@ -46,6 +47,9 @@ SessionSettings settings_of(const RunOptions& options, const std::filesystem::pa
   settings.consented_sessions = options.consented_sessions;
   settings.has_mocks = options.call_answers != nullptr;
   settings.run_folder = run_folder;
+  if (options.epilogue.empty()) {  // a test file is never resumed
+    settings.trace_folder = options.state_folder / "runs" / run_id;
+  }
   settings.root = options.base();
   if (resumed) {
     settings.reuse = options.reuse;
@@ -143,9 +147,9 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
           loop, context.store, run_id, context.writer, context.hooks,
           std::make_shared<ProtectedValues>(
               vault, read_secret_file(options.state_folder / "runs" / run_id / "secrets.json"))),
-      session(
-          loop, journal, vault, redactor,
-          settings_of(options, run_folder, run.resumed && !awaits_first_session(journal.state()))),
+      session(loop, journal, vault, redactor,
+              settings_of(options, run_id, run_folder,
+                          run.resumed && !awaits_first_session(journal.state()))),
       scheduler(state, &vault),
       adapter(scheduler, session, host, context.modules,
               options.dry_run != nullptr ? std::filesystem::path() : run_folder / "secrets.json") {
@@ -154,8 +158,8 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   for (const std::string& notice : found.notices) {
     context.reporter.notice(notice);
   }
-  if (options.epilogue.empty()) {  // a test file is never resumed
-    session.settings.trace_folder = options.state_folder / "runs" / run_id;
+  if (const auto& folder = session.settings.trace_folder; !folder.empty()) {
+    session.inputs.set_idle_since(ChildrenRecord::closing_time(folder / "children.lock"));
   }
   const int edition = run.file.header ? run.file.header->edition : 1;
   host.edition =

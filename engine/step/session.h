@@ -115,7 +115,7 @@ struct Session {
   Attempt top;
   Scope root;  ///< the recipe's top level
   StepLogs logs;
-  InputTracker inputs{journal, vault, {settings.root, settings.run_folder.parent_path()}};
+  InputTracker inputs{journal, vault, {settings.root, settings.trace_folder.parent_path()}};
   const std::shared_ptr<WaitingSteps> waiting = std::make_shared<WaitingSteps>();
 
   // Set by the recipe runner. Each may be empty, except `notice` and `warn`.

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/core.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "engine/base/error.h"
@@ -38,6 +39,14 @@ std::string_view line_at(std::string_view text, std::size_t begin) {
 std::string ChildrenRecord::description(const std::filesystem::path& path) {
   const FileDescriptor file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   return file.valid() ? std::string(line_at(read_all(file.get()), 0)) : std::string();
+}
+
+Timestamp ChildrenRecord::closing_time(const std::filesystem::path& path) {
+  struct stat status {};
+  if (::stat(path.c_str(), &status) != 0 || status.st_size != 0) {
+    return 0;
+  }
+  return status.st_mtim.tv_sec * 1'000 + status.st_mtim.tv_nsec / 1'000'000;
 }
 
 bool ChildrenRecord::acquire(const std::string& path) {

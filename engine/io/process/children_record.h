@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/clock.h"
 #include "engine/base/file.h"
 #include "engine/io/process/watched_command.h"
 
@@ -23,6 +24,9 @@ class ChildrenRecord {
 
   /// Returns line 1: what the holder does, or nothing. The holder itself would lose its lock.
   static std::string description(const std::filesystem::path& path);
+  /// Returns when the last reaper found its engine and all commands ended, by the file system's
+  /// clock. Returns 0 if there was no reaper, or if it was killed or is still running.
+  static Timestamp closing_time(const std::filesystem::path& path);
 
   /// Takes the lock, which write() and close() need. Returns false if somebody else has it. Throws
   /// Error(file_unwritable) if the file cannot be opened or locked.

@@ -136,7 +136,7 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .condition = "A project file has changed between sessions or at a prompt, after a finished "
                   "step or non-idempotent call used it",
      .answers = "`rewind`, `--rerun`, `--reuse`",
-     .reuse = "keeps all work and approvals; the remaining work uses the new content",
+     .reuse = "keeps all work, results and approvals; only a later read gets the new content",
      .advice = "Choose reuse only if the finished work does not need the change.",
      .prevention =
          "set on_replay = 'reuse' on a step whose result stays valid when its files change"},

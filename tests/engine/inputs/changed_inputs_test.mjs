@@ -149,9 +149,6 @@ const NO_QUESTION = {
   'the run wrote it': { steps: `${READ} step('w', function() fs.write('conf', 'new') end)` },
   'a command of the run replaced it': { steps: `${READ} step('w', function() change 'printf new >conf' end)` },
   'on_replay decides': { steps: "step('read', { on_replay = 'reuse' }, function() fs.read 'conf' end)", note: /on_replay/ },
-  'a command was killed': {
-    steps: `${READ} step('w', function() change 'test -e online || kill -9 $PPID' end)`, code: null, note: /previous session/,
-  },
   'a manual step was open': { steps: `${READ} manual('edit', { text = 'Edit it' })`, code: 10, flags: ['--approve', 'edit'], note: /manual step edit/ },
 };
 for (const [name, { steps, code = 1, flags = [], note }] of Object.entries(NO_QUESTION)) {
@@ -165,6 +162,42 @@ for (const [name, { steps, code = 1, flags = [], note }] of Object.entries(NO_QU
 test('a file that is generated again before its use has not changed since', async (t) => {
   const project = await corrected(t, "step('pack', function() change 'cp conf archive' end) step('install', function() fs.read 'archive' verify() end)");
   assert.doesNotMatch(await project.exits(0, 'resume', '--rerun', 'pack'), /has changed since/);
+});
+
+/** Returns a project whose run was killed after `script`, and whose processes have all ended. */
+async function killedAfter(t, script, header) {
+  const project = new InputProject(t, `${READ}
+    step('w', function() change 'test -e online || { sleep 0.05; ${script}; kill -9 $PPID; }' end)
+    step('use', function() fs.write('used', text) end)`, undefined, header);
+  await project.exits(null, 'run', 'r.lua');
+  await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; touch online');
+  return project;
+}
+
+test('a correction after a kill during a command stops the resume', async (t) => {
+  const project = await killedAfter(t, 'true');
+  project.write('conf', 'new');
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since read used it. This plan/);
+  assert.match(await project.exits(11, 'resume'), /conf has changed since read used it/);
+  await project.follow(0, 'runbook rewind @last --to read --yes');
+  assert.equal(project.read('used'), 'new');
+});
+
+test('without an edition, a correction after a kill only warns', async (t) => {
+  const project = await killedAfter(t, 'true', '');
+  project.write('conf', 'new');
+  assert.match(await project.exits(0, 'resume'), /warning: .*conf has changed since/);
+});
+
+test('no question: the killed command changed the file', async (t) => {
+  const project = await killedAfter(t, 'printf new >conf');
+  assert.match(await project.exits(0, 'resume'), /previous session may have changed it/);
+});
+
+test('no question: nothing shows when the killed command ended', async (t) => {
+  const project = await killedAfter(t, 'true');
+  await project.sh('rm .runbook/runs/*/children.lock; printf new >conf');
+  assert.match(await project.exits(0, 'resume'), /previous session may have changed it/);
 });
 
 test('a kill outside a side effect does not hide a later correction', async (t) => {
