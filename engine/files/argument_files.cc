@@ -19,8 +19,9 @@ namespace {
 /// Finds the latest modification in a file, or among the first entries of a directory.
 class ModificationSearch {
  public:
-  ModificationSearch(const RunState& state, const ProjectPaths& project)
-      : state_(state), project_(project) {}
+  ModificationSearch(const RunState& state, const ProjectPaths& project,
+                     timespec stat::*time = &stat::st_mtim)
+      : state_(state), project_(project), time_(time) {}
 
   /// Returns nanoseconds, or 0 if the path has no file.
   std::int64_t latest_in(const std::string& name) const {
@@ -48,11 +49,12 @@ class ModificationSearch {
         ::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
       return 0;
     }
-    return status.st_mtim.tv_sec * kNanoseconds + status.st_mtim.tv_nsec;
+    return (status.*time_).tv_sec * kNanoseconds + (status.*time_).tv_nsec;
   }
 
   const RunState& state_;
   const ProjectPaths& project_;
+  timespec stat::*time_;
 };
 
 /// Returns the text itself, its quoted parts and its words, because a path may contain spaces.
@@ -104,7 +106,7 @@ bool contains_named_file(const std::string& directory,
 
 Timestamp latest_modification(const RunState& state, const ProjectPaths& project,
                               const std::string& name) {
-  return ModificationSearch(state, project).latest_in(name) / 1'000'000;
+  return ModificationSearch(state, project, &stat::st_ctim).latest_in(name) / 1'000'000;
 }
 
 std::string ProjectPaths::name_of(const std::filesystem::path& path) const {

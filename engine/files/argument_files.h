@@ -23,6 +23,7 @@ struct ProjectPaths {
 };
 
 /// Returns the latest modification of a project file, or among the first files of a directory.
+/// It uses the status change time, which `mv` updates and which `tar` or `touch` cannot choose.
 Timestamp latest_modification(const RunState& state, const ProjectPaths& project,
                               const std::string& name);
 

@@ -175,8 +175,8 @@ async function killedAfter(t, script, header) {
 }
 
 test('a correction after a kill during a command stops the resume', async (t) => {
-  const project = await killedAfter(t, 'true');
-  project.write('conf', 'new');
+  const project = await killedAfter(t, 'printf new >prepared');
+  await project.sh('mv prepared conf');
   assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since read used it. This plan/);
   assert.match(await project.exits(11, 'resume'), /conf has changed since read used it/);
   await project.follow(0, 'runbook rewind @last --to read --yes');
@@ -190,7 +190,7 @@ test('without an edition, a correction after a kill only warns', async (t) => {
 });
 
 test('no question: the killed command changed the file', async (t) => {
-  const project = await killedAfter(t, 'printf new >conf');
+  const project = await killedAfter(t, 'printf new >conf; touch -d +1hour conf');
   assert.match(await project.exits(0, 'resume'), /previous session may have changed it/);
 });
 
