@@ -84,7 +84,8 @@ std::string plan_text(const RunState& state, const std::string& to,
   text = fmt::format("Results, answers and recorded values to be discarded ({} {}):\n", count,
                      count == 1 ? "step" : "steps") +
          text;
-  if (const std::string files = rewritten_files(state, forgotten); !files.empty()) {
+  constexpr std::size_t kMostFiles = 100;
+  if (const std::string files = rewritten_files(state, forgotten, kMostFiles); !files.empty()) {
     text += "These files will be overwritten, so copy any backup first: " + files + "\n";
   }
   if (calls.empty()) {

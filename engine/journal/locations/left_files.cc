@@ -136,8 +136,8 @@ std::map<std::string, LeftFile> left_files(const RunState& state,
   return files;
 }
 
-std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten) {
-  constexpr std::size_t kMostNamed = 3;
+std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten,
+                            std::size_t most_named) {
   const std::set<std::string> steps(forgotten.begin(), forgotten.end());
   std::set<std::string> files;
   for (const auto& writer : records::kFileWriter.all(state)) {
@@ -148,7 +148,7 @@ std::string rewritten_files(const RunState& state, const std::vector<std::string
   std::string text;
   std::size_t count = 0;
   for (const std::string& file : files) {
-    if (++count > kMostNamed) {
+    if (++count > most_named) {
       return text + ", …";
     }
     text += (text.empty() ? "" : ", ") + plain_text(file);

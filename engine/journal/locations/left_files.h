@@ -2,6 +2,7 @@
 // The records of project files that steps have written or removed. Each is a value.recorded event
 // whose key is the path relative to the project. None of them counts as progress of a scope.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -32,7 +33,8 @@ bool is_in_left_file(const std::map<std::string, LeftFile>& left, std::string_vi
 
 /// Lists the project files that these steps wrote, and would write again if they started over. One
 /// of them may be a backup from before the run's changes.
-std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten);
+std::string rewritten_files(const RunState& state, const std::vector<std::string>& forgotten,
+                            std::size_t most_named = 3);
 
 /// Decides whether a resume needs the edits of a call whose step has not finished.
 enum class EditingCall : std::uint8_t {
