@@ -91,6 +91,12 @@ void warn_of_bypassed_failures(Session& session, const Attempt& attempt) {
   }
 }
 
+void check_for_rollback(Session& session, Attempt& attempt) {
+  if (attempt.number > 1 && attempt.replay) {
+    RollbackWatch::of(session).resolve_bypassed_failures(attempt);
+  }
+}
+
 /// How an attempt ended: with a result that is recorded, or with an error that may be tried again.
 struct AttemptEnd {
   std::optional<RawJson> value;
@@ -185,13 +191,16 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     if (!is_question(spec.kind)) {
       RollbackWatch::of(session).resolve(attempt);
     }
-    result = co_await body(scope);
+    try {
+      result = co_await body(scope);
+    } catch (const Skipped&) {
+      check_for_rollback(session, attempt);
+      throw;
+    }
     if (outer.cancel->requested() || (deadline && deadline->passed())) {
       throw Cancelled(scope.cancel->reason());
     }
-    if (number > 1 && attempt.replay) {
-      RollbackWatch::of(session).resolve_bypassed_failures(attempt);
-    }
+    check_for_rollback(session, attempt);
   } catch (const std::exception&) {
     thrown = std::current_exception();
   }

@@ -9,6 +9,7 @@
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/waits/suspended_waits.h"
+#include "engine/step/replay/rollback_watch.h"
 
 namespace runbook {
 namespace {
@@ -141,6 +142,11 @@ bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subjec
   const OnReplay policy = policy_for(subject, conflict.can_reuse, conflict.kind);
   if (policy == OnReplay::ask) {
     conflict.details = details();
+    const auto rollback = RollbackWatch::of(session_).interrupted_rollback(attempt_);
+    if (rollback && !is_under(rollback->step, attempt_.path)) {  // --rerun would not restore it
+      conflict.rewind_to = rollback->restart;
+      conflict.details = rollback->text() + "\n" + conflict.details;
+    }
     throw SessionStop(RunPhase::unknown, ask(std::move(conflict), subject, Code::replay_conflict));
   }
   const bool is_new = reported_.insert(conflict.kind + conflict.call).second;

@@ -223,17 +223,31 @@ void RollbackWatch::resolve_bypassed_failures(Attempt& attempt) {
   if (session_.dry_run != nullptr || session_.settings.replay_only) {
     return;
   }
-  const replay::Trace& trace = attempt.replay->trace;
-  // The latest failure is first, because its answer also covers the earlier ones.
-  for (std::size_t index = trace.calls.size(); index-- > 0;) {
-    const replay::TracedCall& call = trace.calls[index];
-    const bool has_failed = call.is_own() && call.type != replay::CallClass::failed_step &&
-                            call.end.status == replay::CallStatus::failed && !call.reverts_nothing;
-    if (has_failed && !trace.attempts[call.attempt].has_ended &&
-        !attempt.replay->has_reached(call)) {
-      resolve_new_branch(attempt, call);
+  const AttemptReplay& replay = *attempt.replay;
+  for (const replay::TracedCall* call : failures_before_interruption(replay.trace)) {
+    // Without an edition, a new path from fs.temp also changes a call's arguments.
+    const bool may_be_corrected = session_.settings.stops.edition >= 2 || replay.has_new_input ||
+                                  replay.is_edited_since(call->sequence);
+    if (may_be_corrected && !replay.has_reached(*call)) {
+      resolve_new_branch(attempt, *call);
     }
   }
+}
+
+std::optional<Rollback> RollbackWatch::interrupted_rollback(const Attempt& attempt) const {
+  const RunState& state = session_.state();
+  const replay::Trace& trace = attempt.replay->trace;
+  for (const replay::TracedCall* call : failures_before_interruption(trace)) {
+    if (is_ending(attempt.path) || has_rollback_since(state, attempt.path, call->end.sequence)) {
+      break;
+    }
+    const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, *call);
+    const auto found = possible_rollback(attempt.path, call->end.sequence, reaction.effects);
+    if (!found.empty()) {
+      return found.front();
+    }
+  }
+  return std::nullopt;
 }
 
 void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {

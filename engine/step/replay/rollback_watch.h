@@ -40,6 +40,8 @@ class RollbackWatch {
   /// Does the same when the body has succeeded without reaching a call that failed in an
   /// interrupted attempt, as after a correction of the call's arguments.
   void resolve_bypassed_failures(Attempt& attempt);
+  /// Returns a possible rollback by an interrupted attempt that is not recorded yet.
+  std::optional<Rollback> interrupted_rollback(const Attempt& attempt) const;
 
  private:
   std::vector<Rollback> possible_rollback(const std::string& failed, Sequence failure,

@@ -95,6 +95,18 @@ bool precedes_only_reaction(const replay::Trace& trace, const TracedCall& change
   return has_reaction;
 }
 
+std::vector<const TracedCall*> failures_before_interruption(const replay::Trace& trace) {
+  std::vector<const TracedCall*> failures;
+  for (const TracedCall& call : trace.calls) {
+    if (call.is_own() && call.type != CallClass::failed_step && !call.reverts_nothing &&
+        call.end.status == CallStatus::failed && !trace.attempts[call.attempt].has_ended) {
+      failures.push_back(&call);
+    }
+  }
+  std::ranges::reverse(failures);
+  return failures;
+}
+
 bool has_failed_after_reuse(const replay::Trace& trace, const TracedCall* latest) {
   if (latest == nullptr || !latest->is_skipped || !trace.attempts[latest->attempt].called_fail) {
     return false;

@@ -2,6 +2,7 @@
 // Facts about a step's earlier attempts that decide a conflict, or the recommended answer to it.
 
 #include <string>
+#include <vector>
 
 #include "engine/base/json.h"
 #include "engine/journal/run_state.h"
@@ -26,6 +27,9 @@ const replay::TracedCall* ending_failure_after(const replay::Trace& trace,
 /// failure that ended the attempt. That work may be a rollback, which skipping the change would
 /// leave in place.
 bool precedes_only_reaction(const replay::Trace& trace, const replay::TracedCall& change);
+
+/// Returns the step's own failed calls in attempts that were interrupted, the latest first.
+std::vector<const replay::TracedCall*> failures_before_interruption(const replay::Trace& trace);
 
 /// Returns whether an attempt has reused this result, and reached `fail` without any new one.
 bool has_failed_after_reuse(const replay::Trace& trace, const replay::TracedCall* latest);

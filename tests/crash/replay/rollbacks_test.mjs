@@ -272,3 +272,32 @@ for (const [corrected, channel] of [['channel', "fs.read 'channel'"], ['a.lua', 
     });
   }
 }
+
+/** Returns a project that was killed in the rollback of an earlier step, and whose check is corrected. */
+async function correctedAfterKill(t, ending) {
+  const check = guarded(`query('test new = ' .. fs.read 'conf')`, `idempotent 'echo v1 >live; kill -9 $PPID; sleep 10'`);
+  const recipe = `recipe { edition = 2 } ${step('deploy', DEPLOY)} ${step('s', `${check} ${ending}`)}`;
+  const project = create(t, { recipe, files: { conf: 'old' } });
+  await exits(project, null, 'run a.lua');
+  project.write('conf', 'new');
+  return project;
+}
+
+test('after a kill in a rollback, starting over includes the step that was rolled back', async (t) => {
+  const project = await correctedAfterKill(t, '');
+  const question = await asks(project, 'changed_read');
+  await startOver(project, question);
+  assertFiles(project, { live: 'v2' });
+  assert.match(question.report, /may have rolled back `echo v2 >live`/);
+});
+
+test('after a kill in a rollback, skip() does not hide it', async (t) => {
+  await asks(await correctedAfterKill(t, "skip 'nothing else'"), 'rollback', 'resume --repeat s');
+});
+
+test('after a kill, a caught failure with a new temporary path is not taken for a rollback', async (t) => {
+  const body = `pcall(verify, fs.temp() .. '/x') idempotent 'test -e online || kill -9 $PPID'`;
+  const project = create(t, { recipe: `${step('deploy', DEPLOY)} ${step('s', body)}` });
+  await failAndRepair(project, { exit: null });
+  assert.deepEqual((await exits(project, 0, 'resume')).rollbacks, []);
+});
