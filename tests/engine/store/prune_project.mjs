@@ -20,7 +20,11 @@ end)`;
 export class PruneProject extends Project {
   /** Starts a run, and returns its ID. */
   async run(code, ...args) {
-    return (await this.exits(code, 'run', ...args)).match(/run=([\w-]+)/)[1];
+    const id = (await this.exits(code, 'run', ...args)).match(/run=([\w-]+)/)[1];
+    // A run is in use until its reaper has ended, which is a moment after runbook.
+    const lock = `.runbook/runs/${id}/children.lock`;
+    if (code !== null && this.exists(lock)) await this.sh(`while test -s ${lock}; do sleep 0.01; done`);
+    return id;
   }
 
   /** Returns the JSON result, and `why`: the reason for keeping, by run. */
