@@ -38,7 +38,8 @@ export class Project {
       const errors = [];
       for (const cleanup of this.#cleanups.reverse()) await Promise.resolve().then(cleanup).catch((error) => errors.push(error));
       for (const child of this.#children) child.kill('SIGKILL');
-      fs.rmSync(this.root, { recursive: true, maxRetries: 10 });
+      // A reaper may still create a file. Unlike rmSync, rm lists the directory again when it retries.
+      await fs.promises.rm(this.root, { recursive: true, maxRetries: 10 });
       if (errors.length > 0) throw new AggregateError(errors, errors.join('\n'));
     });
   }
