@@ -229,7 +229,7 @@ const replay::EarlierCall* AttemptReplay::match(const std::string& key) {
 
 bool AttemptReplay::has_passed(const replay::TracedCall& follower) const {
   if (follower.is_own()) {
-    return matched_.contains(follower.key);
+    return has_reached(follower);
   }
   const std::string path = join_path(attempt.path, follower.step);
   for (std::string_view at = path; at != attempt.path; at = parent_path(at)) {
@@ -246,7 +246,7 @@ const replay::EarlierCall* AttemptReplay::match_by_position(const MadeCall& call
   while (!candidates.empty()) {
     const replay::EarlierCall* earlier = candidates.front();
     candidates.pop_front();
-    if (!matched_.contains(earlier->finished->key) && !has_passed(*earlier->follower)) {
+    if (!has_reached(*earlier->finished) && !has_passed(*earlier->follower)) {
       return earlier;
     }
   }
