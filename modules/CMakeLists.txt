@@ -8,7 +8,7 @@ foreach(line ${lines})
     continue()
   endif()
   add_subdirectory(${name})
-  # A module calls what engine/lua gives every call (module.cc), so that comes after it in a link.
+  # A module calls functions of the engine, which must come after it in a link.
   target_link_libraries(module_${name} INTERFACE runbook_lua)
   list(APPEND libraries module_${name})
 endforeach()

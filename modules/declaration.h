@@ -2,7 +2,7 @@
 // Short forms for what declarations of primitives say again and again. An option is a row of its
 // name, type, whether it is required, and its help.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

@@ -1,7 +1,7 @@
 #pragma once
 // The option `diff = false`, for content with credentials that a plan does not recognize.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

@@ -6,7 +6,7 @@
 #include <cctype>
 
 #include "engine/base/formats/hcl_text.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 

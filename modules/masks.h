@@ -11,7 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/base/secrets/mask.h"
 #include "engine/io/process/git_query.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/input_text.h"
 
 namespace runbook {

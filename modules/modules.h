@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 
 namespace runbook {
 

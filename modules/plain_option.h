@@ -1,8 +1,8 @@
 #pragma once
 // The option that accompanies `keep` where a whole table can be kept. The adapter reads it
-// (engine/lua/calls/plain_fields.h); the primitive only declares it.
+// (engine/lua/calls/secrets/plain_fields.h); the primitive only declares it.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/base/file.h"
-#include "engine/base/file_replacement.h"
-#include "engine/lua/command_options.h"
-#include "engine/lua/module.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_replacement.h"
+#include "engine/module/command_options.h"
+#include "engine/module/module.h"
 
 namespace runbook::tool {
 

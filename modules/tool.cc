@@ -9,8 +9,8 @@
 #include <sstream>
 
 #include "engine/base/session_masking.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 #include "engine/io/process/line_splitter.h"
 #include "engine/io/process/program.h"
 #include "modules/declaration.h"

@@ -6,7 +6,7 @@
 #include <initializer_list>
 #include <span>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/streams.h"
 
 namespace runbook::tool {

@@ -12,18 +12,18 @@ endforeach()
 runbook_embed(error_page_source error_page_files ${CMAKE_CURRENT_SOURCE_DIR}/errors ${pages})
 
 runbook_library(runbook_base HOT
-  SOURCES bigint.cc clock.cc duration.cc eip55.cc error.cc file.cc file_replacement.cc hash.cc id.cc json.cc keccak.cc normal_form.cc
-    path.cc session_masking.cc sha256_stream.cc shown_text.cc utf8.cc valid_text.cc ${error_page_source} secrets/form_index.cc
+  SOURCES numbers/bigint.cc clock.cc duration.cc numbers/eip55.cc error.cc fs/file.cc fs/file_replacement.cc numbers/hash.cc id.cc json.cc numbers/keccak.cc text/normal_form.cc
+    path.cc session_masking.cc numbers/sha256_stream.cc text/shown_text.cc text/utf8.cc text/valid_text.cc ${error_page_source} secrets/form_index.cc
     secrets/form_search.cc secrets/pattern_set.cc secrets/redactor.cc secrets/secret.cc secrets/credential_masker.cc
     secrets/secret_forms.cc secrets/secret_name.cc secrets/unescaped_text.cc secrets/credential_fields.cc secrets/mask.cc
     secrets/protected_values.cc json_exchange.cc
-  COLD_SOURCES tick_key.cc command_text.cc error_pages.cc file_lock.cc ci_job.cc first_line.cc git_blob.cc identity.cc
-    installed.cc library_error.cc log.cc memory_file.cc network_filesystem.cc suggested_commands.cc shared_lease.cc
-    state_keys.cc suggestion.cc temporary_directory.cc text_file.cc url.cc value_outline.cc version_range.cc formats/csv.cc
+  COLD_SOURCES tick_key.cc command_text.cc error_pages.cc fs/file_lock.cc ci_job.cc text/first_line.cc numbers/git_blob.cc identity.cc
+    fs/installed.cc library_error.cc log.cc fs/memory_file.cc fs/network_filesystem.cc suggested_commands.cc shared_lease.cc
+    state_keys.cc text/suggestion.cc fs/temporary_directory.cc fs/text_file.cc url.cc text/value_outline.cc version_range.cc formats/csv.cc
     formats/hcl_text.cc formats/toml.cc formats/yaml_question_marks.cc formats/yaml_quote.cc
     formats/yaml_reader.cc formats/yaml_scalar.cc formats/source_tree.cc formats/text_edit.cc formats/value_path.cc
     formats/yaml_writer.cc secrets/secret_file.cc
   LINK dependency_json dependency_fmt
   PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
-set_source_files_properties(keccak.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS
+set_source_files_properties(numbers/keccak.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS
   "-O3;$<$<CXX_COMPILER_ID:GNU>:-funroll-all-loops>")

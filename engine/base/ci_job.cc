@@ -4,8 +4,8 @@
 
 #include <cstdlib>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 
 namespace runbook {
 namespace {

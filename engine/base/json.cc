@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/json_exchange.h"
-#include "engine/base/text_file.h"
-#include "engine/base/utf8.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/utf8.h"
+#include "engine/base/text/valid_text.h"
 
 namespace runbook {
 

@@ -14,7 +14,7 @@
 #include <boost/algorithm/string/case_conv.hpp>
 #include <spdlog/sinks/stdout_sinks.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 

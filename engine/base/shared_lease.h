@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

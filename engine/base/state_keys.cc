@@ -11,8 +11,8 @@
 #include <sstream>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstddef>
 
 #include "engine/base/command_text.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {

@@ -13,14 +13,14 @@
 
 #include "engine/base/embedded.h"
 #include "engine/base/error_pages.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/check/analyser.h"
 #include "engine/check/words.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/library_search.h"
-#include "engine/lua/module.h"
 #include "engine/lua/required_sources.h"
 #include "engine/lua/sandbox.h"
+#include "engine/module/module.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/project.h"
 

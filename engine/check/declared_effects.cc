@@ -1,6 +1,6 @@
 #include "engine/check/declared_effects.h"
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

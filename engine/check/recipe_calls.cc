@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/check/recipe_sources.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/called_recipes.h"
 #include "engine/recipe/header_reader.h"
 

@@ -3,7 +3,7 @@
 #include <cctype>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/library_error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/completion/complete.h"
 #include "engine/cli/front_page.h"
 #include "engine/cli/parse.h"

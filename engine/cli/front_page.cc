@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/error.h"
-#include "engine/base/installed.h"
+#include "engine/base/fs/installed.h"
 #include "engine/cli/commands/list.h"
 #include "engine/cli/shared/columns.h"
 #include "engine/cli/shared/help.h"

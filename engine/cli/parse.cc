@@ -11,7 +11,7 @@
 #include <CLI/CLI.hpp>
 
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/shared/command_help.h"
 #include "engine/lua/syntax_hints.h"
 

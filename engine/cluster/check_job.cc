@@ -14,7 +14,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/id.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/loop.h"
 #include "engine/io/terminal/signals.h"
 

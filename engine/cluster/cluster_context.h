@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/clock.h"
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/recipe/project.h"
 #include "engine/store/shared_store.h"
 

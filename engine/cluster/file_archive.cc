@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 #include "engine/store/shared_store.h"
 

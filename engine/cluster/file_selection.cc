@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/installed.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cluster/missing_inputs.h"
 #include "engine/files/tracked_files.h"
 #include "engine/io/loop.h"

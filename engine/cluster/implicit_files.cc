@@ -9,7 +9,7 @@
 #include <system_error>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/session/context/terraform_inputs.h"
 
 namespace runbook {

@@ -8,8 +8,8 @@
 #include <thread>
 #include <utility>
 
+#include "engine/base/fs/temporary_directory.h"
 #include "engine/base/library_error.h"
-#include "engine/base/temporary_directory.h"
 #include "engine/cluster/file_archive.h"
 #include "engine/cluster/job_request.h"
 #include "engine/cluster/submit.h"

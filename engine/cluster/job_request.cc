@@ -11,8 +11,8 @@
 #include <variant>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/version_range.h"
 #include "engine/journal/submission.h"
 #include "engine/session/session_options.h"

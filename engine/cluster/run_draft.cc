@@ -10,8 +10,8 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/temporary_directory.h"
+#include "engine/base/fs/temporary_directory.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_value.h"

@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/suggested_commands.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cluster/file_selection.h"
 #include "engine/cluster/job_webhooks.h"
 #include "engine/cluster/submit.h"

@@ -6,7 +6,7 @@
 #include <system_error>
 #include <variant>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/log.h"
 
 namespace runbook {

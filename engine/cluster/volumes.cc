@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cluster/job_request.h"
 #include "engine/cluster/launcher.h"
 #include "engine/journal/load.h"

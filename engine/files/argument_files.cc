@@ -6,9 +6,9 @@
 #include <system_error>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "engine/base/clock.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <system_error>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/secret_records.h"

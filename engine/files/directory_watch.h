@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

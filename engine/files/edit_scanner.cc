@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/base/clock.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 
 namespace runbook {

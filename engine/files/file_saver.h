@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/saved_files.h"
 
 namespace runbook {

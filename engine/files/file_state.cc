@@ -12,9 +12,9 @@
 #include <system_error>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/sha256_stream.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/sha256_stream.h"
 
 namespace runbook {
 namespace {

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/git_blob.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/git_blob.h"
 
 namespace runbook {
 namespace {

@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/files/tracked_files.h"
 
 namespace runbook {

@@ -7,7 +7,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {

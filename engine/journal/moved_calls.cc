@@ -6,7 +6,7 @@
 #include <charconv>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/loops/tolerated_items.h"

@@ -11,7 +11,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"

@@ -10,7 +10,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/journal/loops/loop_records.h"
 #include "engine/journal/step_titles.h"
 

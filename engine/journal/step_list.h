@@ -9,7 +9,7 @@
 #include <boost/container/deque.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 
-#include "engine/base/shared_text.h"
+#include "engine/base/text/shared_text.h"
 #include "engine/journal/events/event.h"
 
 namespace runbook {

@@ -1,22 +1,22 @@
 # Lua itself: what needs neither steps nor the loop, and is tested without them.
 runbook_library(runbook_sandbox HOT
   SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc environment.cc error_value.cc lazy.cc lexer.cc library_search.cc
-          loader.cc markers.cc missing_function.cc module.cc module_list.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
+          loader.cc markers.cc missing_function.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
           sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
-          globals/global_names.cc command_options.cc
-  LINK runbook_base runbook_stdlib runbook_module_parts dependency_luajit)
+          globals/global_names.cc
+  LINK runbook_module runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
 runbook_warnings(compile_lua)
 runbook_library(runbook_lua HOT
   SOURCES scheduler.cc calls/file_recorder.cc calls/adapter.cc calls/arguments.cc calls/effect_calls.cc
-    calls/escaped_secrets.cc calls/call_stack.cc calls/incomplete_outputs.cc calls/stream_options.cc calls/live_credentials.cc
-    calls/live_call.cc calls/made_secrets.cc calls/outcome.cc calls/outside.cc calls/passing.cc calls/permissions.cc
-    calls/call_inputs.cc calls/plain_fields.cc calls/plain_hint.cc calls/primitive.cc calls/secret_fields.cc calls/secret_numbers.cc
+    calls/secrets/escaped_secrets.cc calls/call_stack.cc calls/incomplete_outputs.cc calls/stream_options.cc calls/secrets/live_credentials.cc
+    calls/live_call.cc calls/secrets/made_secrets.cc calls/outcome.cc calls/secrets/outside.cc calls/passing.cc calls/permissions.cc
+    calls/call_inputs.cc calls/secrets/plain_fields.cc calls/secrets/plain_hint.cc calls/primitive.cc calls/secrets/secret_fields.cc calls/secrets/secret_numbers.cc
     calls/unusable.cc calls/call_description.cc calls/traced_calls.cc globals/globals.cc globals/step_arguments.cc
     globals/step_globals.cc calls/stale_files.cc
-  COLD_SOURCES session_end.cc calls/kept_fingerprints.cc calls/kept_secrets.cc calls/recorded_intents.cc
-    calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/resumed_secrets.cc
+  COLD_SOURCES session_end.cc calls/secrets/kept_fingerprints.cc calls/secrets/kept_secrets.cc calls/recorded_intents.cc
+    calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/secrets/resumed_secrets.cc
     calls/planned_calls.cc calls/file_recorder_checkout.cc
     globals/question_globals.cc globals/run_globals.cc globals/note_options.cc
     globals/secret_sources.cc globals/handle_globals.cc globals/handle_numbers.cc globals/situation.cc globals/targets.cc

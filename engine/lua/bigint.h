@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 
 struct lua_State;
 

@@ -8,8 +8,8 @@
 #include <optional>
 #include <sstream>
 
-#include "engine/lua/command_options.h"
 #include "engine/lua/comments.h"
+#include "engine/module/command_options.h"
 
 namespace runbook::lua {
 namespace {

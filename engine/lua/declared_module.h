@@ -26,7 +26,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::lua {
 

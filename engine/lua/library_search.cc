@@ -5,8 +5,8 @@
 #include <span>
 
 #include "engine/base/embedded.h"
-#include "engine/base/file.h"
-#include "engine/base/installed.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
 
 namespace runbook {
 std::span<const EmbeddedFile> stdlib_files();

@@ -11,8 +11,8 @@
 
 #include "engine/base/embedded.h"
 #include "engine/base/error.h"
-#include "engine/base/installed.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/fs/installed.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/environment.h"
 #include "engine/lua/error_value.h"

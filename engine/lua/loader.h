@@ -2,7 +2,7 @@
 // What `require` finds: built-in modules, the standard library, and lib/NAME.lua beside the recipe
 // or in a folder above it, up to the project's. stdlib/core/require.lua is its Lua side, so that a
 // module may wait while it loads. Of a recipe that came with runbook, the project's files come
-// first that have the same place in it (engine/base/installed.h).
+// first that have the same place in it (engine/base/fs/installed.h).
 //
 // A library of the project wins over a built-in module of its name: a new version of runbook never
 // changes what a recipe means. Only the modules of the first release win over libraries. `require
@@ -16,9 +16,9 @@
 #include <string>
 #include <string_view>
 
-#include "engine/lua/module.h"
-#include "engine/lua/module_list.h"
 #include "engine/lua/ref.h"
+#include "engine/module/module.h"
+#include "engine/module/module_list.h"
 
 struct lua_State;
 

@@ -9,7 +9,7 @@
 #include <luajit-2.1/lua.hpp>
 
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/lua/registry.h"
 
 namespace runbook::lua {

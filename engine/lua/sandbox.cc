@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/lua/base_functions.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/error_value.h"

@@ -7,7 +7,7 @@
 
 #include <luajit-2.1/lua.hpp>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::lua {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "engine/base/error.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/nulls.h"

@@ -10,7 +10,7 @@
 
 #include "engine/base/json.h"
 #include "engine/base/secrets/redactor.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/stops/conflict_answers.h"
 #include "engine/session/conflict_report.h"
 

@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/state_keys.h"
 #include "engine/operator/reply.h"
 

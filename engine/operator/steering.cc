@@ -11,7 +11,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_forms.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/operator/permitted_actors.h"

@@ -6,9 +6,9 @@
 #include <iterator>
 #include <utility>
 
-#include "engine/base/bigint.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/numbers/bigint.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_value.h"
 

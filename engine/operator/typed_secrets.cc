@@ -8,7 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/lua/calls/kept_fingerprints.h"
+#include "engine/lua/calls/secrets/kept_fingerprints.h"
 #include "engine/operator/secret_candidates.h"
 
 namespace runbook {

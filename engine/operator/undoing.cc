@@ -8,7 +8,7 @@
 
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/journal/history.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"

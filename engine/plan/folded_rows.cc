@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {

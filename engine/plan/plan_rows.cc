@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/plan/call_risks.h"
 #include "engine/plan/readable_quotes.h"
 

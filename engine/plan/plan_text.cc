@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/plan/folded_rows.h"
 #include "engine/plan/plan_rows.h"
 #include "engine/plan/risks_text.h"

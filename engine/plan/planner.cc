@@ -7,9 +7,9 @@
 #include <set>
 
 #include "engine/base/command_text.h"
+#include "engine/base/fs/temporary_directory.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/temporary_directory.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/shared_rows.h"

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "engine/check/checker.h"
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/plan/plan.h"
 #include "engine/session/run_options.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/plan/call_risks.h"
 #include "engine/plan/folded_rows.h"
 #include "engine/plan/plan_rows.h"

@@ -12,7 +12,7 @@
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/credential_masker.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/check/recipe_calls.h"
 #include "engine/io/rpc/jsonrpc_methods.h"
 

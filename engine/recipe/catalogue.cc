@@ -6,9 +6,9 @@
 #include <sstream>
 #include <utility>
 
-#include "engine/base/file.h"
-#include "engine/base/installed.h"
-#include "engine/base/utf8.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
+#include "engine/base/text/utf8.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/project.h"
 

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <filesystem>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/store_variables.h"
 #include "engine/recipe/parameter_value.h"

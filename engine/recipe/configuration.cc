@@ -14,10 +14,10 @@
 #include <yaml-cpp/yaml.h>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
 #include "engine/base/formats/yaml_question_marks.h"
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/url.h"
 #include "engine/recipe/project_store.h"
 #include "engine/recipe/setting.h"

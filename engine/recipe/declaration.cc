@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 
 namespace runbook {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <boost/algorithm/string/case_conv.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

@@ -7,7 +7,7 @@
 #include <cmath>
 
 #include "engine/base/duration.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/version_range.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/recipe/declaration.h"

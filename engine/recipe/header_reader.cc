@@ -15,10 +15,10 @@
 #include "engine/lua/globals/global_names.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/loader.h"
-#include "engine/lua/module.h"
 #include "engine/lua/scheduler.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 namespace {

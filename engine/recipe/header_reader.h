@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/recipe/header.h"
 
 namespace runbook {

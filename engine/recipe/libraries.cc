@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/lexer.h"
 #include "engine/lua/library_search.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/project.h"

@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/io/loop.h"
 #include "engine/io/process/program.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/recipe/declaration.h"
 
 namespace runbook {

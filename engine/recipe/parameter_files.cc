@@ -8,7 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/formats/toml.h"
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 
 namespace runbook {
 namespace {

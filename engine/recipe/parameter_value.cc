@@ -7,15 +7,15 @@
 #include <charconv>
 #include <cmath>
 
-#include "engine/base/bigint.h"
 #include "engine/base/duration.h"
-#include "engine/base/eip55.h"
 #include "engine/base/formats/yaml_scalar.h"
+#include "engine/base/numbers/bigint.h"
+#include "engine/base/numbers/eip55.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/secrets/secret_forms.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
+#include "engine/base/text/utf8.h"
 #include "engine/base/url.h"
-#include "engine/base/utf8.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/url_parts.h"
 

@@ -8,10 +8,10 @@
 
 #include <boost/algorithm/string/case_conv.hpp>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_files.h"
 #include "engine/recipe/parameter_messages.h"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/recipe/parameter_value.h"
 
 namespace runbook {

@@ -7,9 +7,9 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/installed.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/project_store.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/store/store.h"
 
 namespace runbook {

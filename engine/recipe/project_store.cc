@@ -10,7 +10,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/project.h"
 

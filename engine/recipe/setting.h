@@ -16,7 +16,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/recipe/configuration.h"
 
 namespace runbook {

@@ -10,11 +10,11 @@
 #include <system_error>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/installed.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/lua/lexer.h"
 #include "engine/lua/required_sources.h"
 

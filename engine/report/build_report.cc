@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "engine/base/ci_job.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/report/report_steps.h"

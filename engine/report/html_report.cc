@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/embedded.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/report/html_steps.h"
 #include "engine/report/html_text.h"
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/stops/conflict_answers.h"
 #include "engine/journal/waits/suspended_waits.h"

@@ -8,9 +8,9 @@
 #include <ctime>
 
 #include "engine/base/duration.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/valid_text.h"
-#include "engine/base/value_outline.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
+#include "engine/base/text/value_outline.h"
 
 namespace runbook {
 

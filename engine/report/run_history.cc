@@ -6,7 +6,7 @@
 #include <utility>
 #include <variant>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/fold.h"
 #include "engine/step/step_log.h"
 #include "engine/view/answered_question.h"

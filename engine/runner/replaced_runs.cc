@@ -10,7 +10,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
-#include "engine/base/normal_form.h"
+#include "engine/base/text/normal_form.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"

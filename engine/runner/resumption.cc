@@ -10,7 +10,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
-#include "engine/base/shown_text.h"
 #include "engine/base/suggested_commands.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"

@@ -5,7 +5,7 @@
 
 #include "engine/journal/journal.h"
 #include "engine/journal/run_observer.h"
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {

@@ -14,8 +14,8 @@
 
 #include <algorithm>
 
-#include "engine/base/file.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/io/process/process_log.h"
 #include "engine/io/process/process_table.h"
 #include "engine/io/process/program.h"

@@ -1,6 +1,6 @@
 #include "engine/service/service_files.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 #include "engine/io/process/process_table.h"
 

@@ -18,10 +18,10 @@
 
 #include <algorithm>
 
-#include "engine/base/file.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/io/process/process_table.h"
 #include "engine/io/process/program.h"
 #include "engine/service/service_files.h"

@@ -11,7 +11,7 @@
 
 #include "engine/base/ci_job.h"
 #include "engine/base/command_text.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/kept_options.h"

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
-#include "engine/base/text_file.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/values.h"

@@ -9,10 +9,10 @@
 #include <system_error>
 
 #include "engine/base/command_text.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/journal/stops/conflict_answers.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_options.h"

@@ -6,7 +6,7 @@
 
 #include "engine/base/json.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 
 namespace runbook {
 

@@ -9,7 +9,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret_forms.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/profile.h"

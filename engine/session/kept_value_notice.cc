@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/profile_parameters.h"

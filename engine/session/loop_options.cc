@@ -8,7 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/lexer.h"

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/loops/tolerated_items.h"
 

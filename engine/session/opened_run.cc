@@ -6,14 +6,14 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
-#include "engine/base/normal_form.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/base/text/normal_form.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/needs.h"
 #include "engine/session/admission.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/journal/journal.h"
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/session/inputs.h"
 #include "engine/session/run_options.h"

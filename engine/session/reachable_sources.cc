@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
-#include "engine/base/installed.h"
-#include "engine/base/utf8.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/utf8.h"
 #include "engine/lua/lexer.h"
 #include "engine/lua/library_search.h"
 #include "engine/lua/required_sources.h"

@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {

@@ -9,8 +9,8 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/exact_duration.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/session/session_options.h"
 
 namespace runbook {

@@ -1,6 +1,6 @@
 #include "engine/session/run_parameters.h"
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/first_event.h"
 #include "engine/journal/records/session_context.h"
 

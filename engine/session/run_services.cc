@@ -8,7 +8,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/open_call.h"
 #include "engine/session/store_secrets.h"

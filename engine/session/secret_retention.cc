@@ -6,10 +6,10 @@
 #include <optional>
 #include <set>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_forms.h"
-#include "engine/base/text_file.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/recorded_values.h"
 #include "engine/journal/records/secret_records.h"

@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "engine/base/ci_job.h"
-#include "engine/base/hash.h"
 #include "engine/base/identity.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"

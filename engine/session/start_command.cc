@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "engine/base/command_text.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/profile.h"
 #include "engine/recipe/profile_parameters.h"

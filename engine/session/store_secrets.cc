@@ -3,9 +3,9 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "engine/base/fs/text_file.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/store_variables.h"
-#include "engine/base/text_file.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {

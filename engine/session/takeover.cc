@@ -10,7 +10,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/lost_work.h"
 #include "engine/session/repeated_command.h"

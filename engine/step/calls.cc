@@ -6,7 +6,7 @@
 
 #include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/unattended.h"
 #include "engine/step/deadline.h"

@@ -8,7 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/open_call.h"

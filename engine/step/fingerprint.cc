@@ -1,6 +1,6 @@
 #include "engine/step/fingerprint.h"
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook {
 

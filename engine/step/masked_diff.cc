@@ -9,8 +9,8 @@
 #include <dtl/dtl.hpp>
 
 #include "engine/base/secrets/credential_masker.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/id.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 
 namespace runbook {
 namespace {

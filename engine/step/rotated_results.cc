@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/open_call.h"
 
 namespace runbook {

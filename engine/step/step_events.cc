@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/step/fingerprint.h"
 
 namespace runbook {

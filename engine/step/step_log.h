@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "engine/base/clock.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/secrets/secret.h"
 
 namespace runbook {

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "engine/base/file_lock.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file_lock.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/store/store.h"
 
 namespace runbook {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/store.h"
 
 namespace runbook {

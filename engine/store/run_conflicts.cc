@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/base/normal_form.h"
+#include "engine/base/text/normal_form.h"
 #include "engine/base/tick_key.h"
 
 namespace runbook {

@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "engine/base/duration.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {

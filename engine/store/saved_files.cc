@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {

@@ -14,7 +14,7 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 struct sqlite3;
 struct sqlite3_stmt;

@@ -8,7 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/json.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/store/store_files.h"
 
 namespace runbook {

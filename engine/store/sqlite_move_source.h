@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/store/sqlite.h"
 #include "engine/store/sqlite_move_mark.h"
 #include "engine/store/store.h"

@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_lock.h"
+#include "engine/base/fs/network_filesystem.h"
 #include "engine/base/json.h"
-#include "engine/base/network_filesystem.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/sqlite_run_query.h"
 #include "engine/store/sqlite_shared.h"

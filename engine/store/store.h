@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook {
 

@@ -16,7 +16,7 @@
 
 #include "engine/base/embedded.h"
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
 
 namespace runbook {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/shared_store.h"
 #include "engine/store/store.h"
 

@@ -4,7 +4,7 @@
 #include <iostream>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/store/sqlite_schema.h"
 
 int main(int argc, char* argv[]) {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/libraries.h"
 
 namespace runbook::testing {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 
 namespace runbook::testing {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 #include "engine/io/loop.h"
 

@@ -14,7 +14,7 @@
 
 #include "engine/base/error.h"
 #include "engine/io/process/process.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::testing {
 

@@ -1,7 +1,7 @@
 #include "engine/testing/test_module.h"
 
 #include "engine/lua/loader.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/testing/left_services.h"
 #include "engine/testing/mock_server.h"
 #include "engine/testing/running_tests.h"

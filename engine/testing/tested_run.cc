@@ -8,14 +8,14 @@
 #include <set>
 
 #include "engine/base/duration.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/io/passing_clock.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/lua/calls/call_answers.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/operator/settled_call.h"
 #include "engine/plan/plan_json.h"
 #include "engine/plan/planner.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 
 namespace runbook {
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/ci_job.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/kept_options.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/closing_notes.h"

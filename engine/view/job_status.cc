@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/submission.h"
 #include "engine/view/errors/next_commands.h"
 #include "engine/view/wording.h"

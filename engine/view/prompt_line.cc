@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/view/diff_colors.h"
 #include "engine/view/text_width.h"
 

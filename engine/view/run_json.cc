@@ -1,7 +1,7 @@
 #include "engine/view/run_json.h"
 
 #include "engine/base/ci_job.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"

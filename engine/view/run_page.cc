@@ -9,7 +9,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/value_outline.h"
+#include "engine/base/text/value_outline.h"
 #include "engine/journal/loops/loop_progress.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"

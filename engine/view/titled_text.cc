@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {

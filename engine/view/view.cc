@@ -6,7 +6,7 @@
 #include <cctype>
 #include <utility>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/terminal/terminal_input.h"
 #include "engine/view/titled_text.h"
 

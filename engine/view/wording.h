@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "engine/base/clock.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 

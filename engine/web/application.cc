@@ -17,9 +17,9 @@
 
 #include "engine/base/embedded.h"
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
 #include "engine/base/library_error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/url.h"
 #include "engine/journal/submission.h"
 #include "engine/operator/stop_request.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Reads from the TOML of a job what the node will call the job.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::chainlink {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http.h"
 
 namespace runbook::chainlink {

@@ -1,7 +1,7 @@
 #pragma once
 // The options that say which node is meant, who asks and how long.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::chainlink {
 

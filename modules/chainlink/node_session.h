@@ -2,7 +2,7 @@
 // Logs in once for each node and user, for all calls of this program. The cookie is a secret that
 // no recipe ever sees.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::chainlink {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_text.h"
 #include "modules/chainlink/job_spec.h"
 #include "modules/chainlink/jobs.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Describes and previews calls for a dry run. A preview only logs in and sends GET requests.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::chainlink {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/chainlink/document.h"
 #include "modules/chainlink/node_options.h"
 #include "modules/chainlink/preview.h"

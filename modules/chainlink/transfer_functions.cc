@@ -5,9 +5,9 @@
 
 #include <boost/algorithm/string/case_conv.hpp>
 
-#include "engine/base/bigint.h"
-#include "engine/base/eip55.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/bigint.h"
+#include "engine/base/numbers/eip55.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/chainlink/document.h"
 #include "modules/chainlink/node_options.h"
 #include "modules/chainlink/preview.h"

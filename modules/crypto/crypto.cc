@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/id.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::devspace {
 

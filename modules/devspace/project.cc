@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/devspace/diagnosis.h"
 #include "modules/devspace/kubeconfig.h"

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/store/shared_store.h"
 #include "modules/declaration.h"
 #include "modules/devspace/config.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "modules/tool.h"
 
 namespace runbook::devspace {

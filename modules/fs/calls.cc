@@ -1,9 +1,9 @@
 #include "modules/fs/calls.h"
 
-#include "engine/base/file.h"
 #include "engine/base/formats/csv.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/id.h"
-#include "engine/base/text_file.h"
 #include "engine/store/shared_store.h"
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"

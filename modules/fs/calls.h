@@ -1,7 +1,7 @@
 #pragma once
 // Implements the functions that fs.cc declares and documents.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::fs_calls {
 

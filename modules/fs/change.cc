@@ -7,8 +7,8 @@
 #include <charconv>
 #include <system_error>
 
-#include "engine/base/file.h"
-#include "engine/base/file_replacement.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_replacement.h"
 #include "modules/fs/look.h"
 
 namespace runbook::files {

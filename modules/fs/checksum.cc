@@ -9,8 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
 

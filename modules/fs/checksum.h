@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "engine/base/sha256_stream.h"
-#include "engine/lua/module.h"
+#include "engine/base/numbers/sha256_stream.h"
+#include "engine/module/module.h"
 
 namespace runbook::files {
 

@@ -8,8 +8,8 @@
 #include <cerrno>
 #include <system_error>
 
-#include "engine/base/file.h"
-#include "engine/base/file_replacement.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_replacement.h"
 #include "engine/base/id.h"
 #include "modules/fs/change.h"
 #include "modules/fs/look.h"

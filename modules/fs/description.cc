@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook::files {
 

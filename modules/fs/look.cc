@@ -8,8 +8,8 @@
 #include <sstream>
 #include <system_error>
 
-#include "engine/base/hash.h"
-#include "engine/base/utf8.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook::files {
 

@@ -10,7 +10,7 @@
 #include <mutex>
 #include <set>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/fs/look.h"
 
 namespace runbook::files {

@@ -8,8 +8,8 @@
 #include <exception>
 #include <optional>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/diff_option.h"
 #include "modules/fs/change.h"
 #include "modules/fs/copy.h"

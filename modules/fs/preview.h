@@ -3,7 +3,7 @@
 // (overlay.h), or to the disk for paths that resolve below Host::run_folder, and throws the errors
 // of the real call.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/fs/overlay.h"
 
 namespace runbook::files {

@@ -1,6 +1,6 @@
 #include "modules/hardhat/build_info.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook::hardhat {
 

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "engine/io/rpc/node_answer.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/chain/client.h"
 
 namespace runbook::hardhat {

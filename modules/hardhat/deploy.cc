@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "modules/declaration.h"
 #include "modules/hardhat/deployed.h"
 #include "modules/hardhat/observed_sends.h"

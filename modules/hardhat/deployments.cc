@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/hardhat/raw_transaction.h"
 #include "modules/hardhat/rocketh.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/session_masking.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "modules/tool.h"
 
 namespace runbook::hardhat {

@@ -2,7 +2,7 @@
 #include <iterator>
 
 #include "engine/base/embedded.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 
 namespace runbook::hardhat {

@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook::hardhat {
 

@@ -6,7 +6,7 @@
 
 #include <boost/algorithm/string/predicate.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/hardhat/ignition.h"
 #include "modules/hardhat/raw_transaction.h"
 

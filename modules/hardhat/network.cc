@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/hardhat/program.h"
 
 namespace runbook::hardhat {

@@ -1,7 +1,7 @@
 #pragma once
 // A network of hardhat.config: its node, its files and its accounts.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::hardhat {
 

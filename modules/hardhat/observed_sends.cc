@@ -7,10 +7,10 @@
 #include <map>
 #include <sstream>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "engine/io/rpc/node_answer.h"
 #include "modules/eth/transactions/transaction.h"
 #include "modules/eth/values/address.h"

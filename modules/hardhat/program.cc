@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "engine/base/embedded.h"
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/process/last_lines.h"
 #include "modules/hardhat/diagnosis.h"
 

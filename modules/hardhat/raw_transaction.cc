@@ -1,7 +1,7 @@
 #include "modules/hardhat/raw_transaction.h"
 
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/rlp.h"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/declaration.h"
 #include "modules/hardhat/deployed.h"
 #include "modules/hardhat/ignition.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook::hardhat {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/deployed_release.h"

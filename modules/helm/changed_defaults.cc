@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/history.h"

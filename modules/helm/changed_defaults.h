@@ -1,7 +1,7 @@
 #pragma once
 // `reuse_values` takes the new chart's defaults, unlike helm's --reuse-values, which keeps the old.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::helm {
 

@@ -4,8 +4,8 @@
 
 #include <cstdlib>
 
-#include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/secrets/mask.h"
 #include "modules/declaration.h"
 #include "modules/helm/chart_inputs.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/diagnosis.h"
 #include "modules/kubectl/connection.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Compares the CustomResourceDefinitions of a chart with those in the cluster.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::helm {
 

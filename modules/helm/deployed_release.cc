@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/history.h"
 #include "modules/helm/record.h"

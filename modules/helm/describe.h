@@ -1,7 +1,7 @@
 #pragma once
 // The command lines that a plan shows for skipped calls. Values and logins are omitted.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::helm {
 

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "engine/base/clock.h"
-#include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json_exchange.h"
-#include "engine/base/sha256_stream.h"
+#include "engine/base/numbers/sha256_stream.h"
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/hiding.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/helm/history.h"
 
 namespace runbook::helm {

@@ -4,7 +4,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/credential_fields.h"
 #include "modules/kubectl/redaction.h"
 #include "modules/kubectl/workload.h"

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <tuple>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/process/process_table.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/record.h"

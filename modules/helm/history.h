@@ -3,7 +3,7 @@
 // this file reads. So one question to the cluster tells what became of a call, whatever its helm
 // has said.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::helm {
 

@@ -3,7 +3,7 @@
 // objects were not deleted in time or a post-delete hook failed, so the missing records do not
 // prove that the uninstall completed.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::helm {
 

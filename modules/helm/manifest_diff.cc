@@ -7,7 +7,7 @@
 
 #include "engine/base/secrets/credential_fields.h"
 #include "engine/base/secrets/credential_masker.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/step/masked_diff.h"
 #include "modules/helm/hiding.h"
 #include "modules/kubectl/object_difference.h"

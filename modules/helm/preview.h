@@ -1,7 +1,7 @@
 #pragma once
 // Predicts upgrades and uninstalls for a dry run.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::helm {
 

@@ -1,6 +1,6 @@
 // What there is of a release: its newest revision, or any other, and all of them.
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/hiding.h"

@@ -7,9 +7,9 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
 #include "engine/base/json_exchange.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/kubectl/progress.h"
 #include "modules/kubectl/workload.h"
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::helm {
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"

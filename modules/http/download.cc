@@ -12,8 +12,8 @@
 #include <optional>
 #include <utility>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/url.h"
 #include "engine/io/http/http_headers.h"
 #include "engine/io/http/http_text.h"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::http {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/url.h"
 #include "engine/io/http/http_text.h"
 #include "modules/http/content_encoding.h"

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "engine/io/http/http.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/http/partial_file.h"
 
 namespace runbook::http {

@@ -6,8 +6,8 @@
 #include <charconv>
 
 #include "engine/base/json_exchange.h"
+#include "engine/base/text/utf8.h"
 #include "engine/base/unusable.h"
-#include "engine/base/utf8.h"
 #include "engine/io/http/http_text.h"
 #include "engine/io/rpc/chain_resets.h"
 #include "modules/http/request.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Makes the request that a call asks for, and checks the answer.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::http {
 

@@ -11,9 +11,9 @@
 #include <system_error>
 #include <utility>
 
-#include "engine/base/file_replacement.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file_replacement.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
 

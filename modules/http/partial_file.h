@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "engine/base/file.h"
-#include "engine/base/sha256_stream.h"
-#include "engine/lua/module.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/sha256_stream.h"
+#include "engine/module/module.h"
 
 namespace runbook::http {
 

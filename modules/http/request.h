@@ -2,7 +2,7 @@
 // Reads the options of the module's functions: the request, and what is expected of its answer.
 
 #include "engine/io/http/http.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::http {
 

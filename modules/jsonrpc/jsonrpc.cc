@@ -8,7 +8,7 @@
 
 #include "engine/base/id.h"
 #include "engine/base/session_masking.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_headers.h"
 #include "engine/io/rpc/chain_forks.h"
 #include "engine/io/rpc/chain_resets.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "engine/lua/planned_objects.h"
+#include "engine/module/planned_objects.h"
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
 #include "modules/kubectl/attempted_changes.h"

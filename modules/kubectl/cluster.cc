@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/diagnosis.h"

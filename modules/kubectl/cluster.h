@@ -1,7 +1,7 @@
 #pragma once
 // `connect`, which families that act on a cluster have in common.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::kubectl {
 

@@ -3,7 +3,7 @@
 #include <fcntl.h>
 #include <fmt/core.h>
 
-#include "engine/base/file_replacement.h"
+#include "engine/base/fs/file_replacement.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/describe.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/lua/planned_objects.h"
+#include "engine/module/planned_objects.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/manifests.h"

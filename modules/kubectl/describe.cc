@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "engine/base/secrets/credential_masker.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/kubectl/kustomize.h"
 #include "modules/kubectl/redaction.h"
 

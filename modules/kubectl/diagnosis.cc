@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "modules/kubectl/words.h"
 
 namespace runbook::kubectl {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/credential_masker.h"
 #include "engine/step/masked_diff.h"
 #include "modules/kubectl/object_difference.h"

@@ -6,7 +6,7 @@
 #include <array>
 #include <sstream>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/process/last_lines.h"
 #include "modules/declaration.h"
 #include "modules/interruption.h"

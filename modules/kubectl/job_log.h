@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::kubectl {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::kubectl {
 

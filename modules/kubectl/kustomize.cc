@@ -7,7 +7,7 @@
 #include <set>
 
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 
 namespace runbook::kubectl {
 namespace {

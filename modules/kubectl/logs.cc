@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <deque>
 
-#include "engine/lua/planned_wait.h"
+#include "engine/module/planned_wait.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/waiting.h"
 

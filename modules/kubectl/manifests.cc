@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/fs/text_file.h"
 #include "engine/base/secrets/credential_fields.h"
-#include "engine/base/text_file.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/file_modes.h"
 #include "modules/kubectl/kustomize.h"

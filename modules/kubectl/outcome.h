@@ -1,7 +1,7 @@
 #pragma once
 // Reads what kubectl says it did, one object a line: "deployment.apps/web configured".
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::kubectl {
 

@@ -6,7 +6,7 @@
 #include <array>
 
 #include "engine/base/duration.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/kubectl/progress.h"
 #include "modules/kubectl/workload.h"
 

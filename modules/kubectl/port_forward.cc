@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/service/service.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/diagnosis.h"

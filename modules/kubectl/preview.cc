@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/lua/planned_objects.h"
+#include "engine/module/planned_objects.h"
 #include "modules/diff_option.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/object_difference.h"

@@ -3,7 +3,7 @@
 #include <set>
 #include <string>
 
-#include "engine/lua/planned_objects.h"
+#include "engine/module/planned_objects.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {

@@ -1,7 +1,7 @@
 #pragma once
-// Tells a plan which objects a preview of kubectl or helm concerns (engine/lua/planned_objects.h).
+// Tells a plan which objects a preview of kubectl or helm concerns (engine/module/planned_objects.h).
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::kubectl {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret_name.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook::kubectl {
 

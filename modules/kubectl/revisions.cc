@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {

@@ -13,9 +13,9 @@
 
 #include <algorithm>
 
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
-#include "engine/lua/planned_objects.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/module/planned_objects.h"
 #include "engine/step/replay/rules/conflict.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/describe.h"

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/base/hash.h"
 #include "engine/base/json_exchange.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/kubectl/redaction.h"
 #include "modules/kubectl/workload.h"
 

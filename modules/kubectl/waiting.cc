@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/lua/planned_wait.h"
+#include "engine/module/planned_wait.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/job_status.h"
 #include "modules/kubectl/pod_watch.h"

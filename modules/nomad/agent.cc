@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/diagnosis.h"

@@ -3,7 +3,7 @@
 // errors that explain Nomad's words.
 
 #include "engine/io/http/http.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::nomad {
 

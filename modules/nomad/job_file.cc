@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 #include "modules/declaration.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/included_files.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/reasons.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_url.h"
 #include "engine/io/process/last_lines.h"
 #include "modules/nomad/fields.h"

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/hash.h"
 #include "engine/base/json_exchange.h"
-#include "engine/base/utf8.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/utf8.h"
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/agent.h"

@@ -11,7 +11,7 @@
 #include "engine/base/secrets/credential_masker.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/session_masking.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/masks.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/included_files.h"

@@ -5,7 +5,7 @@
 
 #include "engine/base/json.h"
 #include "engine/base/secrets/mask.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::nomad {
 

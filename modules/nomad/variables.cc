@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 #include "modules/hcl.h"
 
 namespace runbook::nomad {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::nomad {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/reasons.h"
 

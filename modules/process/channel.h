@@ -12,7 +12,7 @@
 
 #include <boost/asio/steady_timer.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/process.h"
 
 namespace runbook::command {

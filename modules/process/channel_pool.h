@@ -1,7 +1,7 @@
 #pragma once
 // The option `channel` of process.run, and the idle channels of a session.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::command {
 

@@ -6,11 +6,11 @@
 #include <array>
 #include <fstream>
 
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/utf8.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/base/unusable.h"
-#include "engine/base/utf8.h"
-#include "engine/base/valid_text.h"
 #include "engine/io/process/last_lines.h"
 #include "engine/io/process/line_splitter.h"
 #include "modules/interruption.h"

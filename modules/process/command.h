@@ -1,7 +1,7 @@
 #pragma once
 // Runs a command that a recipe asks for, from its options to its result or error.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::command {
 

@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/fs/overlay.h"
 #include "modules/process/command.h"
 

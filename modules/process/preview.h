@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::command {
 

@@ -3,8 +3,8 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 #include "modules/plain_option.h"

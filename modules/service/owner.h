@@ -1,7 +1,7 @@
 #pragma once
 // Finds the services of the run that a call's `run` option names.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/service/service.h"
 
 namespace runbook::service {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/service/owner.h"
 
 namespace runbook::service {

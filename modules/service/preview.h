@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/service/service.h"
 
 namespace runbook::service {

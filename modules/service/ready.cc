@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/http/http.h"
 #include "modules/service/port.h"
 

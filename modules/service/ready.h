@@ -1,7 +1,7 @@
 #pragma once
 // Knows when a service is ready: by a text in its log, a TCP port, or an HTTP status.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/service/service.h"
 
 namespace runbook::ready {

@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/service/service.h"
 
 namespace runbook::service {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "engine/base/normal_form.h"
 #include "engine/base/secrets/secret_name.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/normal_form.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 

@@ -12,7 +12,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/input_size.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook::templates {
 

@@ -1,6 +1,6 @@
 // Mustache templates.
 
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 #include "modules/declaration.h"
 #include "modules/fs/overlay.h"
 #include "modules/modules.h"

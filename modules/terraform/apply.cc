@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "engine/base/command_text.h"
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/terraform/apply_intent.h"
 #include "modules/terraform/apply_probe.h"

@@ -3,7 +3,7 @@
 // `end`, which a shell around terraform writes, records how it ended: the shell outlives the
 // engine, and later changes of the state do not affect the file.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::terraform {
 

@@ -6,7 +6,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/step/masked_diff.h"
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/preview.h"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/terraform/configuration.h"
 #include "modules/terraform/lineage.h"
 #include "modules/terraform/workspace.h"

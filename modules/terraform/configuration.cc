@@ -1,6 +1,6 @@
 #include "modules/terraform/configuration.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 #include "modules/hcl.h"
 

@@ -6,8 +6,8 @@
 #include <sstream>
 #include <utility>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 #include "modules/terraform/lock.h"
 
 namespace runbook::terraform {

@@ -2,7 +2,7 @@
 // Improves a diagnosed error with facts that only the call has: its variables, its directory and
 // the plans of its run.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::terraform {
 

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "engine/base/identity.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "modules/declaration.h"
 #include "modules/terraform/backend_switch.h"
 #include "modules/terraform/configuration.h"

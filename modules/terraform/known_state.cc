@@ -8,9 +8,9 @@
 #include <optional>
 #include <set>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/identity.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/shared_store.h"
 #include "modules/terraform/saved_plan.h"
 #include "modules/terraform/state.h"

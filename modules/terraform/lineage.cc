@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/terraform/saved_plan.h"
 #include "modules/terraform/state.h"
 #include "modules/terraform/state_file.h"

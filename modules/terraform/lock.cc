@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "engine/io/process/process_table.h"
 #include "modules/declaration.h"
 #include "modules/terraform/diagnosis.h"

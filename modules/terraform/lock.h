@@ -1,7 +1,7 @@
 #pragma once
 // The lock of a state: who holds it, and whether that is a terraform of this run that was killed.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::terraform {
 

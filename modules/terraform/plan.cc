@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
-#include "engine/base/file.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/store/shared_store.h"
 #include "modules/declaration.h"
 #include "modules/terraform/approval.h"

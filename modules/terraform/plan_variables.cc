@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/declaration.h"
 #include "modules/hcl.h"
 #include "modules/terraform/configuration.h"

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "engine/base/secrets/secret_name.h"
-#include "engine/base/shown_text.h"
-#include "engine/lua/planned_objects.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/module/planned_objects.h"
 #include "modules/terraform/apply_intent.h"
 #include "modules/terraform/plan.h"
 #include "modules/terraform/workspace.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Presents `apply` and `destroy` in a dry run.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::terraform {
 

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/declaration.h"
 #include "modules/terraform/variables.h"
 #include "modules/terraform/workspace.h"

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::terraform {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/base/file.h"
-#include "engine/base/utf8.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/utf8.h"
 #include "modules/terraform/state_file.h"
 #include "modules/terraform/workspace.h"
 

@@ -5,7 +5,7 @@
 // the engine removes when the run has ended, and is removed before that when it is applied, stale
 // or replaced. A dry run removes no plan, and also finds those of the run that it resumes.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::terraform {
 

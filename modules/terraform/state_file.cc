@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/terraform/known_state.h"
 #include "modules/terraform/saved_plan.h"
 #include "modules/terraform/workspace.h"

@@ -2,7 +2,7 @@
 // Takes care of states that an apply could not store. Terraform leaves them in the folder of the
 // configuration, or only prints them.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::terraform {
 

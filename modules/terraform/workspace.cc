@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/terraform/diagnosis.h"

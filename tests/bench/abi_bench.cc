@@ -3,7 +3,7 @@
 #include <array>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/abi/encode.h"
 #include "modules/eth/abi/signature.h"

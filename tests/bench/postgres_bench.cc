@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/bench/bare_postgres.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/measure.h"

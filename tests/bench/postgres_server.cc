@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
 #include "tests/support/program.h"
 #include "tests/support/real_cache.h"

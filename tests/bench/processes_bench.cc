@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/loop.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/reaper.h"

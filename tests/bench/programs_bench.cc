@@ -6,7 +6,7 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/bench/bare_sqlite.h"
 #include "tests/bench/measure.h"
 #include "tests/bench/program.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/store/postgres/connection.h"
 #include "engine/store/sqlite.h"
 #include "tests/bench/bench.h"

@@ -7,7 +7,7 @@
 #include <cstdlib>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/measure.h"
 #include "tests/support/temporary_folder.h"

@@ -3,7 +3,7 @@
 #include <secp256k1_recovery.h>
 
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/transactions/transaction.h"
 #include "tests/bench/measure.h"
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/bench/measure.h"
 #include "tests/support/program.h"
 #include "tests/support/real_cache.h"

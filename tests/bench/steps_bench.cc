@@ -9,9 +9,9 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/runner/runner.h"
 #include "engine/store/shared_store.h"
 #include "modules/modules.h"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/clock.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/loop.h"
 #include "engine/journal/run_observer.h"
 #include "engine/service/service.h"

@@ -11,10 +11,10 @@
 #include <cstdlib>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/reaper.h"
 #include "engine/io/process/reaper_process.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/project.h"
 #include "engine/runner/runner.h"
 #include "engine/service/service.h"

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "tests/crash/power.h"
 
 namespace runbook {

@@ -9,7 +9,7 @@
 
 #include "engine/base/error.h"
 #include "engine/lua/lexer.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/parameters.h"
 #include "tests/fuzz/target.h"

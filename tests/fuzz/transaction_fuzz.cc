@@ -2,7 +2,7 @@
 // Normalizing its signature never changes the sender.
 
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/transactions/transaction.h"
 #include "tests/fuzz/target.h"
 

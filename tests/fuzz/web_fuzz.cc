@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/web/http/connection.h"
 #include "engine/web/pages/rich_text.h"
 #include "tests/fuzz/target.h"

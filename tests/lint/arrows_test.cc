@@ -20,7 +20,8 @@ const std::map<std::string, Folders> kArrows = {
     {"journal", {"store", "io", "base"}},
     {"files", {"journal", "io", "base"}},
     {"step", {"files", "io", "base"}},
-    {"lua", {"step", "io", "base"}},
+    {"module", {"step", "io", "base"}},
+    {"lua", {"module", "io", "base"}},
     {"service", {"io", "base"}},
     {"recipe", {"lua", "base"}},
     {"session", {"recipe", "service"}},
@@ -39,6 +40,11 @@ const std::map<std::string, Folders> kArrows = {
 
 /// Includes between an engine folder and its subfolders. Each subfolder needs a row.
 const std::map<std::string, Folders> kInnerArrows = {
+    // One layer: errors use text and JSON, whose readers use files and hashes.
+    {"engine/base", {"engine/base/fs", "engine/base/numbers", "engine/base/text"}},
+    {"engine/base/fs", {"engine/base"}},
+    {"engine/base/numbers", {"engine/base"}},
+    {"engine/base/text", {"engine/base"}},
     {"engine/base/formats", {"engine/base"}},
     {"engine/base/secrets", {"engine/base/formats"}},
     {"engine/store/postgres", {"engine/store"}},
@@ -65,7 +71,9 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/step", {"engine/step/loops", "engine/step/replay"}},
     {"engine/step/loops", {"engine/step"}},
     {"engine/step/replay", {"engine/step", "engine/step/replay/rules"}},
-    {"engine/lua/calls", {"engine/lua"}},
+    // One layer: a call resolves its secrets, which the call's result can extend.
+    {"engine/lua/calls", {"engine/lua", "engine/lua/calls/secrets"}},
+    {"engine/lua/calls/secrets", {"engine/lua/calls"}},
     {"engine/lua/globals", {"engine/lua/calls"}},
     // One layer: the stages of a session call the subfolders, which use its options.
     {"engine/session", {"engine/session/context", "engine/session/location"}},
@@ -77,7 +85,9 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/web/pages", {"engine/web/actions"}},
     {"engine/web", {"engine/web/pages"}},
     {"engine/cli/reference", {}},
-    {"engine/cli/shared", {"engine/cli/reference"}},
+    // One layer: a start executes sessions, and a dry run checks --once-for as a start does.
+    {"engine/cli/shared", {"engine/cli/reference", "engine/cli/start"}},
+    {"engine/cli/start", {"engine/cli/shared"}},
     {"engine/cli/commands", {"engine/cli/shared"}},
     {"engine/cli/doctor", {"engine/cli/shared"}},
     {"engine/cli/completion", {"engine/cli/commands"}},
@@ -98,13 +108,13 @@ const std::map<std::string, Folders> kLibraries = {
     {"<libpq", {"engine/store/postgres"}},
     {"<curl/", {"engine/io/http"}},
     {"<boost/process", {"engine/io/process"}},
-    {"<openssl/", {"engine/base", "modules/crypto", "modules/eth/keys"}},
+    {"<openssl/", {"engine/base", "engine/base/numbers", "modules/crypto", "modules/eth/keys"}},
     {"<secp256k1", {"modules/eth/keys"}},
     {"<lua.hpp",
-     {"engine/lua", "engine/lua/calls", "engine/lua/globals", "engine/recipe", "engine/session",
-      "engine/check"}},
+     {"engine/lua", "engine/lua/calls", "engine/lua/calls/secrets", "engine/lua/globals",
+      "engine/recipe", "engine/session", "engine/check"}},
     {"<luajit", {"engine/lua"}},
-    {"<boost/multiprecision", {"engine/base"}},
+    {"<boost/multiprecision", {"engine/base/numbers"}},
 };
 
 /// Families of modules that build on others; all others stand alone.
@@ -165,9 +175,7 @@ std::string second_level(const std::string& path) {
 }
 
 bool may_module_include(const std::string& module, const std::string& included) {
-  static const Folders kDeclaring = {"engine/lua/module.h",
-                                     "engine/lua/command_options.h",
-                                     "engine/step/effect.h",
+  static const Folders kDeclaring = {"engine/step/effect.h",
                                      "engine/store/store.h",
                                      "engine/service/service.h",
                                      "modules/modules.h",
@@ -183,12 +191,10 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "engine/store/shared_store.h",
                                      "engine/step/masked_diff.h",
                                      "modules/diff_option.h",
-                                     "engine/lua/planned_objects.h",
-                                     "engine/lua/planned_wait.h",
                                      "engine/step/replay/rules/conflict.h",
                                      "engine/step/replay/rules/deployment_log.h"};
   return kDeclaring.contains(included) || included.starts_with("engine/base/") ||
-         included.starts_with("engine/io/") ||
+         included.starts_with("engine/io/") || included.starts_with("engine/module/") ||
          (included.starts_with("modules/") &&
           reach(kModuleArrows, module).contains(second_level(included)));
 }

@@ -8,8 +8,8 @@
 
 #include <luajit-2.1/lua.hpp>
 
-#include "engine/base/file.h"
-#include "engine/lua/module.h"
+#include "engine/base/fs/file.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/support/catch.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/support/catch.h"
 
 namespace runbook::lint {

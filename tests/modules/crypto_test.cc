@@ -1,6 +1,6 @@
 #include <set>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/modules/example.h"
 #include "tests/modules/primitive.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

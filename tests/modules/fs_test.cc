@@ -1,8 +1,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "engine/base/file.h"
-#include "engine/lua/module.h"
+#include "engine/base/fs/file.h"
+#include "engine/module/module.h"
 #include "modules/fs/change.h"
 #include "modules/modules.h"
 #include "tests/engine/base/another_user.h"

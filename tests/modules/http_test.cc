@@ -1,4 +1,4 @@
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/modules/primitive.h"
 #include "tests/support/expect_error.h"

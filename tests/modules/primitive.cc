@@ -5,7 +5,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/io/http/http.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "tests/modules/declared_result.h"
 #include "tests/modules/taken_options.h"
 

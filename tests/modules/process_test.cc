@@ -1,6 +1,6 @@
 #include <fstream>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/modules.h"
 #include "tests/modules/recorded_call.h"
 #include "tests/support/catch.h"

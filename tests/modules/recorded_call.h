@@ -10,7 +10,7 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/io/http/http.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/service/service.h"
 #include "tests/modules/declared_result.h"
 #include "tests/modules/taken_options.h"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

@@ -1,5 +1,5 @@
-#include "engine/base/file.h"
-#include "engine/lua/module.h"
+#include "engine/base/fs/file.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/modules/primitive.h"
 #include "tests/support/expect_error.h"

@@ -12,7 +12,7 @@
 #include <chrono>
 #include <stdexcept>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 class TerminalProgram {
  public:

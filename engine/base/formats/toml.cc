@@ -12,8 +12,8 @@
 #include <toml++/toml.h>
 
 #include "engine/base/error.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/input_size.h"
-#include "engine/base/text_file.h"
 
 namespace runbook {
 

@@ -18,9 +18,9 @@
 #include "engine/base/formats/yaml_question_marks.h"
 #include "engine/base/formats/yaml_quote.h"
 #include "engine/base/formats/yaml_scalar.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/input_size.h"
-#include "engine/base/text_file.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <cstdint>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook {
 

@@ -7,7 +7,7 @@
 #include <array>
 
 #include "engine/base/error.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 

@@ -12,7 +12,7 @@
 #include "engine/base/secrets/credential_masker.h"
 #include "engine/base/secrets/mask.h"
 #include "engine/base/secrets/secret_forms.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 namespace {

@@ -7,9 +7,9 @@
 #include "engine/base/error.h"
 #include "engine/base/formats/hcl_text.h"
 #include "engine/base/formats/yaml_writer.h"
-#include "engine/base/hash.h"
 #include "engine/base/json.h"
-#include "engine/base/utf8.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 

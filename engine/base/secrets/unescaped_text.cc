@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 

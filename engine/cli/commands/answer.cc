@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/io/terminal/terminal_mode.h"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

@@ -8,7 +8,7 @@
 #include <set>
 #include <tuple>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/check/checker.h"
 #include "engine/check/recipe_calls.h"
 #include "engine/cli/reference/definitions.h"
@@ -16,7 +16,7 @@
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/titles_file.h"
 #include "engine/testing/test_module.h"

@@ -7,7 +7,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/error_pages.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/reference/function_page.h"
 #include "engine/cli/reference/glossary.h"
 #include "engine/cli/reference/language.h"

@@ -15,7 +15,7 @@
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"

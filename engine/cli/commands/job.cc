@@ -16,8 +16,8 @@
 #include <string>
 
 #include "engine/base/error.h"
+#include "engine/base/fs/temporary_directory.h"
 #include "engine/base/state_keys.h"
-#include "engine/base/temporary_directory.h"
 #include "engine/cli/commands/tick_notifications.h"
 #include "engine/cli/commands/tick_overrun.h"
 #include "engine/cli/shared/cluster_session.h"

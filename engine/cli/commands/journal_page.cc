@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "engine/base/duration.h"
-#include "engine/base/hash.h"
-#include "engine/base/value_outline.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/value_outline.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/step/loops/item_limit.h"

@@ -13,7 +13,7 @@
 #include "engine/cli/shared/columns.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/view/wording.h"
 

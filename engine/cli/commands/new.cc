@@ -11,9 +11,9 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/cli/reference/definition_files.h"
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/state_folder.h"

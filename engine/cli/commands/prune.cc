@@ -13,7 +13,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/commands/prune_removal.h"
 #include "engine/cli/commands/prune_selection.h"
 #include "engine/cli/shared/cluster_session.h"

@@ -12,7 +12,7 @@
 #include <string>
 #include <system_error>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/store/pruner.h"
 

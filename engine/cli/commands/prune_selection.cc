@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/tick_key.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/state_folder.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/command_text.h"
-#include "engine/base/installed.h"
+#include "engine/base/fs/installed.h"
 #include "engine/cli/shared/columns.h"
 #include "engine/view/run_page.h"
 #include "engine/view/wording.h"

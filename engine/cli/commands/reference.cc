@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/reference/module_page.h"
 #include "engine/cli/reference/primitives.h"
 #include "engine/cli/shared/command.h"

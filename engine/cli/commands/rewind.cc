@@ -11,7 +11,7 @@
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/operator_secrets.h"

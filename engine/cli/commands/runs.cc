@@ -9,8 +9,8 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"

@@ -14,7 +14,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/state_folder.h"

@@ -9,11 +9,11 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
-#include "engine/base/text_file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/cli/commands/browser.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"

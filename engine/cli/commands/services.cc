@@ -7,7 +7,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/io/loop.h"

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/commands/journal_page.h"
 #include "engine/cli/commands/recipe_page.h"
 #include "engine/cli/shared/chosen_run.h"
@@ -17,7 +17,7 @@
 #include "engine/journal/events/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/session/run_search.h"
 

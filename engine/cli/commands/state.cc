@@ -7,8 +7,8 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/normal_form.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/normal_form.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"

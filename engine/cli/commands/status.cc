@@ -1,6 +1,6 @@
 // runbook status [RUN]: state, why it is not moving, steps, and what to type next.
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/run_facts.h"

@@ -15,7 +15,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/command.h"

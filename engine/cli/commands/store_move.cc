@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/identity.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/commands/prune_selection.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/state_warnings.h"

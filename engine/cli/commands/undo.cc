@@ -4,19 +4,19 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
-#include "engine/cli/shared/other_checkout.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/cli/shared/typed_titles.h"
+#include "engine/cli/start/other_checkout.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"

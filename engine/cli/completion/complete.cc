@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/completion/completion_values.h"
 #include "engine/cli/completion/typed_line.h"
 #include "engine/cli/shared/commands.h"

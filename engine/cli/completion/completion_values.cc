@@ -16,7 +16,7 @@
 #include "engine/journal/load.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/journal/step_titles.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/configuration.h"

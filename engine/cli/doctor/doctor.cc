@@ -8,14 +8,14 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/doctor/doctor_cluster.h"
 #include "engine/cli/doctor/doctor_job.h"
 #include "engine/cli/doctor/doctor_keys.h"
 #include "engine/cli/shared/columns.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/check_job.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

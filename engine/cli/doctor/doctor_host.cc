@@ -7,7 +7,7 @@
 #include <cstdlib>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/cli/doctor/doctor.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/io/http/http.h"

@@ -9,8 +9,8 @@
 #include <cstdlib>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
 #include "engine/base/state_keys.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/version_range.h"
 #include "engine/cluster/job_request.h"
 #include "engine/recipe/project_store.h"

@@ -10,10 +10,10 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/check/recipe_calls.h"
 #include "engine/cli/doctor/doctor_tools.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/project.h"

@@ -9,7 +9,7 @@
 #include <system_error>
 
 #include "engine/base/error.h"
-#include "engine/base/network_filesystem.h"
+#include "engine/base/fs/network_filesystem.h"
 #include "engine/cli/doctor/doctor.h"
 
 namespace runbook {

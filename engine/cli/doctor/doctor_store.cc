@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file_lock.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/doctor/doctor.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/journal/damaged_run.h"

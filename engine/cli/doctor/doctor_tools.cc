@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/loop.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/testing/test_module.h"
 

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/check/checker.h"
 #include "engine/cli/reference/lua_definitions.h"
 #include "engine/cli/reference/lua_functions.h"
 #include "engine/cli/reference/primitives.h"
-#include "engine/lua/command_options.h"
 #include "engine/lua/loader.h"
+#include "engine/module/command_options.h"
 #include "engine/testing/test_module.h"
 
 namespace runbook {

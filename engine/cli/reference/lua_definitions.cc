@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/reference/primitives.h"
 #include "engine/lua/comments.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

@@ -9,7 +9,7 @@
 
 #include "engine/cli/reference/primitives.h"
 #include "engine/lua/comments.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <utility>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/reference/function_page.h"
 
 namespace runbook {

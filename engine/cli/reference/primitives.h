@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook {
 

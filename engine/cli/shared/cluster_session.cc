@@ -8,7 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/schedule_creation.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/terminal.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "engine/view/state_option.h"
 #include "engine/view/text_stream.h"
 

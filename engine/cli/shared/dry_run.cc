@@ -2,15 +2,15 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/reference/definitions.h"
-#include "engine/cli/shared/once_for.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/titled_plan.h"
 #include "engine/cli/shared/typed_titles.h"
+#include "engine/cli/start/once_for.h"
 #include "engine/journal/step_titles.h"
 #include "engine/plan/plan_json.h"
 #include "engine/plan/plan_text.h"

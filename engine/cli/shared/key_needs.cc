@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <optional>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cluster/schedule.h"
 #include "engine/cluster/schedule_list.h"

@@ -18,7 +18,7 @@
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
 #include "engine/base/library_error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/send_once.h"
 #include "engine/cli/shared/state_folder.h"

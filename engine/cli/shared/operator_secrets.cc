@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "engine/base/secrets/secret_file.h"
-#include "engine/lua/calls/kept_fingerprints.h"
+#include "engine/lua/calls/secrets/kept_fingerprints.h"
 #include "engine/session/store_secrets.h"
 #include "engine/store/shared_store.h"
 

@@ -14,8 +14,8 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/first_event.h"
 #include "engine/recipe/catalogue.h"

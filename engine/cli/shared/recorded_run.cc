@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cluster/schedule_history.h"

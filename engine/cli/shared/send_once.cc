@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
 #include "engine/cli/shared/state_folder.h"
 

@@ -11,7 +11,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/log.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/store_comparison.h"
 #include "engine/cli/shared/terminal.h"

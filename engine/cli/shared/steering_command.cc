@@ -4,9 +4,9 @@
 
 #include "engine/base/ci_job.h"
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/identity.h"
-#include "engine/base/text_file.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/typed_titles.h"

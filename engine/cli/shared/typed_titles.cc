@@ -10,7 +10,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/session.h"
 #include "engine/journal/damaged_run.h"

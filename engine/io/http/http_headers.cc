@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook {
 

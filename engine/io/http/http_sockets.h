@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/http/http_curl.h"
 
 namespace runbook {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/session_masking.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 #include "engine/io/http/http.h"
 #include "engine/io/http/http_url.h"
 

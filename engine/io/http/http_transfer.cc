@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "engine/base/duration.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "engine/io/http/http_sockets.h"
 #include "engine/io/http/http_text.h"
 

@@ -13,7 +13,7 @@
 #include <boost/asio/posix/basic_stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/child_host.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/line_splitter.h"

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

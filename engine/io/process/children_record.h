@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/watched_command.h"
 
 namespace runbook {

@@ -1,6 +1,6 @@
 #include "engine/io/process/last_lines.h"
 
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 
 namespace runbook {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/io/process/line_splitter.h"
 #include "engine/io/process/process.h"

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/shared_lease.h"
 #include "engine/io/process/watched_command.h"
 

@@ -6,7 +6,7 @@
 
 #include "engine/base/log.h"
 #include "engine/base/session_masking.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/process/process.h"
 
 namespace runbook {

@@ -11,7 +11,7 @@
 #include <charconv>
 #include <memory>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

@@ -12,9 +12,9 @@
 #include <iterator>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
 #include "engine/base/store_variables.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 #include "engine/io/process/boost_process.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/process_table.h"

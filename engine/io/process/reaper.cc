@@ -13,7 +13,7 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/shared_lease.h"
 #include "engine/io/process/children_record.h"
 #include "engine/io/process/launcher.h"

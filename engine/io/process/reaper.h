@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/loop.h"
 
 namespace runbook {

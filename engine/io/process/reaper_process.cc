@@ -18,8 +18,8 @@
 #include <set>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/io/process/children_record.h"
 #include "engine/io/process/last_words.h"
 #include "engine/io/process/survivors.h"

@@ -11,7 +11,7 @@
 #include <initializer_list>
 #include <tuple>
 
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/io/process/program.h"
 
 namespace runbook {

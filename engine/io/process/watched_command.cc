@@ -8,7 +8,7 @@
 #include <memory>
 #include <span>
 
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/io/process/program.h"
 
 namespace runbook {

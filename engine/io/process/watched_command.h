@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 #include "engine/io/cancel.h"
 #include "engine/io/process/launcher.h"

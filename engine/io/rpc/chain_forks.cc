@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/rpc/jsonrpc_methods.h"
 #include "engine/io/rpc/read_relay.h"
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/io/http/http_url.h"
 
 namespace runbook {

@@ -8,7 +8,7 @@
 
 #include "engine/base/json_exchange.h"
 #include "engine/base/log.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_headers.h"
 #include "engine/io/http/http_text.h"
 #include "engine/io/rpc/jsonrpc_methods.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook {
 

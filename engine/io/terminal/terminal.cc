@@ -5,7 +5,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

@@ -9,7 +9,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/redirect_error.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/terminal/line_editor.h"
 #include "engine/io/terminal/terminal_mode.h"
 

@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook {
 

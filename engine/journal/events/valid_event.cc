@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "engine/base/error.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/journal/events/event_fields.h"
 
 namespace runbook {

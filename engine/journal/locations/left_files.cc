@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/records/record.h"
 
 namespace runbook {

@@ -7,7 +7,7 @@
 #include <iterator>
 #include <utility>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/records/kinds.h"
 
 namespace runbook {

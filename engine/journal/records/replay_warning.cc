@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/rollbacks.h"

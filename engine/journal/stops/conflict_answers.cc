@@ -7,7 +7,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/journal/stops/stop_table.h"
 #include "engine/store/shared_store.h"

@@ -6,8 +6,8 @@
 #include <set>
 
 #include "engine/base/clock.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/value_outline.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/value_outline.h"
 
 namespace runbook {
 namespace {

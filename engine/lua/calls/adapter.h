@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "engine/lua/calls/permissions.h"
-#include "engine/lua/module.h"
-#include "engine/lua/module_list.h"
 #include "engine/lua/scheduler.h"
+#include "engine/module/module.h"
+#include "engine/module/module_list.h"
 #include "engine/step/session.h"
 
 namespace runbook::lua {

@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/step/dry_run.h"
 
 namespace runbook::lua {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::lua {
 

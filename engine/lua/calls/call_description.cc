@@ -11,7 +11,7 @@
 #include <lua.hpp>
 
 #include "engine/base/secrets/secret_name.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/stream_options.h"
 

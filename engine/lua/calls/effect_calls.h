@@ -11,11 +11,11 @@
 #include "engine/lua/calls/call_description.h"
 #include "engine/lua/calls/leases.h"
 #include "engine/lua/calls/live_call.h"
-#include "engine/lua/calls/made_secrets.h"
 #include "engine/lua/calls/module_probes.h"
 #include "engine/lua/calls/permissions.h"
 #include "engine/lua/calls/planned_calls.h"
 #include "engine/lua/calls/primitive.h"
+#include "engine/lua/calls/secrets/made_secrets.h"
 #include "engine/step/calls.h"
 
 namespace runbook::lua {

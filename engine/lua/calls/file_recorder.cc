@@ -12,10 +12,10 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/kinds.h"
 

@@ -19,7 +19,7 @@
 #include "engine/files/file_state.h"
 #include "engine/files/git_refs.h"
 #include "engine/lua/calls/primitive.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/step/first_action.h"
 #include "engine/step/session.h"
 

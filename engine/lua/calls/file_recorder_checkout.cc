@@ -9,7 +9,7 @@
 
 #include "engine/base/ci_variable.h"
 #include "engine/base/path.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "engine/files/copy_retention.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/store/shared_store.h"

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <system_error>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook::lua {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "engine/lua/module.h"
 #include "engine/lua/output_text.h"
+#include "engine/module/module.h"
 #include "engine/step/session.h"
 
 namespace runbook::lua {

@@ -3,12 +3,12 @@
 #include <fmt/core.h>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/path_prefixes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/lua/calls/file_recorder.h"
-#include "engine/lua/calls/outside.h"
+#include "engine/lua/calls/secrets/outside.h"
 #include "engine/lua/values.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/attempt_replay.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/lua/calls/leases.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/step/calls.h"
 #include "engine/step/session.h"
 

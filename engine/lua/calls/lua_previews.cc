@@ -6,7 +6,7 @@
 
 #include <lua.hpp>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <string>
 
-#include "engine/lua/module.h"
 #include "engine/lua/values.h"
+#include "engine/module/module.h"
 
 struct lua_State;
 

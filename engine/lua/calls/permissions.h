@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/lua/calls/primitive.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::lua {
 

@@ -13,10 +13,10 @@
 #include "engine/lua/calls/arguments.h"
 #include "engine/lua/calls/call_description.h"
 #include "engine/lua/calls/lua_previews.h"
-#include "engine/lua/calls/outside.h"
+#include "engine/lua/calls/secrets/outside.h"
 #include "engine/lua/calls/stream_options.h"
-#include "engine/lua/planned_wait.h"
 #include "engine/lua/values.h"
+#include "engine/module/planned_wait.h"
 #include "engine/step/options.h"
 
 namespace runbook::lua {

@@ -6,10 +6,10 @@
 #include <string>
 
 #include "engine/lua/calls/live_call.h"
-#include "engine/lua/calls/made_secrets.h"
 #include "engine/lua/calls/primitive.h"
-#include "engine/lua/planned_objects.h"
+#include "engine/lua/calls/secrets/made_secrets.h"
 #include "engine/lua/scheduler.h"
+#include "engine/module/planned_objects.h"
 #include "engine/step/dry_run.h"
 
 namespace runbook::lua {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/lua/module.h"
-#include "engine/lua/module_list.h"
+#include "engine/module/module.h"
+#include "engine/module/module_list.h"
 
 namespace runbook::lua {
 

@@ -2,7 +2,7 @@
 // The options that a probe gets: those of the interrupted call, read back from the journal.
 
 #include "engine/base/secrets/secret.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::lua {
 

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "engine/lua/calls/effect_calls.h"
-#include "engine/lua/calls/outside.h"
 #include "engine/lua/calls/probed_options.h"
 #include "engine/lua/calls/relocated_options.h"
+#include "engine/lua/calls/secrets/outside.h"
 
 namespace runbook::lua {
 

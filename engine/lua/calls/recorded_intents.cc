@@ -4,7 +4,7 @@
 #include <iterator>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/lua/calls/outside.h"
+#include "engine/lua/calls/secrets/outside.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {

@@ -7,10 +7,10 @@
 #include <array>
 #include <set>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/lua/command_options.h"
+#include "engine/module/command_options.h"
 
 namespace runbook::lua {
 namespace {

@@ -3,7 +3,7 @@
 // earlier file is then stale: later calls must not take it for that command's output.
 
 #include "engine/lua/calls/primitive.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/step/session.h"
 
 namespace runbook::lua {

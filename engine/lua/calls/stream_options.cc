@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/lua/calls/stale_files.h"
 
 namespace runbook::lua {

@@ -4,7 +4,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/io/passing_clock.h"
 #include "engine/lua/calls/call_answers.h"
-#include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/calls/secrets/secret_numbers.h"
 
 namespace runbook::lua {
 

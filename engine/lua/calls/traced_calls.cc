@@ -12,8 +12,8 @@
 #include "engine/lua/calls/passing.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lazy.h"
-#include "engine/lua/planned_objects.h"
 #include "engine/lua/values.h"
+#include "engine/module/planned_objects.h"
 #include "engine/step/replay/replayed_call.h"
 
 namespace runbook::lua {

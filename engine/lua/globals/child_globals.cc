@@ -7,7 +7,7 @@
 
 #include <lua.hpp>
 
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/values.h"
 

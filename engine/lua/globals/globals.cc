@@ -4,8 +4,8 @@
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/lua/calls/plain_fields.h"
-#include "engine/lua/calls/resumed_secrets.h"
+#include "engine/lua/calls/secrets/plain_fields.h"
+#include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/globals/child_globals.h"
 #include "engine/lua/globals/handle_globals.h"

@@ -11,16 +11,16 @@
 
 #include <lua.hpp>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
-#include "engine/lua/command_options.h"
 #include "engine/lua/globals/handle_sites.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/values.h"
+#include "engine/module/command_options.h"
 #include "engine/step/fingerprint.h"
 
 namespace runbook::lua {

@@ -6,7 +6,7 @@
 
 #include <lua.hpp>
 
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 
 namespace runbook::lua {
 

@@ -6,7 +6,7 @@
 
 #include <lua.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/lua/globals/child_globals.h"
 #include "engine/lua/globals/misspelled_options.h"
 #include "engine/lua/globals/note_options.h"

@@ -9,7 +9,7 @@
 
 #include "engine/base/path.h"
 #include "engine/lua/calls/outcome.h"
-#include "engine/lua/calls/resumed_secrets.h"
+#include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/source.h"
 #include "engine/lua/state.h"

@@ -7,7 +7,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/child_records.h"
 #include "engine/lua/globals/handle_sites.h"
 #include "engine/lua/state.h"

@@ -8,16 +8,16 @@
 
 #include <lua.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/id.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/text_file.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/base/tick_key.h"
-#include "engine/base/valid_text.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/lua/calls/resumed_secrets.h"
+#include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/step/recorded_values.h"

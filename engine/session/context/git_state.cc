@@ -13,11 +13,11 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/log.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/files/git_refs.h"
 #include "engine/files/tracked_files.h"
 #include "engine/io/process/process.h"

@@ -8,9 +8,9 @@
 #include <string>
 #include <system_error>
 
-#include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/session/context/variables.h"
 

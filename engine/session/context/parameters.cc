@@ -2,8 +2,8 @@
 
 #include <cstdlib>
 
-#include "engine/base/hash.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/session/context/variables.h"
 
 namespace runbook {

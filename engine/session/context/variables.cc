@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <cstdlib>
 
+#include "engine/base/text/valid_text.h"
 #include "engine/base/url.h"
-#include "engine/base/valid_text.h"
 
 namespace runbook {
 namespace {

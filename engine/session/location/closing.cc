@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "engine/base/ci_variable.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/library_error.h"
 #include "engine/files/copy_retention.h"
 #include "engine/files/missing_work.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/path_parameters.h"
 #include "engine/session/location/move_decision.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/session/location/move_decision.h"
 #include "engine/session/location/path_items.h"
 #include "engine/session/repeated_command.h"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/base/ci_variable.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/files/file_state.h"
 #include "engine/io/terminal/signals.h"
 #include "engine/journal/locations/working_directories.h"

@@ -9,7 +9,7 @@
 
 #include "engine/base/ci_variable.h"
 #include "engine/base/command_text.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/submission.h"
 #include "engine/session/repeated_command.h"
 

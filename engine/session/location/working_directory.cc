@@ -9,11 +9,11 @@
 #include <system_error>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
 #include "engine/base/log.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/store_files.h"
 
 namespace runbook {

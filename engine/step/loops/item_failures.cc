@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "engine/base/first_line.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/first_line.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
 
 namespace runbook {

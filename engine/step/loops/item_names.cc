@@ -5,8 +5,8 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "engine/base/error.h"
-#include "engine/base/normal_form.h"
 #include "engine/base/path.h"
+#include "engine/base/text/normal_form.h"
 #include "engine/step/loops/fan_out.h"
 
 namespace runbook {

@@ -1,6 +1,6 @@
 #pragma once
 // The names of the items of each and parallel. One name may be spelled in several ways, and stays
-// the same item (engine/base/normal_form.h).
+// the same item (engine/base/text/normal_form.h).
 
 #include <string>
 #include <string_view>

@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/step/replay/rules/values.h"
 
 namespace runbook {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/journal/records/change_records.h"
 #include "engine/step/replay/conflict_details.h"
 #include "engine/step/replay/rules/values.h"

@@ -11,8 +11,8 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/secrets/secret_name.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 #include "engine/step/masked_diff.h"
 #include "engine/step/replay/rules/values.h"
 #include "engine/step/replay/stored_trace.h"

@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/path.h"
 #include "engine/io/passing_clock.h"
 #include "engine/journal/stops/failed_command.h"

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/postgres/signed_transactions.h"
 
 namespace runbook::postgres {

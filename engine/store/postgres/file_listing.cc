@@ -15,7 +15,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 namespace runbook::postgres {
 namespace {

@@ -3,7 +3,7 @@
 #include <system_error>
 
 #include "engine/base/error.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/store/postgres/login.h"
 
 namespace runbook {

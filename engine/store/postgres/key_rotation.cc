@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/postgres/connection.h"
 #include "engine/store/postgres/run_files.h"
 #include "engine/store/postgres/schema.h"

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "engine/base/duration.h"
-#include "engine/base/memory_file.h"
+#include "engine/base/fs/memory_file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/store_variables.h"
-#include "engine/base/text_file.h"
 #include "engine/store/postgres/password_command.h"
 
 namespace runbook::postgres {

@@ -14,7 +14,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
 #include "engine/store/lock_holder.h"

@@ -14,9 +14,9 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/memory_file.h"
+#include "engine/base/fs/memory_file.h"
+#include "engine/base/fs/text_file.h"
 #include "engine/base/store_variables.h"
-#include "engine/base/text_file.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/program.h"
 

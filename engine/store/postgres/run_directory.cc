@@ -6,11 +6,11 @@
 
 #include <system_error>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/secrets/secret_file.h"
 #include "engine/store/store_files.h"

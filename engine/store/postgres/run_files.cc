@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/store/postgres/run_directory.h"
 #include "engine/store/saved_files.h"
 

@@ -9,9 +9,9 @@
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
 #include "engine/base/json.h"
 #include "engine/base/log.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/lock_holder.h"
 #include "engine/store/postgres/run_directory.h"
 

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/identity.h"
 #include "engine/store/postgres/run_directory.h"
 

@@ -12,9 +12,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/log.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/database_url.h"
 #include "engine/store/postgres/run_directory.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/postgres/connection.h"
 #include "engine/store/shared_store.h"

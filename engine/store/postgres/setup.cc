@@ -7,7 +7,7 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/store/database_setup.h"
 #include "engine/store/postgres/connection.h"
 #include "engine/store/postgres/schema.h"

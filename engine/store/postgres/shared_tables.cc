@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/store/postgres/signed_transactions.h"
 
 namespace runbook::postgres {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/state_keys.h"
 #include "engine/store/store.h"
 

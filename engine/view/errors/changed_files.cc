@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/step_titles.h"

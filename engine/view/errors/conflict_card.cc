@@ -6,7 +6,7 @@
 #include <map>
 #include <span>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/stops/conflict_answers.h"
 #include "engine/journal/stops/stop_table.h"
 #include "engine/view/errors/after_failure.h"

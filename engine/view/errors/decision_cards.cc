@@ -4,7 +4,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
-#include "engine/base/value_outline.h"
+#include "engine/base/text/value_outline.h"
 #include "engine/journal/loops/loop_progress.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/waits/earlier_decisions.h"

@@ -7,10 +7,10 @@
 #include <filesystem>
 #include <set>
 
-#include "engine/base/first_line.h"
-#include "engine/base/installed.h"
+#include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/first_line.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"

@@ -9,7 +9,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/kept_options.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/step_titles.h"

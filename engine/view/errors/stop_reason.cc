@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"

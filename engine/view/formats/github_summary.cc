@@ -6,8 +6,8 @@
 #include <cerrno>
 #include <cstring>
 
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/view/markdown.h"
 
 namespace runbook {

@@ -1,6 +1,6 @@
 #include "engine/view/formats/jsonl.h"
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/events/event_line.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/waits/open_requests.h"

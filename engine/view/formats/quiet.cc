@@ -1,6 +1,6 @@
 #include "engine/view/formats/quiet.h"
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/view/ending.h"
 #include "engine/view/prompt_line.h"
 #include "engine/view/titled_text.h"

@@ -1,7 +1,7 @@
 #include "engine/view/formats/tree_steps.h"
 
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/view/transitions.h"
 
 namespace runbook {

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/hash.h"
 #include "engine/base/identity.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/utf8.h"
 #include "engine/base/url.h"
-#include "engine/base/utf8.h"
 #include "engine/web/http/listener.h"
 
 namespace runbook::web {

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/web/http/connection.h"
 
 namespace runbook::web {

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/utf8.h"
 #include "engine/base/url.h"
-#include "engine/base/utf8.h"
 #include "engine/io/http/http_url.h"
 
 namespace runbook::web {

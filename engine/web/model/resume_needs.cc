@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
-#include "engine/base/normal_form.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/normal_form.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/submission.h"

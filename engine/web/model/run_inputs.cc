@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook::web {
 

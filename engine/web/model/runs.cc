@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/first_event.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/suspended_waits.h"

@@ -8,7 +8,7 @@
 #include <system_error>
 #include <vector>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/profile_parameters.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/loop_records.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/configuration.h"

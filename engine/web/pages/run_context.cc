@@ -8,7 +8,7 @@
 
 #include "engine/base/ci_job.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/loop_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/undo_order.h"

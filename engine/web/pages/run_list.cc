@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/pseudo_run.h"
 #include "engine/report/html_steps.h"
 #include "engine/session/opened_run.h"

@@ -8,8 +8,8 @@
 
 #include <toml++/toml.h>
 
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 #include "examples/demo/chainlink/node_api.h"
 
 namespace runbook::test {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 #include "examples/demo/chainlink/node_api.h"
 
 namespace runbook::test {

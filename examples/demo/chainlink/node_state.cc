@@ -4,8 +4,8 @@
 
 #include <fstream>
 
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 #include "examples/demo/chainlink/node_api.h"
 
 namespace runbook::test {

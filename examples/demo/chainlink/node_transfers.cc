@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "engine/base/bigint.h"
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/bigint.h"
+#include "engine/base/numbers/hash.h"
 #include "examples/demo/chainlink/node_api.h"
 
 namespace runbook::test {

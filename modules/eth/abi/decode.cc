@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/utf8.h"
+#include "engine/base/text/utf8.h"
 #include "modules/eth/abi/place.h"
 #include "modules/eth/abi/word.h"
 #include "modules/eth/values/word.h"

@@ -7,8 +7,8 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "engine/base/suggestion.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/suggestion.h"
+#include "engine/base/text/utf8.h"
 #include "modules/eth/abi/place.h"
 #include "modules/eth/abi/word.h"
 

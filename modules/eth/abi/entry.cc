@@ -6,9 +6,9 @@
 #include <iterator>
 
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "modules/eth/abi/signature.h"
 
 namespace runbook::eth {

@@ -1,7 +1,7 @@
 #pragma once
 // What an ABI consists of: functions, events, errors and a constructor.
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/eth/abi/type.h"
 
 namespace runbook::eth {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "engine/base/bigint.h"
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/bigint.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/abi/signature.h"
 

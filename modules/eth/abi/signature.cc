@@ -10,7 +10,7 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook::eth {
 

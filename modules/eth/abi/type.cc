@@ -7,8 +7,8 @@
 #include <set>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 
 namespace runbook::eth {
 

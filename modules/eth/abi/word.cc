@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
 #include "modules/eth/values/word.h"

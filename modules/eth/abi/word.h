@@ -6,8 +6,8 @@
 // a number for an integer of up to 48 bits, a bigint for a wider one; an address with its checksum;
 // true or false; hex with 0x.
 
-#include "engine/base/bigint.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/bigint.h"
 #include "modules/eth/abi/type.h"
 
 namespace runbook::eth {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/base/hash.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_url.h"
 #include "engine/io/rpc/chain_genesis.h"
 #include "engine/io/rpc/jsonrpc_methods.h"

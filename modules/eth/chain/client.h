@@ -2,7 +2,7 @@
 // A node as primitives ask it. Reads of one turn of the loop go out as one batch, equal ones once,
 // and are repeated while the node does not answer or has too much to do.
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 #include "engine/io/rpc/jsonrpc.h"
 
 namespace runbook::eth {

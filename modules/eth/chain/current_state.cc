@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "engine/io/rpc/node_answer.h"
 #include "modules/eth/chain/development_node.h"
 #include "modules/eth/chain/newest_receipt.h"

@@ -2,7 +2,7 @@
 // Which node a call asks, and which chain that node serves. There is one client for each URL of a
 // session.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/chain/client.h"
 
 namespace runbook::eth {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/base/keccak.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/base/text/suggestion.h"
 #include "modules/eth/abi/encode.h"
 #include "modules/eth/abi/log.h"
 #include "modules/eth/abi/signature.h"

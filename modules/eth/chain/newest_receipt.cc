@@ -11,8 +11,8 @@
 #include <map>
 #include <sstream>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/io/rpc/chain_resets.h"
 
 namespace runbook::eth {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/chain/client.h"
 
 namespace runbook::eth {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/current_state.h"
 #include "modules/eth/chain/newest_receipt.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Receipts and logs as recipes see them.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/chain/client.h"
 
 namespace runbook::eth {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "engine/base/suggestion.h"
-#include "engine/lua/planned_wait.h"
+#include "engine/base/text/suggestion.h"
+#include "engine/module/planned_wait.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/newest_receipt.h"
 #include "modules/eth/chain/options.h"

@@ -8,10 +8,10 @@
 #include <map>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/text_file.h"
-#include "engine/base/utf8.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 #include "modules/eth/abi/json.h"
 #include "modules/eth/values/address.h"
 

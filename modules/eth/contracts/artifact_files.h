@@ -1,7 +1,7 @@
 #pragma once
 // The artefacts that a session has read, by path: recipes name the same ones again and again.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/contracts/artifact.h"
 
 namespace runbook::eth {

@@ -7,9 +7,9 @@
 #include <set>
 
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
-#include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "modules/eth/abi/encode.h"
 #include "modules/eth/values/address.h"
 

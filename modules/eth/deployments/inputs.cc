@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/base/keccak.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/contracts/init_code.h"
 #include "modules/eth/deployments/create2.h"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/contracts/artifact.h"
 
 namespace runbook::eth {

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "engine/base/command_text.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/chain/current_state.h"
 #include "modules/eth/chain/receipt.h"
 #include "modules/eth/deployments/create2.h"

@@ -8,7 +8,7 @@
 #include <openssl/hmac.h>
 
 #include "engine/base/error.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook::eth {
 

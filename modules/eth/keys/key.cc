@@ -11,7 +11,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/id.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/values/address.h"
 
 namespace runbook::eth {

@@ -1,7 +1,7 @@
 #pragma once
 // Private keys and what follows from them: public keys, addresses and signatures (secp256k1).
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::eth {
 

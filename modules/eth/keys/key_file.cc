@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/file.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
 #include "modules/eth/values/address.h"
 
 namespace runbook::eth {

@@ -5,8 +5,8 @@
 
 #include "engine/base/error.h"
 #include "engine/base/id.h"
-#include "engine/base/keccak.h"
-#include "engine/base/normal_form.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/base/text/normal_form.h"
 #include "modules/eth/keys/aes.h"
 #include "modules/eth/keys/scrypt.h"
 #include "modules/eth/values/address.h"

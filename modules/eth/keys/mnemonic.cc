@@ -11,7 +11,7 @@
 
 #include "engine/base/embedded.h"
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook {
 

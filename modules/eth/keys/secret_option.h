@@ -1,7 +1,7 @@
 #pragma once
 // Keys and passwords that a call is given.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::eth {
 

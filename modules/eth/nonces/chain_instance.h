@@ -5,7 +5,7 @@
 #include <chrono>
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/chain/client.h"
 
 namespace runbook::eth {

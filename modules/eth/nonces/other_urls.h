@@ -3,7 +3,7 @@
 // signed for one are valid on the other. So a stored transaction is only sent to its own URL. A
 // loopback URL is a different one on each host.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/transactions/intent.h"
 
 namespace runbook::eth {

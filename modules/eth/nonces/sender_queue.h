@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/nonces/pace.h"
 #include "modules/eth/transactions/intent.h"
 

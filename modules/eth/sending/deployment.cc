@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/chain/current_state.h"
 #include "modules/eth/chain/newest_receipt.h"
 #include "modules/eth/contracts/contract_call.h"

@@ -1,7 +1,7 @@
 #pragma once
 // The phases of eth.deploy. With `name` or `salt`, a call may reuse a contract and send nothing.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::eth {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/values/quantity.h"
 

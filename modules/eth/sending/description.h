@@ -1,7 +1,7 @@
 #pragma once
 // How a plan shows transactions.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/sending/request.h"
 
 namespace runbook::eth {

@@ -1,7 +1,7 @@
 #pragma once
 // What the primitives that send a transaction have in common.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::eth {
 

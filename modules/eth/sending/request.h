@@ -1,7 +1,7 @@
 #pragma once
 // What a call wants on the chain.
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 #include "modules/eth/abi/entry.h"
 
 namespace runbook::eth {

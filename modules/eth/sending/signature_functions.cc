@@ -1,7 +1,7 @@
 // request_signature: signs typed data with the sender of a handle.
 #include <fmt/format.h>
 
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/options.h"
 #include "modules/eth/sending/options.h"

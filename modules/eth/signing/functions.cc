@@ -1,8 +1,8 @@
 // The primitives sign_message, sign_typed_data and recover.
 #include <fmt/format.h>
 
-#include "engine/base/keccak.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/eth/keys/key.h"
 #include "modules/eth/signing/typed_data.h"
 #include "modules/eth/values/address.h"

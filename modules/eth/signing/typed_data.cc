@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/abi/word.h"
 #include "modules/eth/signing/typed_struct.h"
 #include "modules/eth/values/quantity.h"

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "engine/base/hash.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::eth {
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/values/word.h"
 
 namespace runbook::eth {

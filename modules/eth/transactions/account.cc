@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
-#include "engine/base/text_file.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/text_file.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/keys/keystore.h"
 #include "modules/eth/keys/secret_option.h"
 #include "modules/eth/transactions/signer.h"

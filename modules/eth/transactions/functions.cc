@@ -1,7 +1,7 @@
 // The primitive sign_transaction: it makes a transaction of its options, and signs that.
 #include <fmt/format.h>
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/declaration.h"
 #include "modules/eth/transactions/transaction.h"
 #include "modules/eth/values/address.h"

@@ -7,7 +7,7 @@
 
 #include <boost/algorithm/string/predicate.hpp>
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/signing/typed_data.h"
 #include "modules/eth/transactions/cast.h"
 #include "modules/eth/values/address.h"

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/transactions/intent.h"
 
 namespace runbook::eth {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/rlp.h"
 

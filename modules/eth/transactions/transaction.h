@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 #include "modules/eth/keys/key.h"
 
 namespace runbook::eth {

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/eip55.h"
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/numbers/eip55.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/eth/values/rlp.h"
 
 namespace runbook::eth {

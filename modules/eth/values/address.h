@@ -1,8 +1,8 @@
 #pragma once
 // Ethereum addresses: their checksum (EIP-55), and those that contracts will have.
 
-#include "engine/base/hash.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::eth {
 

@@ -1,7 +1,7 @@
 // The primitives keccak256, to_checksum_address, create_address and create2_address.
 #include <fmt/format.h>
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/declaration.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"

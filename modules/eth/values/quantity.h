@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "engine/base/bigint.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/bigint.h"
 
 namespace runbook::eth {
 

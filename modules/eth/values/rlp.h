@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 
 namespace runbook::eth {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Words of 32 bytes: hashes, salts, and what the ABI makes of a value.
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::eth {
 

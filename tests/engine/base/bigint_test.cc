@@ -1,9 +1,9 @@
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 
 #include <fstream>
 #include <map>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/support/expect_error.h"
 
 using namespace runbook;

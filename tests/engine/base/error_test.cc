@@ -6,7 +6,7 @@
 
 #include "engine/base/error_pages.h"
 #include "engine/base/library_error.h"
-#include "engine/base/suggestion.h"
+#include "engine/base/text/suggestion.h"
 #include "tests/support/expect_error.h"
 
 using namespace runbook;

@@ -1,4 +1,4 @@
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 
 #include <sched.h>
 #include <sys/wait.h>
@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <functional>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/engine/base/another_user.h"
 #include "tests/support/expect_error.h"
 #include "tests/support/temporary_folder.h"

@@ -1,10 +1,10 @@
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "engine/base/network_filesystem.h"
+#include "engine/base/fs/network_filesystem.h"
 #include "tests/support/expect_error.h"
 #include "tests/support/temporary_folder.h"
 

@@ -1,8 +1,8 @@
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 #include <cryptopp/keccak.h>
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "tests/support/expect_error.h"
 
 using namespace runbook;

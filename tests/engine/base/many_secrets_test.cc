@@ -5,7 +5,7 @@
 #include <ctime>
 #include <fstream>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/secrets/secret_file.h"
 #include "tests/support/expect_error.h"

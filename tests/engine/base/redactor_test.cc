@@ -1,7 +1,7 @@
 #include <algorithm>
 
-#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
 #include "tests/support/expect_error.h"
 

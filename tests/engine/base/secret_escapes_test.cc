@@ -3,7 +3,7 @@
 #include "engine/base/formats/hcl_text.h"
 #include "engine/base/formats/yaml_writer.h"
 #include "engine/base/secrets/redactor.h"
-#include "engine/base/shown_text.h"
+#include "engine/base/text/shown_text.h"
 #include "tests/support/catch.h"
 
 using namespace runbook;

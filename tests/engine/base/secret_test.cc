@@ -1,6 +1,6 @@
 #include "engine/base/secrets/secret.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/secrets/secret_name.h"
 #include "tests/engine/base/another_user.h"
 #include "tests/support/expect_error.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/support/catch.h"
 #include "tests/support/expect_error.h"
 

@@ -1,4 +1,4 @@
-#include "engine/base/text_file.h"
+#include "engine/base/fs/text_file.h"
 
 #include "tests/engine/base/saved_forms.h"
 #include "tests/support/expect_error.h"

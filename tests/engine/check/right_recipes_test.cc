@@ -4,7 +4,7 @@
 #include <set>
 #include <sstream>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "tests/support/program.h"
 
 namespace runbook::test {

@@ -1,6 +1,6 @@
 #include "tests/engine/cli/recorded.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/journal/load.h"
 #include "engine/store/store.h"
 

@@ -4,7 +4,7 @@
 
 #include <sqlite3.h>
 
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/json.h"
 #include "tests/engine/cli/recorded.h"
 #include "tests/support/catch.h"

@@ -3,7 +3,7 @@
 #include "engine/base/json.h"
 #include "engine/cli/doctor/doctor.h"
 #include "engine/cli/doctor/doctor_tools.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 

@@ -1,7 +1,7 @@
 // Commands against a run that somebody drives: here the test is the driver. It holds the lock,
 // looks at the inbox and replies, or dies.
 
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/identity.h"
 #include "engine/base/json.h"
 #include "engine/base/secrets/secret.h"

@@ -4,7 +4,7 @@
 
 #include "engine/base/json.h"
 #include "engine/cli/reference/language.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/support/catch.h"
 #include "tests/support/http_server.h"

@@ -7,7 +7,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/error_pages.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/commands.h"
 #include "tests/support/catch.h"

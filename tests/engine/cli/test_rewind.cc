@@ -2,7 +2,7 @@
 
 #include <sys/wait.h>
 
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/json.h"
 #include "tests/engine/cli/recorded.h"
 #include "tests/support/catch.h"

@@ -1,6 +1,6 @@
 // runs and its filters.
 
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/base/json.h"
 #include "tests/engine/cli/recorded.h"
 #include "tests/support/catch.h"

@@ -1,7 +1,7 @@
 // Secrets of one name: each belongs to what made it, in every session.
 
-#include "engine/base/hash.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 

@@ -5,7 +5,7 @@
 
 #include <csignal>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 

@@ -5,7 +5,7 @@
 #include <fmt/core.h>
 #include <signal.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 #include "tests/support/tmux.h"

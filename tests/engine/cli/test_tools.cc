@@ -5,7 +5,7 @@
 
 #include <luajit-2.1/lua.hpp>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"

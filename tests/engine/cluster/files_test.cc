@@ -4,7 +4,7 @@
 #include <random>
 #include <string>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/cluster/file_archive.h"
 #include "engine/cluster/workspace.h"
 #include "tests/support/catch.h"

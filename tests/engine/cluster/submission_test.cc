@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/cluster/job_request.h"
 #include "engine/cluster/schedule_tick.h"
 #include "engine/journal/load.h"

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/child_streams.h"
 #include "engine/io/process/last_words.h"
 #include "tests/support/catch.h"

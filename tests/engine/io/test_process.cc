@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/process_table.h"
 #include "engine/io/process/program.h"
 #include "tests/engine/io/process_fixture.h"

@@ -9,8 +9,8 @@
 #include <thread>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/io/process/process_table.h"
 #include "engine/io/process/reaper.h"
 #include "engine/io/process/watched_command.h"

@@ -1,6 +1,6 @@
 #include <filesystem>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/tool_program.h"
 #include "tests/engine/io/process_fixture.h"
 #include "tests/support/catch.h"

@@ -1,7 +1,7 @@
 // Modules that are declared when somebody asks for them.
 
 #include "engine/lua/calls/primitive.h"
-#include "engine/lua/module_list.h"
+#include "engine/module/module_list.h"
 #include "tests/support/catch.h"
 
 namespace runbook {

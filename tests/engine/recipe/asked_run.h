@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "engine/io/simulated_clock.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/operator/reply.h"
 #include "engine/operator/steering.h"
 #include "engine/runner/runner.h"

@@ -1,7 +1,7 @@
 // recipe{ needs }: all that is missing is said at once, before anything happens.
 #include <stdlib.h>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "engine/recipe/needs.h"
 #include "tests/engine/recipe/folder.h"
 #include "tests/support/catch.h"

@@ -1,7 +1,7 @@
 // What people do to a session besides answering: through its inbox, step by step, and to a step of
 // unknown outcome.
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/engine/recipe/asked_run.h"
 #include "tests/support/catch.h"
 

@@ -5,7 +5,7 @@
 #include <sys/wait.h>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/service/service_files.h"
 #include "tests/engine/service/service_fixture.h"
 #include "tests/support/catch.h"

@@ -2,8 +2,8 @@
 
 #include <signal.h>
 
-#include "engine/base/file.h"
-#include "engine/base/file_lock.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/file_lock.h"
 #include "engine/service/service_files.h"
 #include "tests/engine/service/service_fixture.h"
 #include "tests/support/catch.h"

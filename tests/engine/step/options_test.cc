@@ -2,7 +2,7 @@
 
 #include "engine/step/options.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/step/step_log.h"
 #include "tests/support/catch.h"
 #include "tests/support/temporary_folder.h"

@@ -1,6 +1,6 @@
 #include <sstream>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/journal/fold.h"
 #include "engine/view/formats/github.h"
 #include "engine/view/formats/github_summary.h"

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/support/catch.h"
 
 namespace runbook::test {

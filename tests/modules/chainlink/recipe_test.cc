@@ -1,7 +1,7 @@
 // The module as recipes meet it: by the real program.
 #include <fstream>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "tests/modules/chainlink/node_calls.h"
 #include "tests/modules/example.h"
 #include "tests/support/catch.h"

@@ -1,6 +1,6 @@
 #include "tests/modules/consul/stand_in.h"
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::test {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/fakes/tool/fake_tool.h"
 #include "tests/support/catch.h"
 

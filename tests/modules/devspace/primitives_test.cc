@@ -1,5 +1,5 @@
 // Each primitive against what devspace really printed, asked with the very arguments.
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/modules.h"
 #include "tests/modules/devspace/fake_tools.h"
 #include "tests/modules/recorded_call.h"

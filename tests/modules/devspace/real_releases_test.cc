@@ -1,7 +1,7 @@
 // helm's Secrets on a real cluster, read by the real kubectl.
 #include <stdlib.h>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/modules.h"
 #include "tests/modules/devspace/fake_tools.h"
 #include "tests/modules/kubectl/control_plane.h"

@@ -1,6 +1,6 @@
 // What ethers made of values drawn at random (generate_cases.mjs), made again and read back.
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/abi/encode.h"
 #include "modules/eth/abi/log.h"

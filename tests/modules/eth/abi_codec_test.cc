@@ -1,5 +1,5 @@
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/abi/encode.h"
 #include "modules/eth/abi/signature.h"

@@ -1,6 +1,6 @@
 #include "modules/eth/values/address.h"
 
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "tests/modules/eth/vectors.h"
 #include "tests/support/expect_error.h"
 

@@ -1,7 +1,7 @@
 // Artefacts as tools write them (artifacts/), and what is wrong with others.
 #include "modules/eth/contracts/artifact.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/eth/abi/json.h"
 #include "modules/eth/contracts/artifact_files.h"
 #include "modules/eth/contracts/init_code.h"

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/eth/waiting_run.h"
 #include "tests/support/share.h"
 

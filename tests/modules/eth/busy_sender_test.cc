@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/support/advice.h"
 #include "tests/support/catch.h"

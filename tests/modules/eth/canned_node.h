@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/json.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/modules/primitive.h"
 #include "tests/support/http_server.h"

@@ -8,8 +8,8 @@
 #include <stdexcept>
 #include <thread>
 
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/keys/key.h"
 #include "modules/eth/values/address.h"
 

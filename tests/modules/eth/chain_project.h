@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 #include "tests/modules/eth/fault_proxy.h"
 #include "tests/modules/eth/node.h"
 

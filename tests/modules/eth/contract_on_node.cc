@@ -4,8 +4,8 @@
 
 #include <stdexcept>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/io/rpc/node_answer.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/abi/encode.h"

@@ -1,6 +1,6 @@
 // What the contracts of tests/support/contracts that stand for OCR3 and its forwarders keep, how
 // they digest it, and what they refuse.
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/contract_on_node.h"
 #include "tests/support/catch.h"

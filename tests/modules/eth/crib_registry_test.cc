@@ -1,5 +1,5 @@
 // What the registry of tests/support/contracts keeps, shows and refuses.
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/eth/contract_on_node.h"
 #include "tests/support/catch.h"
 

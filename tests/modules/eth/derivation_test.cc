@@ -1,7 +1,7 @@
 // Keys from words, against the vectors of BIP-39 and BIP-32.
 #include "modules/eth/keys/derivation.h"
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/eth/keys/mnemonic.h"
 #include "modules/modules.h"
 #include "tests/modules/eth/vectors.h"

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 
 namespace runbook::eth {
 std::vector<Function> abi_functions();

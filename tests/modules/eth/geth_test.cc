@@ -6,8 +6,8 @@
 
 #include <sstream>
 
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/keys/key.h"
 #include "modules/eth/transactions/transaction.h"
 #include "modules/eth/values/address.h"

@@ -1,7 +1,7 @@
 // Keys that are made: each in one new file, of which the journal has no more than the address.
 #include <sys/stat.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/eth/keys/keystore.h"
 #include "modules/eth/values/address.h"
 #include "modules/modules.h"

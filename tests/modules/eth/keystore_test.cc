@@ -1,8 +1,8 @@
 // Keystore files, against the vectors of the Web3 Secret Storage definition.
 #include "modules/eth/keys/keystore.h"
 
-#include "engine/base/file.h"
-#include "engine/lua/module.h"
+#include "engine/base/fs/file.h"
+#include "engine/module/module.h"
 #include "modules/eth/keys/scrypt.h"
 #include "modules/eth/transactions/account.h"
 #include "modules/modules.h"

@@ -3,9 +3,9 @@
 #include <chrono>
 #include <thread>
 
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/chain/client.h"
 #include "modules/eth/chain/log_filter.h"
 #include "modules/eth/contracts/contract_call.h"

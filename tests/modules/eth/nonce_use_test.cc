@@ -2,8 +2,8 @@
 
 #include "modules/eth/transactions/nonce_use.h"
 
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "tests/modules/eth/canned_node.h"
 #include "tests/support/client.h"
 #include "tests/support/expect_error.h"

@@ -3,7 +3,7 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/support/catch.h"
 

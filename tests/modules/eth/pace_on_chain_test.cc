@@ -4,7 +4,7 @@
 #include <atomic>
 #include <set>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/odd_node.h"
 #include "tests/modules/eth/rlp_item.h"

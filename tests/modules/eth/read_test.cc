@@ -1,7 +1,7 @@
 // What reads ask of a node, and what they make of its answer.
 #include "modules/eth/chain/read.h"
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 #include "modules/eth/chain/client.h"
 #include "tests/modules/eth/canned_node.h"
 #include "tests/support/expect_error.h"

@@ -1,6 +1,6 @@
 // The primitives as recipes meet them: by the real program.
-#include "engine/base/keccak.h"
-#include "engine/lua/module.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/module/module.h"
 #include "tests/modules/eth/function_lists.h"
 #include "tests/modules/eth/vectors.h"
 #include "tests/modules/example.h"

@@ -1,6 +1,6 @@
 #include "modules/eth/values/rlp.h"
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/modules/eth/rlp_item.h"
 #include "tests/modules/eth/vectors.h"
 #include "tests/support/expect_error.h"

@@ -3,7 +3,7 @@
 
 #include <thread>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/eth/transactions/account.h"
 #include "modules/eth/values/address.h"
 #include "tests/modules/eth/waiting_run.h"

@@ -1,6 +1,6 @@
 // Signatures, against the specifications and what ethers makes of 20 wallets.
-#include "engine/base/keccak.h"
-#include "engine/lua/module.h"
+#include "engine/base/numbers/keccak.h"
+#include "engine/module/module.h"
 #include "modules/eth/keys/key.h"
 #include "modules/eth/signing/typed_data.h"
 #include "modules/modules.h"

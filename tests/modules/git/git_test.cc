@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <tuple>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/program.h"
 #include "tests/modules/git/repositories.h"

@@ -1,7 +1,7 @@
 // What becomes of a hardhat.deploy that was cut off, and of the transactions that it left open.
 
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "tests/modules/hardhat/deploying_project.h"
 
 using namespace runbook;

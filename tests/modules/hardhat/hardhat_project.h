@@ -6,7 +6,7 @@
 
 #include <fstream>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/modules.h"
 #include "tests/modules/hardhat/fake_chain.h"
 #include "tests/modules/hardhat/recorded.h"

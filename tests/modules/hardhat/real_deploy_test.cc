@@ -1,7 +1,7 @@
 // hardhat deploy of the real Hardhat 2 with hardhat-deploy, against anvil.
 #include <signal.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/engine/cli/killing.h"
 #include "tests/modules/hardhat/real_project.h"
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "engine/base/hash.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/support/http_server.h"
 
 namespace runbook::test {

@@ -1,7 +1,7 @@
 // helm's words, as errors that say what to do.
 #include "modules/helm/diagnosis.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/support/catch.h"
 
 using namespace runbook;

@@ -1,7 +1,7 @@
 // Whether a failed first install is retried as an install or as an upgrade.
 #include "modules/helm/first_install.h"
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/support/catch.h"
 
 using namespace runbook;

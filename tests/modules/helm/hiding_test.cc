@@ -1,7 +1,7 @@
 // What is shown of values and manifests, and of what changes in them.
 #include "modules/helm/hiding.h"
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/redactor.h"
 #include "engine/base/session_masking.h"
 #include "modules/helm/manifest_diff.h"

@@ -1,7 +1,7 @@
 // What kubectl and helm's own record tell of revisions.
 #include "modules/helm/history.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/helm/record.h"
 #include "tests/support/catch.h"
 

@@ -1,6 +1,6 @@
 // The primitives with a helm and a kubectl that answer as the real ones did, helm 4 and 3: what
 // they are asked, and what becomes of the answers.
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/helm/chart.h"
 #include "modules/modules.h"
 #include "tests/fakes/tool/fake_tool.h"

@@ -1,7 +1,7 @@
 // The primitives with the real helm, 4 and 3, on a real control plane: the second tier.
 #include <filesystem>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/helm/chart_server.h"
 #include "tests/modules/helm/helm_project.h"
 #include "tests/support/catch.h"

@@ -1,6 +1,6 @@
 // What an operator does wrong most, with the real helm: the message names the cause, and a command
 // that helps. And where no secret may be found. The second tier.
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/helm/helm_project.h"
 #include "tests/support/catch.h"
 

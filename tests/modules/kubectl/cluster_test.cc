@@ -1,6 +1,6 @@
 #include <fstream>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/kubectl/kubectl_calls.h"
 
 using namespace runbook;

@@ -1,6 +1,6 @@
 #include "modules/kubectl/diagnosis.h"
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/kubectl/words.h"
 #include "tests/modules/kubectl/kubectl_calls.h"
 

@@ -1,4 +1,4 @@
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "modules/kubectl/kinds.h"
 #include "modules/kubectl/redaction.h"
 #include "tests/modules/kubectl/kubectl_calls.h"

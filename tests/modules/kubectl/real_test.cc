@@ -2,7 +2,7 @@
 #include <signal.h>
 
 #include "engine/base/json.h"
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/modules/example.h"
 #include "tests/modules/kubectl/killing_kubectl.h"

@@ -1,5 +1,5 @@
 // The handle, and what is recorded of a cluster: by the real program, with the fake on its PATH.
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/kubectl/kubectl_calls.h"
 #include "tests/support/program.h"
 

@@ -1,4 +1,4 @@
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/kubectl/kubectl_calls.h"
 
 using namespace runbook;

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/nomad/cluster.h"
 #include "tests/support/program.h"
 

@@ -1,7 +1,7 @@
 // The module as recipes meet it: by the real program, on a stand-in of a cluster.
 #include <algorithm>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/modules/example.h"
 #include "tests/modules/nomad/nomad_project.h"

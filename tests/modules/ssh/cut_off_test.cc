@@ -2,7 +2,7 @@
 // connection.
 #include <signal.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/ssh/project.h"
 #include "tests/support/catch.h"
 #include "tests/support/share.h"

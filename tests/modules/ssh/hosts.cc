@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/support/real_cache.h"
 
 namespace runbook::test {

@@ -3,7 +3,7 @@
 // command outlives its connection.
 #include <signal.h>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/ssh/project.h"
 #include "tests/support/catch.h"
 

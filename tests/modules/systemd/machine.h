@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/ssh/hosts.h"
 
 namespace runbook::test {

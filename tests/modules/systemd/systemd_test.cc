@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/modules/systemd/machine.h"
 #include "tests/support/catch.h"
 #include "tests/support/share.h"

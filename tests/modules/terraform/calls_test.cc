@@ -4,7 +4,7 @@
 
 #include <chrono>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "modules/modules.h"
 #include "tests/fakes/tool/fake_tool.h"
 #include "tests/modules/recorded_call.h"

@@ -1,7 +1,7 @@
 // The primitives with a real terraform, and with tofu: the second tier.
 #include <signal.h>
 
-#include "engine/lua/module.h"
+#include "engine/module/module.h"
 #include "modules/modules.h"
 #include "tests/modules/example.h"
 #include "tests/modules/terraform/real_project.h"

@@ -1,5 +1,5 @@
 // What terraform says, shows and reads, as functions.
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
 #include "modules/hcl.h"
 #include "modules/terraform/diagnosis.h"

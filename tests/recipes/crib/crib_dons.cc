@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::test {
 

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <random>
 
-#include "engine/base/file.h"
+#include "engine/base/fs/file.h"
 #include "tests/fakes/tool/fake_tool.h"
 #include "tests/modules/kubectl/control_plane.h"
 #include "tests/recipes/crib/crib_dons.h"

@@ -10,8 +10,8 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
 
 namespace runbook::replay {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include "engine/base/normal_form.h"
 #include "engine/base/path.h"
+#include "engine/base/text/normal_form.h"
 
 namespace runbook::replay {
 

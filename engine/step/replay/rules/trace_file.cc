@@ -12,9 +12,9 @@
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
-#include "engine/base/valid_text.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/valid_text.h"
 
 namespace runbook::replay {
 namespace {

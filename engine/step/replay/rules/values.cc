@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "engine/base/shown_text.h"
-#include "engine/base/utf8.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook::replay {
 namespace {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
-#include "engine/base/hash.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/journal/events/event.h"
 #include "engine/store/store.h"
 #include "tests/engine/store/postgres/team.h"

@@ -5,7 +5,7 @@
 #include <array>
 
 #include "engine/base/json.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 
 namespace runbook::campaign {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <random>
 
-#include "engine/base/hash.h"
+#include "engine/base/numbers/hash.h"
 #include "tests/modules/eth/campaign/signed_bytes.h"
 
 namespace runbook::campaign {

@@ -9,7 +9,7 @@
 #include <boost/algorithm/string/case_conv.hpp>
 
 #include "engine/base/error.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/keccak.h"
 #include "modules/eth/keys/key.h"
 #include "modules/eth/values/address.h"
 #include "tests/modules/eth/campaign/faulty_signer.h"

@@ -1,7 +1,7 @@
 #include "tests/modules/eth/campaign/signed_bytes.h"
 
-#include "engine/base/hash.h"
-#include "engine/base/keccak.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/numbers/keccak.h"
 #include "tests/modules/eth/rlp_item.h"
 
 namespace runbook::campaign {

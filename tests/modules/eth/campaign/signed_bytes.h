@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "engine/base/bigint.h"
+#include "engine/base/numbers/bigint.h"
 
 namespace runbook::campaign {
 

@@ -1,0 +1,233 @@
+#include "engine/cli/start/continued_run.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <variant>
+
+#include "engine/base/command_text.h"
+#include "engine/base/identity.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/cluster/job_request.h"
+#include "engine/journal/load.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/journal/records/session_context.h"
+#include "engine/journal/step_titles.h"
+#include "engine/journal/stops/open_conflicts.h"
+#include "engine/journal/stops/unattended.h"
+#include "engine/journal/submission.h"
+#include "engine/journal/waits/expired_questions.h"
+#include "engine/journal/waits/question_history.h"
+#include "engine/journal/waits/suspended_waits.h"
+#include "engine/session/context/differences.h"
+#include "engine/session/context/git_state.h"
+#include "engine/session/given_answers.h"
+#include "engine/store/shared_store.h"
+#include "engine/view/errors/next_commands.h"
+
+namespace runbook {
+namespace {
+
+/// The commits and answers of one session. A commit is empty if it is unknown.
+struct RecordedCommand {
+  std::string first_commit{}, last_commit{};
+  Json answers = Json::value_t::null;  ///< given_answers(); null for a version before 0.3.0
+};
+
+/// Returns an entry for each session, the oldest first. The run's state has only the latest.
+std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& run,
+                                               const RunState& state) {
+  std::vector<RecordedCommand> commands;
+  store.read_events(run, 0, [&](StoredEvent& stored) {
+    if (!stored.step.empty()) {
+      return;
+    }
+    const Event event = decode(std::move(stored));
+    if (const auto* started = std::get_if<event::SessionStarted>(&event.payload)) {
+      const auto context = recorded_context(*started, state.created).value_or(SessionContext());
+      commands.push_back({.first_commit = context.git.value_or(GitState()).commit});
+      if (started->options.contains(kGivenAnswers)) {
+        commands.back().answers = started->options.at(kGivenAnswers);
+      }
+    } else if (const auto* recorded = std::get_if<event::ValueRecorded>(&event.payload)) {
+      const Json* git = records::kGitAtEnd.read(*recorded);
+      if (git != nullptr && !commands.empty()) {
+        commands.back().last_commit = string_field(*git, "commit");
+      }
+    }
+  });
+  return commands;
+}
+
+/// Until a job has started, only the submission has the answers of the run's command.
+RecordedCommand submitted_command(Store& store, const RunState& state, const SecretVault& vault) {
+  const Json flags =
+      decrypt_flags(store.shared()->keys(), JobRequest::from_json(state.submission->request).flags);
+  RunOptions submitted;
+  submitted.approve = flags.value("approve", submitted.approve);
+  submitted.answers = flags.value("answer", submitted.answers);
+  return {.answers = given_answers(submitted, vault)};
+}
+
+bool was_denied(const Question* question) {
+  return question != nullptr && !question->decisions.empty() &&
+         question->decisions.back().verdict == "denied";
+}
+
+std::vector<Event> events_before_continuing(const RunState& state, Timestamp now,
+                                            const RunOptions& options,
+                                            const std::optional<OtherCommit>& commits,
+                                            bool fails_expired) {
+  std::vector<Event> events;
+  if (state.finished) {
+    return events;
+  }
+  for (const std::string& step : expired_questions(state, now)) {
+    if (fails_expired && !gives_answer(options, step)) {
+      events.push_back(expiry_event(state, step));
+    }
+  }
+  if (commits != recorded_other_commit(state)) {
+    events.push_back(other_commit_event(commits));
+  }
+  return events;
+}
+
+}  // namespace
+
+std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state,
+                                             const RunOptions& options) {
+  const GitState here = read_git_head(options.root);
+  if (here.commit.empty()) {
+    return std::nullopt;
+  }
+  std::vector<RecordedCommand> commands = recorded_commands(store, options.run, state);
+  if (commands.empty() && state.submission) {
+    const Json git = JobRequest::from_json(state.submission->request).git;
+    commands.push_back({.first_commit = string_field(git, "commit")});
+  }
+  if (commands.empty()) {
+    return std::nullopt;
+  }
+  std::vector<std::string> own{commands.front().first_commit};
+  for (const RecordedCommand& command : commands) {
+    if (!command.last_commit.empty() && std::ranges::count(own, command.first_commit) > 0) {
+      own.push_back(command.last_commit);
+    }
+  }
+  const auto is_other = [&here](const std::string& commit) {
+    return std::ranges::any_of(
+        context_differences({.git = GitState{.commit = commit}}, {.git = here}),
+        [](const ContextDifference& difference) { return !difference.is_unknown; });
+  };
+  if (!std::ranges::all_of(own, is_other)) {
+    return std::nullopt;
+  }
+  return OtherCommit{.started = own.front(), .requested = here.commit};
+}
+
+std::vector<std::string> withhold_denied_answers(const RunState& state, RunOptions& options) {
+  Redactor redactor;
+  const SecretVault vault(options.run, redactor);
+  std::vector<std::string> sentences;
+  for (const auto& given : given_answers(options, vault)) {
+    const std::string& step = given.first;
+    if (was_denied(latest_question(state, step))) {
+      remove_answer(options, step);
+      sentences.push_back(
+          fmt::format("The answer for \"{}\" does not apply to run {}, where it was denied.",
+                      one_line(shown_step(state, step)), options.run));
+    }
+  }
+  return sentences;
+}
+
+std::vector<std::string> withhold_answers(Store& store, const RunState& state,
+                                          RunOptions& options) {
+  if (options.approve.empty() && options.answers.empty()) {
+    return {};
+  }
+  Redactor redactor;
+  const SecretVault vault(options.run, redactor);
+  const std::vector<RecordedCommand> commands =
+      awaits_first_session(state) ? std::vector{submitted_command(store, state, vault)}
+                                  : recorded_commands(store, options.run, state);
+  std::vector<std::string> sentences = withhold_denied_answers(state, options);
+  for (const auto& given : given_answers(options, vault)) {
+    const std::string& step = given.first;
+    const Question* question = latest_question(state, step);
+    const auto had_answer = [&](const RecordedCommand& command) {
+      if (command.answers.is_null()) {  // only an unanswered question shows that it had none
+        return question == nullptr || question->answer.has_value();
+      }
+      return string_field(command.answers, step.c_str()) == given.second;
+    };
+    if (std::ranges::none_of(commands, had_answer)) {
+      remove_answer(options, step);
+      sentences.push_back(fmt::format(
+          "The answer for \"{}\" does not apply to run {}, which was not started with that answer.",
+          one_line(shown_step(state, step)), options.run));
+    }
+  }
+  return sentences;
+}
+
+void prepare_to_continue(Store& store, Clock& clock, const RunOptions& options,
+                         const std::optional<OtherCommit>& commits, bool fails_expired) {
+  const auto read_events = [&] {
+    return events_before_continuing(read_run_state(store, options.run), clock.now(), options,
+                                    commits, fails_expired);
+  };
+  if (read_events().empty()) {
+    return;
+  }
+  const std::unique_ptr<RunLock> lock = store.lock_run(options.run, actor_name());
+  if (const std::vector<Event> events = read_events(); !events.empty()) {
+    append_directly(store, options.run, clock, events);
+  }
+}
+
+void refuse_to_end(const RunState& state, const std::string& run) {
+  if (const auto conflicts = unanswered_conflicts(state); !conflicts.empty()) {
+    throw Error(Code::replay_conflict,
+                fmt::format("run {} needs a decision about step \"{}\": {}", run,
+                            conflicts.front().step, conflicts.front().text),
+                fmt::format("to list the answers, run: {}\nto cancel the run instead: {}",
+                            command_text("status", {run}), command_text("cancel", {run})),
+                Json{{"run", run}});
+  }
+  const RunPhase phase = phase_now(state, false);
+  const auto open = std::ranges::find_if(state.open_calls, [&state](std::uint32_t index) {
+    const CallState& call = state.calls[index];
+    return !call.resource.empty() || !is_unattended_step(state, call.step);
+  });
+  if (open != state.open_calls.end() || phase == RunPhase::unknown) {
+    const std::string what = open == state.open_calls.end() ? std::string("one of its steps")
+                                                            : open_call_text(state.calls[*open]);
+    throw Error(
+        Code::outcome_unknown,
+        fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
+                    what),
+        fmt::format("to see the details, run: {}\nto check the outcome and continue, run: {}\nto "
+                    "handle unknown outcomes automatically in later runs, set the step option "
+                    "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)",
+                    command_text("status", {run}), continue_command(state, run)),
+        Json{{"run", run}});
+  }
+  if (const auto waits = suspended_waits(state); !waits.empty() && phase != RunPhase::failed) {
+    throw Error(Code::run_suspended,
+                fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
+                "to check again, run: " + continue_command(state, run), Json{{"run", run}});
+  }
+  if (phase == RunPhase::waiting) {
+    throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),
+                fmt::format("to see the pending question, run: {}", command_text("status", {run})),
+                Json{{"run", run}});
+  }
+}
+
+}  // namespace runbook

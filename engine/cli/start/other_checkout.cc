@@ -1,0 +1,112 @@
+#include "engine/cli/start/other_checkout.h"
+
+#include <fmt/core.h>
+
+#include <filesystem>
+#include <fstream>
+#include <optional>
+#include <string>
+#include <system_error>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/cli/start/outdated_run.h"
+#include "engine/files/tracked_files.h"
+#include "engine/session/context/git_state.h"
+#include "engine/session/location/move_decision.h"
+#include "engine/session/run_search.h"
+#include "engine/store/run_cursor.h"
+
+namespace runbook {
+namespace {
+
+/// Returns an empty string if the checkout has no remote.
+std::string first_remote_url(const std::filesystem::path& checkout) {
+  std::ifstream config(checkout / ".git" / "config");
+  for (std::string line; std::getline(config, line);) {
+    if (trimmed(line).starts_with("url = ")) {
+      return std::string(trimmed(line));
+    }
+  }
+  return {};
+}
+
+/// Returns whether both roots are the same directory of two clones. Clones have the same remote,
+/// or else the same recipe.
+bool is_other_clone(const std::filesystem::path& root, const RunPlace& other) {
+  const std::filesystem::path checkout = git_work_tree(root);
+  const std::filesystem::path other_checkout = git_work_tree(other.root);
+  if (checkout.empty() || other_checkout.empty() || is_same_location(checkout, other_checkout) ||
+      root.lexically_relative(checkout) != other.root.lexically_relative(other_checkout)) {
+    return false;
+  }
+  const std::string remote = first_remote_url(checkout);
+  if (!remote.empty() && remote == first_remote_url(other_checkout)) {
+    return true;
+  }
+  const std::filesystem::path recipe = root / other.recipe.lexically_relative(other.root);
+  std::error_code absent;
+  return std::filesystem::is_regular_file(recipe, absent) &&
+         std::filesystem::is_regular_file(other.recipe, absent) &&
+         read_file(recipe) == read_file(other.recipe);
+}
+
+}  // namespace
+
+void check_runs_of_other_clones(Context& context, Store& store, const RunOptions& options) {
+  const Project project = options.project();
+  if (!shares_state(project) || options.beside_others || !options.once_for.empty()) {
+    return;
+  }
+  const std::string recipe = options.recorded_recipe();
+  const std::optional<RunRow> row =
+      find_newest_run(store, {.states = unfinished_states()}, [&](const RunRow& run) {
+        return run.recipe == recipe && is_other_clone(project.root, place_of(project, store, run));
+      });
+  if (!row || RecipeRuns(project, store, options.recipe).newest({.states = unfinished_states()})) {
+    return;
+  }
+  const std::string problem = fmt::format(
+      "run {} of {} is unfinished, and belongs to {}, another clone that shares this state "
+      "directory",
+      row->id, recipe, place_of(project, store, *row).root.string());
+  if (!context.arguments.has("continue") &&
+      !must_stop("other_clone", command_stop_context(context, options))) {
+    context.err.write(plain_text("warning: " + problem + ". This run may repeat its work") + "\n");
+    return;
+  }
+  throw Error(Code::target_changed, problem,
+              fmt::format("to finish it there: {}\nto start a separate run, {} --fresh",
+                          command_text("resume", {row->id}),
+                          context.arguments.has("continue") ? "replace --continue with" : "add"),
+              Json{{"run", row->id}});
+}
+
+void check_run_directory(Context& context, const Project& project, const RunOptions& options,
+                         std::string_view command) {
+  if (is_same_location(project.root, options.root)) {
+    return;
+  }
+  const std::string root = options.root.string();
+  const std::string commit = read_git_head(project.root).commit;
+  const std::string its_commit = read_git_head(options.root).commit;
+  if (!commit.empty() && !its_commit.empty() && commit != its_commit &&
+      is_other_clone(project.root, {options.root, options.recipe})) {
+    throw Error(Code::target_changed,
+                fmt::format("run {} executes in {}, which is at commit {:.7}, and not in this "
+                            "clone, which is at {:.7}",
+                            options.run, root, its_commit, commit),
+                fmt::format("to continue with the files there: cd {} && {}\nto continue with the "
+                            "files here, rename that directory and repeat this command",
+                            shell_word(root), command_text(command, {options.run})));
+  }
+  if (output_format(context.arguments, true) != OutputFormat::quiet) {
+    context.err.write(plain_text("The run executes in " + root + ", where it began.") + "\n");
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,108 @@
+#include "engine/cli/start/outdated_run.h"
+
+#include <fmt/core.h>
+
+#include <string>
+
+#include "engine/base/command_text.h"
+#include "engine/base/text/normal_form.h"
+#include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/cli/start/continued_run.h"
+#include "engine/journal/load.h"
+#include "engine/journal/records/session_context.h"
+#include "engine/journal/stops/edition.h"
+#include "engine/recipe/header_reader.h"
+#include "engine/session/repeated_command.h"
+#include "engine/session/run_search.h"
+#include "engine/store/run_cursor.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+namespace {
+
+std::optional<RunRow> find_newer_success(Store& store, const RunRow& row,
+                                         const RunOptions& options) {
+  const Project project = options.project();
+  RecipeRuns recipe(project, store, options.recipe);
+  const auto may_conflict = [&](const RunRow& other) {
+    const bool has_other_lock = !row.lock.empty() && !other.lock.empty() &&
+                                shared_spelling(other.lock) != shared_spelling(row.lock);
+    return !has_other_lock && recipe.contains(other);
+  };
+  const std::optional<RunRow> newer = find_newest_run(
+      store, recipe.narrowed({.states = states_of({RunPhase::ok})}),
+      [&](const RunRow& other) { return other.created <= row.created || may_conflict(other); });
+  return newer && newer->created > row.created ? newer : std::nullopt;
+}
+
+Error outdated_run_error(const std::string& message, const RunOptions& options, bool can_cancel) {
+  std::string hint =
+      "to continue it anyway: " + repeated_command(options, options.run, "--accept-changes");
+  if (can_cancel) {
+    hint += "\nto end it, so that a new run can start: " + command_text("cancel", {options.run});
+  }
+  return {Code::run_outdated, message, hint, Json{{"run", options.run}}};
+}
+
+}  // namespace
+
+StopContext command_stop_context(const Context& context, const RunOptions& options) {
+  StopContext stops{.attendance = options.attendance(can_ask(context.arguments))};
+  try {
+    stops.edition = read_recipe_file(options.root, options.recipe, context.modules)
+                        .header.value_or(Header())
+                        .edition;
+  } catch (const Error&) {  // the session reports this error before it acts
+    stops.edition = 1;
+  }
+  return stops;
+}
+
+void check_newer_run(Context& context, Store& store, const RunRow& row, const RunOptions& options) {
+  const std::optional<RunRow> newer = find_newer_success(store, row, options);
+  if (!newer) {
+    return;
+  }
+  context.err.write(
+      fmt::format("Run {} of this recipe started later and has finished ({}). Resuming run {} may "
+                  "overwrite its changes.\n",
+                  newer->id, ago(newer->updated, context.clock.now()), row.id));
+  const RunState state = read_run_state(store, row.id);
+  const bool was_accepted = state.session_started_time > newer->updated &&
+                            must_stop("newer_run", {.edition = recorded_edition(state)});
+  if (options.accept_changes || was_accepted || state.cancel ||
+      !must_stop("newer_run", command_stop_context(context, options)) ||
+      (can_ask(context.arguments) && is_confirmed(context, "Resume the older run?"))) {
+    return;
+  }
+  throw outdated_run_error(
+      fmt::format("run {} is older than the successful run {}. Nothing was changed.", row.id,
+                  newer->id),
+      options, !state.finished);
+}
+
+std::optional<Error> other_commit_error(const Context& context, Store& store, const RunState& state,
+                                        const RunOptions& options) {
+  if (options.accept_changes ||
+      !must_stop("other_commit", command_stop_context(context, options))) {
+    return std::nullopt;
+  }
+  const std::optional<OtherCommit> commits = find_other_commit(store, state, options);
+  const GitState latest =
+      recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
+  if (!commits || latest.commit == commits->requested) {  // an operator has already moved the run
+    return std::nullopt;
+  }
+  RunOptions suggested = options;  // the command's answers were given for its own commit
+  suggested.approve.clear();
+  suggested.rerun.clear();
+  return outdated_run_error(
+      fmt::format("run {} is unfinished and belongs to commit {}, but this checkout is at {}. Its "
+                  "finished steps would not be repeated for this commit",
+                  options.run, commit_summary({.commit = commits->started}),
+                  commit_summary({.commit = commits->requested})),
+      suggested, true);
+}
+
+}  // namespace runbook

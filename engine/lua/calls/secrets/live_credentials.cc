@@ -1,0 +1,82 @@
+#include "engine/lua/calls/secrets/live_credentials.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "engine/base/secrets/mask.h"
+#include "engine/base/secrets/protected_values.h"
+#include "engine/io/process/git_query.h"
+#include "engine/journal/records/recorded_values.h"
+
+namespace runbook::lua {
+namespace {
+
+struct ReceivedMasks {
+  bool has_any = false;
+};
+
+bool rejects_masks(const Function& function) {
+  return std::ranges::count(function.errors, Code::mask_in_input) > 0;
+}
+
+/// Searches the data that reaches the recipe without a call of this session.
+bool has_recorded_mask(const RunState& state) {
+  const auto has_replayed_mask = [&state](const StepState& step) {
+    const bool is_computed = step.session == state.sessions && !state.questions.contains(step.path);
+    return !is_computed && has_result(step.state) && contains_mask(step.value.text());
+  };
+  return std::ranges::any_of(state.steps, has_replayed_mask) ||
+         contains_mask(dump_json(state.created.parameters) + recorded_values_text(state));
+}
+
+}  // namespace
+
+void protect_credentials(Session& session, const Primitive& primitive, const Json& result) {
+  ProtectedValues* values = session.journal.protected_values();
+  if (values != nullptr && primitive.function->returns_configuration) {
+    values->find_in(result);
+  }
+}
+
+void inspect_result(Session& session, Host& host, const Primitive& primitive, const Json& options,
+                    const Json& result) {
+  protect_credentials(session, primitive, result);
+  if (masked_fields(result, "").empty()) {
+    return;
+  }
+  bool& has_any = host.of_session<ReceivedMasks>().has_any;
+  const std::string file = string_field(options, options.contains("file") ? "file" : "path");
+  has_any = has_any || !primitive.module->is_local || !is_committed_file(host.root / file);
+}
+
+void allow_literal_masks(const Session& session, Host& host, const Primitive& primitive,
+                         Json& options) {
+  if (rejects_masks(*primitive.function) && !masked_fields(options, "").empty() &&
+      !host.of_session<ReceivedMasks>().has_any && !has_recorded_mask(session.state())) {
+    options[kLiteralMasks] = true;
+  }
+}
+
+Json recipe_options(Json options) {
+  options.erase(kLiteralMasks);
+  return options;
+}
+
+void warn_of_masks(Session& session, const Scope& scope, const Primitive& primitive,
+                   const Json& options) {
+  const Function& function = *primitive.function;
+  const bool has_own_check = rejects_masks(function) && !options.contains(kLiteralMasks);
+  if (has_own_check || function.uses_only_names || session.settings.replay_only) {
+    return;
+  }
+  const std::vector<std::string> fields = masked_fields(options, "");
+  if (!fields.empty() && declared_effect(function, options) != Effect::read) {
+    session.warn(fmt::format(
+        "warning: {}: {} received the text {} in {}. A copy or backup made from it lacks the real "
+        "values; see runbook explain RB1323",
+        scope.path, primitive.name, kRedacted, fields.front()));
+  }
+}
+
+}  // namespace runbook::lua
