@@ -13,6 +13,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/cluster/launcher.h"
@@ -23,7 +24,6 @@
 #include "engine/journal/submission.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/step/step_log.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

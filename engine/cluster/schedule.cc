@@ -8,9 +8,9 @@
 #include <sstream>
 #include <string_view>
 
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/numbers/hash.h"
-#include "engine/base/suggested_commands.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/file_selection.h"
 #include "engine/cluster/job_webhooks.h"

@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/tick_key.h"
 #include "engine/cluster/launcher.h"
 #include "engine/cluster/schedule_inputs.h"
@@ -15,7 +16,6 @@
 #include "engine/journal/submission.h"
 #include "engine/store/run_conflicts.h"
 #include "engine/store/run_cursor.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/schedule_table.h"
 

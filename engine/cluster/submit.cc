@@ -7,11 +7,11 @@
 #include <memory>
 #include <utility>
 
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/identity.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/base/suggested_commands.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/file_selection.h"
 #include "engine/cluster/lost_jobs.h"

@@ -32,6 +32,9 @@ inline bool runs_on_cluster(const RunState& state) {
 inline bool is_submitted(const RunState& state) {
   return state.submission && state.submission->is_open;
 }
+inline bool is_undo_submitted(const RunState& state) {
+  return is_submitted(state) && string_field(state.submission->request, "purpose") == "undo";
+}
 inline bool is_submitted(const RunRow& row) {
   return row.exit == kExitWhileSubmitted;
 }

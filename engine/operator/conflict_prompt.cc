@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/advice/conflict_answers.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/stops/conflict_answers.h"
 #include "engine/session/conflict_report.h"
 
 namespace runbook {

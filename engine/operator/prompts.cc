@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "engine/advice/kept_options.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/value_outline.h"
-#include "engine/journal/kept_options.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"

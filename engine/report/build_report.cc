@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/journal/step_titles.h"
@@ -21,7 +22,6 @@
 #include "engine/report/time_axis.h"
 #include "engine/step/loops/item_limit.h"
 #include "engine/view/context_rows.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/job_status.h"
 #include "engine/view/titled_text.h"

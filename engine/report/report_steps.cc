@@ -13,13 +13,13 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/conflict_answers.h"
+#include "engine/advice/next_commands.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
-#include "engine/journal/stops/conflict_answers.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/errors/excerpt.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/run_page.h"
 #include "engine/view/titled_text.h"
 #include "engine/view/wording.h"

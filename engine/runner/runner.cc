@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/command_text.h"
-#include "engine/base/suggested_commands.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"

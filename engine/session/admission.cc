@@ -9,12 +9,12 @@
 #include <system_error>
 #include <utility>
 
+#include "engine/advice/kept_options.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/command_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/journal/damaged_run.h"
-#include "engine/journal/kept_options.h"
 #include "engine/journal/load.h"
 #include "engine/journal/locations/path_prefixes.h"
 #include "engine/journal/open_call.h"

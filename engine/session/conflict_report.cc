@@ -8,12 +8,12 @@
 #include <string>
 #include <system_error>
 
+#include "engine/advice/conflict_answers.h"
 #include "engine/base/command_text.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/valid_text.h"
-#include "engine/journal/stops/conflict_answers.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_options.h"
 #include "engine/step/replay/replay_conflicts.h"

@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "engine/base/suggested_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {

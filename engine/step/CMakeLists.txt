@@ -8,5 +8,5 @@ runbook_library(runbook_step HOT
     replay/stored_trace.cc replay/watched_targets.cc replay/applied_plan.cc replay/deployments.cc replay/temporary_path.cc replay/trace_history.cc replay/rules/earlier_calls.cc
     replay/rules/file_stamps.cc replay/rules/rules.cc replay/rules/targets.cc replay/rules/trace.cc replay/rules/trace_file.cc replay/rules/values.cc masked_diff.cc
     probes.cc replay/command_consent.cc replay/finished_work.cc replay/recorded_deployments.cc replay/changed_inputs.cc
-  LINK runbook_files
+  LINK runbook_files runbook_advice
   PRIVATE dependency_dtl)

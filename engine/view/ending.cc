@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "engine/advice/kept_options.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/kept_options.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/closing_notes.h"
 #include "engine/journal/records/replay_warning.h"

@@ -5,10 +5,10 @@
 #include <cstddef>
 #include <sstream>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/submission.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -30,10 +30,6 @@ std::string JobStatus::text() const {
   return one_line(
       state + (node.empty() ? "" : " on " + node) + (reason.empty() ? "" : ": " + reason),
       kLongestJobText);
-}
-
-bool is_undo_submitted(const RunState& state) {
-  return is_submitted(state) && string_field(state.submission->request, "purpose") == "undo";
 }
 
 std::string_view shown_phase(const RunState& state, bool driven) {

@@ -25,7 +25,6 @@ struct JobStatus {
   std::string text() const;
 };
 
-bool is_undo_submitted(const RunState& state);
 /// Returns the name of phase_now(), or "submitted" while the run waits for its job.
 std::string_view shown_phase(const RunState& state, bool driven);
 /// Returns why a run without a live session is not moving, if its submission is the cause.

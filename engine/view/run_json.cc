@@ -1,5 +1,6 @@
 #include "engine/view/run_json.h"
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
@@ -12,7 +13,6 @@
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/journal/waits/suspended_waits.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
@@ -24,7 +25,6 @@
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/context_rows.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/schedule_table.h"

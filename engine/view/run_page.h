@@ -5,11 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
+#include "engine/advice/state_option.h"
 #include "engine/journal/run_state.h"
 #include "engine/store/store.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/job_status.h"
-#include "engine/view/state_option.h"
 
 namespace runbook {
 

@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/json.h"
 #include "engine/journal/step_titles.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

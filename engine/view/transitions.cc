@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/advice/kept_options.h"
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
-#include "engine/journal/kept_options.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/answered_question.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 

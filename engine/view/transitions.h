@@ -8,9 +8,9 @@
 #include <unordered_map>
 #include <utility>
 
+#include "engine/advice/state_option.h"
 #include "engine/journal/run_state.h"
 #include "engine/journal/step_titles.h"
-#include "engine/view/state_option.h"
 #include "engine/view/style.h"
 
 namespace runbook {

@@ -4,11 +4,11 @@
 
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

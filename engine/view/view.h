@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "engine/advice/state_option.h"
 #include "engine/base/clock.h"
 #include "engine/journal/run_observer.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
-#include "engine/view/state_option.h"
 #include "engine/view/style.h"
 #include "engine/view/text_stream.h"
 

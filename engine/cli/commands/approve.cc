@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/suspended_waits.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

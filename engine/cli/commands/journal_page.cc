@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/duration.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/text/value_outline.h"
@@ -10,7 +11,6 @@
 #include "engine/step/loops/item_limit.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/context_rows.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/job_status.h"
 #include "engine/view/run_page.h"
 #include "engine/view/wording.h"

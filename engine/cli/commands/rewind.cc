@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
@@ -28,7 +29,6 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/mocked_run.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"
@@ -29,7 +30,6 @@
 #include "engine/journal/open_call.h"
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
@@ -32,7 +33,6 @@
 #include "engine/store/driver_text.h"
 #include "engine/store/run_owner.h"
 #include "engine/store/shared_store.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

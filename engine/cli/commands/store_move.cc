@@ -11,6 +11,7 @@
 #include <thread>
 #include <vector>
 
+#include "engine/advice/state_option.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file_lock.h"
 #include "engine/base/identity.h"
@@ -29,7 +30,6 @@
 #include "engine/session/run_search.h"
 #include "engine/store/database_url.h"
 #include "engine/store/store_move.h"
-#include "engine/view/state_option.h"
 
 namespace runbook {
 namespace {

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <iterator>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/cli/commands/list.h"
 #include "engine/cli/reference/primitives.h"
@@ -22,7 +23,6 @@
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/session/run_search.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

@@ -4,10 +4,10 @@
 
 #include <memory>
 
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/state_keys.h"
-#include "engine/base/suggested_commands.h"
 #include "engine/cli/doctor/doctor_job.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cluster/check_job.h"

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file_lock.h"
 #include "engine/base/text/shown_text.h"
@@ -12,7 +13,6 @@
 #include "engine/journal/load.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/store/lost_events.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

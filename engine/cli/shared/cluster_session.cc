@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
@@ -21,7 +22,6 @@
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/opened_run.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

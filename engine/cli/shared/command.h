@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/advice/state_option.h"
 #include "engine/base/clock.h"
 #include "engine/module/module_list.h"
-#include "engine/view/state_option.h"
 #include "engine/view/text_stream.h"
 
 namespace runbook {

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/command_text.h"
 #include "engine/base/id.h"
@@ -31,7 +32,6 @@
 #include "engine/notify/delivery.h"
 #include "engine/step/loops/item_limit.h"
 #include "engine/store/memory_store.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/run_page.h"
 

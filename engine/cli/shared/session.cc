@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <variant>
 
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
-#include "engine/base/suggested_commands.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"

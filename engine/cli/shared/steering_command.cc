@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "engine/advice/loop_commands.h"
+#include "engine/advice/next_commands.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
@@ -17,8 +19,6 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/shared_store.h"
-#include "engine/view/errors/loop_commands.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/titled_text.h"
 
 namespace runbook {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
@@ -27,7 +28,6 @@
 #include "engine/session/context/git_state.h"
 #include "engine/session/given_answers.h"
 #include "engine/store/shared_store.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -33,7 +34,6 @@
 #include "engine/session/run_search.h"
 #include "engine/step/loops/item_limit.h"
 #include "engine/store/driver_text.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 namespace {

@@ -8,6 +8,7 @@
 #include <sstream>
 #include <utility>
 
+#include "engine/advice/input_answers.h"
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
@@ -15,7 +16,6 @@
 #include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/input_answers.h"
 #include "engine/step/replay/replay_conflicts.h"
 
 namespace runbook {

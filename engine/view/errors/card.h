@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
+#include "engine/advice/state_option.h"
 #include "engine/base/error.h"
-#include "engine/view/errors/next_commands.h"
-#include "engine/view/state_option.h"
 #include "engine/view/style.h"
 
 namespace runbook {

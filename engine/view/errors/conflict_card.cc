@@ -6,50 +6,13 @@
 #include <map>
 #include <span>
 
+#include "engine/advice/after_failure.h"
+#include "engine/advice/conflict_answers.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/stops/conflict_answers.h"
 #include "engine/journal/stops/stop_table.h"
-#include "engine/view/errors/after_failure.h"
 #include "engine/view/titled_text.h"
 
 namespace runbook {
-namespace {
-
-std::span<const OpenConflict> shown_conflicts(const std::vector<OpenConflict>& conflicts) {
-  return std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts));
-}
-
-/// Returns one command for each kind of answer, with its flag for every step that accepts it.
-std::vector<NextStep> answer_commands(const RunState& state, const std::string& run,
-                                      const std::vector<OpenConflict>& conflicts) {
-  const Json& detail = state.error.at("detail");
-  std::vector<NextStep> steps;
-  std::map<std::string, std::size_t> positions;
-  for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
-    for (const ConflictAnswer& answer : conflict_answers(state, conflict)) {
-      const auto [position, is_first] = positions.try_emplace(answer.name, steps.size());
-      if (is_first) {
-        const std::string& flags =
-            string_field(detail, answer.reruns.empty() ? "flags" : "rerun_flags");
-        steps.push_back({continue_command(state, run, flags), answer.shown_meaning()});
-      } else if (!answer.is_flag()) {
-        continue;
-      }
-      NextStep& step = steps[position->second];
-      step.command = conflict_command(conflict, answer, run, step.command);
-      step.repeats_calls = step.repeats_calls || answer.repeats_calls;
-      if (step.meaning.find(answer.meaning) == std::string::npos) {
-        step.meaning += "; " + answer.meaning;
-      }
-    }
-  }
-  if (state.cancel) {
-    steps.push_back(forced_end(run));
-  }
-  return steps;
-}
-
-}  // namespace
 
 std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
                           const Style& style) {
@@ -84,11 +47,6 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
     card.next(titled_commands(facts.titles, answer_commands(facts.state, facts.run, conflicts)));
   }
   return card.take();
-}
-
-std::vector<NextStep> steps_for_conflicts(const RunState& state, const std::string& run) {
-  const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
-  return conflicts.empty() ? std::vector<NextStep>() : answer_commands(state, run, conflicts);
 }
 
 }  // namespace runbook

@@ -12,7 +12,5 @@ namespace runbook {
 /// REQUIRES: `conflicts` is not empty.
 std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
                           const Style& style);
-/// Returns one command for each kind of answer; none if the run has no open conflict.
-std::vector<NextStep> steps_for_conflicts(const RunState& state, const std::string& run);
 
 }  // namespace runbook

@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <set>
 
+#include "engine/advice/loop_commands.h"
+#include "engine/advice/next_commands.h"
 #include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
 #include "engine/base/text/first_line.h"
@@ -15,8 +17,6 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/view/errors/excerpt.h"
-#include "engine/view/errors/loop_commands.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/titled_text.h"
 

@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "engine/advice/after_failure.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
@@ -12,7 +13,6 @@
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/store/driver_text.h"
 #include "engine/view/answered_question.h"
-#include "engine/view/errors/after_failure.h"
 #include "engine/view/job_status.h"
 #include "engine/view/titled_text.h"
 #include "engine/view/wording.h"

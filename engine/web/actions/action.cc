@@ -6,10 +6,10 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/advice/conflict_answers.h"
 #include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/records/session_context.h"
-#include "engine/journal/stops/conflict_answers.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"

@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/kept_options.h"
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/journal/kept_options.h"
 #include "engine/journal/submission.h"
 #include "engine/report/build_report.h"
 #include "engine/store/encrypted_event.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/web/http/message.h"
 #include "engine/web/model/log_window.h"
 

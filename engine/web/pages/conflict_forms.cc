@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/stops/conflict_answers.h"
+#include "engine/advice/conflict_answers.h"
 
 namespace runbook::web {
 namespace {

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -12,7 +13,6 @@
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
-#include "engine/view/errors/next_commands.h"
 #include "engine/web/actions/action.h"
 #include "engine/web/pages/form_fields.h"
 #include "engine/web/pages/run_context.h"

@@ -1,4 +1,4 @@
-#include "engine/view/errors/next_commands.h"
+#include "engine/advice/next_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "tests/engine/view/script.h"
 #include "tests/support/catch.h"

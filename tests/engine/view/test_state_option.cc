@@ -1,4 +1,4 @@
-#include "engine/view/state_option.h"
+#include "engine/advice/state_option.h"
 #include "tests/support/catch.h"
 
 using namespace runbook;

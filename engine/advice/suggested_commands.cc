@@ -1,4 +1,4 @@
-#include "engine/base/suggested_commands.h"
+#include "engine/advice/suggested_commands.h"
 
 #include <algorithm>
 #include <cctype>

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/view/errors/next_commands.h"
+#include "engine/advice/next_commands.h"
 
 namespace runbook {
 

@@ -1,4 +1,4 @@
-#include "engine/journal/stops/input_answers.h"
+#include "engine/advice/input_answers.h"
 
 #include <fmt/core.h>
 

@@ -1,10 +1,16 @@
-#include "engine/view/errors/after_failure.h"
+#include "engine/advice/after_failure.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
 
+#include "engine/advice/changed_files.h"
+#include "engine/advice/loop_commands.h"
+#include "engine/advice/missing_file.h"
+#include "engine/advice/missing_result.h"
+#include "engine/advice/repeating_commands.h"
+#include "engine/advice/ways_back.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -15,12 +21,6 @@
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
-#include "engine/view/errors/changed_files.h"
-#include "engine/view/errors/loop_commands.h"
-#include "engine/view/errors/missing_file.h"
-#include "engine/view/errors/missing_result.h"
-#include "engine/view/errors/repeating_commands.h"
-#include "engine/view/errors/ways_back.h"
 
 namespace runbook {
 

@@ -1,8 +1,10 @@
-#include "engine/view/errors/decision_commands.h"
+#include "engine/advice/decision_commands.h"
 
 #include <algorithm>
 #include <cstddef>
 
+#include "engine/advice/after_failure.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -11,10 +13,6 @@
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/suspended_waits.h"
-#include "engine/view/errors/after_failure.h"
-#include "engine/view/errors/repeating_commands.h"
-#include "engine/view/job_status.h"
-#include "engine/view/wording.h"
 
 namespace runbook {
 namespace {

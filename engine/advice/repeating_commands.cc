@@ -1,4 +1,4 @@
-#include "engine/view/errors/repeating_commands.h"
+#include "engine/advice/repeating_commands.h"
 
 #include <algorithm>
 #include <string_view>

@@ -1,18 +1,18 @@
-#include "engine/view/errors/changed_files.h"
+#include "engine/advice/changed_files.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <filesystem>
 
+#include "engine/advice/after_failure.h"
+#include "engine/advice/input_answers.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/input_answers.h"
-#include "engine/view/errors/after_failure.h"
-#include "engine/view/errors/repeating_commands.h"
 
 namespace runbook {
 namespace {

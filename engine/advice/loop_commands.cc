@@ -1,16 +1,16 @@
-#include "engine/view/errors/loop_commands.h"
+#include "engine/advice/loop_commands.h"
 
 #include <fmt/format.h>
 
+#include "engine/advice/after_failure.h"
+#include "engine/advice/kept_options.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/journal/kept_options.h"
 #include "engine/journal/loops/loop_records.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"
-#include "engine/view/errors/after_failure.h"
 
 namespace runbook {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/base/suggested_commands.h"
+#include "engine/advice/suggested_commands.h"
 
 namespace runbook {
 

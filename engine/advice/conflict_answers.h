@@ -1,10 +1,12 @@
 #pragma once
 // The answers to a replay conflict, for the error report, the prompt and the web UI.
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/journal/stops/open_conflicts.h"
 
 namespace runbook {
@@ -38,5 +40,12 @@ std::string conflict_command(const OpenConflict& conflict, const ConflictAnswer&
 std::string conflict_advice(const OpenConflict& conflict);
 /// Returns how to change the recipe so that a conflict of this kind does not occur again.
 std::string conflict_prevention(std::string_view kind);
+
+std::span<const OpenConflict> shown_conflicts(const std::vector<OpenConflict>& conflicts);
+/// Returns one command for each kind of answer, with its flag for every step that accepts it.
+std::vector<NextStep> answer_commands(const RunState& state, const std::string& run,
+                                      const std::vector<OpenConflict>& conflicts);
+/// Returns the same for the run's open conflicts; none if it has none.
+std::vector<NextStep> steps_for_conflicts(const RunState& state, const std::string& run);
 
 }  // namespace runbook

@@ -1,6 +1,6 @@
-#include "engine/journal/kept_options.h"
+#include "engine/advice/kept_options.h"
 
-#include "engine/base/suggested_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"
 

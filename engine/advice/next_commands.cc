@@ -1,4 +1,4 @@
-#include "engine/view/errors/next_commands.h"
+#include "engine/advice/next_commands.h"
 
 #include <fmt/format.h>
 
@@ -6,23 +6,21 @@
 #include <cstddef>
 #include <utility>
 
+#include "engine/advice/after_failure.h"
+#include "engine/advice/conflict_answers.h"
+#include "engine/advice/decision_commands.h"
+#include "engine/advice/kept_options.h"
+#include "engine/advice/loop_commands.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/kept_options.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/suspended_waits.h"
-#include "engine/view/errors/after_failure.h"
-#include "engine/view/errors/conflict_card.h"
-#include "engine/view/errors/decision_commands.h"
-#include "engine/view/errors/loop_commands.h"
-#include "engine/view/errors/repeating_commands.h"
-#include "engine/view/job_status.h"
-#include "engine/view/wording.h"
 
 namespace runbook {
 

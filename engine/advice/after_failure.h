@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/view/errors/next_commands.h"
+#include "engine/advice/next_commands.h"
 
 namespace runbook {
 

@@ -1,4 +1,4 @@
-#include "engine/view/errors/missing_result.h"
+#include "engine/advice/missing_result.h"
 
 #include <algorithm>
 #include <cstddef>

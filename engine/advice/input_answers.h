@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "engine/journal/stops/conflict_answers.h"
+#include "engine/advice/conflict_answers.h"
 
 namespace runbook {
 

@@ -1,4 +1,4 @@
-#include "engine/view/errors/missing_file.h"
+#include "engine/advice/missing_file.h"
 
 #include <algorithm>
 #include <array>
@@ -6,9 +6,9 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/advice/repeating_commands.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/step_titles.h"
-#include "engine/view/errors/repeating_commands.h"
 
 namespace runbook {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
-#include "engine/view/errors/next_commands.h"
 
 namespace runbook {
 

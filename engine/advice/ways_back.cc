@@ -1,9 +1,9 @@
-#include "engine/view/errors/ways_back.h"
+#include "engine/advice/ways_back.h"
 
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/step_titles.h"
-#include "engine/view/errors/repeating_commands.h"
 
 namespace runbook {
 namespace {
