@@ -4,20 +4,19 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
+#include <utility>
 
-#include "engine/advice/changed_files.h"
-#include "engine/advice/loop_commands.h"
-#include "engine/advice/missing_file.h"
-#include "engine/advice/missing_result.h"
+#include "engine/advice/decision_commands.h"
+#include "engine/advice/earlier_work.h"
 #include "engine/advice/repeating_commands.h"
-#include "engine/advice/ways_back.h"
-#include "engine/base/command_text.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/text/shown_text.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
@@ -26,7 +25,9 @@ namespace runbook {
 
 namespace {
 
-using Rank = NextStep::Rank;
+using Rank = Suggestion::Rank;
+
+constexpr const char* kReason = "--reason '...'";
 
 /// Whether the next session attempts this failed step again. The recipe may have gone on after it,
 /// or after a step around it; an `on_fail` belongs to its session.
@@ -89,29 +90,30 @@ Surroundings surroundings_of(const RunState& state, const StepState& caught) {
 }
 
 /// What helps after this failure, before all else.
-NextStep first_after_failure(const RunState& state, const std::string& run,
-                             const StepState* failed) {
+Suggestion first_after_failure(const RunState& state, const std::string& run,
+                               const StepState* failed) {
   const std::string_view code = string_field(state.error, "code");
   if (code == code_text(Code::step_marked_failed) && failed != nullptr) {
     const std::vector<const CallState*> calls = state.calls_of(*failed);
     if (std::ranges::count(calls, CallState::End::ok, &CallState::end) > 0) {
-      return {command_text("mark", {run, failed->path, "not-done"}, kReason),
-              "clears the failed mark, so that the rest of the step runs"};
+      return mark_suggestion(run, failed->path, "not-done",
+                             "clears the failed mark, so that the rest of the step runs");
     }
     return rerun_suggestion(state, run, {failed->path},
                             "runs " + shown_step(state, failed->path) + " again");
   }
   if (failed == nullptr && code == code_text(Code::parameters_invalid)) {
-    return {continue_command(state, run), "continues after you correct the parameters"};
+    return continuation(state, run, "continues after you correct the parameters");
   }
   if (failed == nullptr && code == code_text(Code::tool_missing)) {
-    return {continue_command(state, run), "continues after you install the tool"};
+    return continuation(state, run, "continues after you install the tool");
   }
   if (failed != nullptr && !is_ending(failed->path) &&
       partly_done_call(state, *failed) != nullptr) {
-    return {continue_command(state, run), "if it is safe to repeat: runs the failed command in " +
-                                              shown_step(state, failed->path) +
-                                              " again from its start"};
+    return continuation(
+        state, run,
+        fmt::format("if it is safe to repeat: runs the failed command in {} again from its start",
+                    shown_step(state, failed->path)));
   }
   return way_on(state, run, failed);
 }
@@ -133,38 +135,26 @@ bool is_failed_check(const StepState& failed) {
 }
 
 /// A failed run can also be taken back, as far as its steps say how.
-void add_undo(std::vector<NextStep>& steps, const RunState& state, const std::string& run) {
+void add_undo(Suggestions& steps, const RunState& state, const std::string& run) {
   const std::vector<const StepState*> done = steps_to_undo(state);
   if (!done.empty()) {
-    steps.push_back(
-        {command_text("undo", {run}),
-         "rolls back " + (done.size() == 1
-                              ? shown_step(state, done.front()->path)
-                              : fmt::format("the {} steps that support undo", done.size()))});
-    steps.back().rank = Rank::alternative;
+    const std::string names = done.size() == 1
+                                  ? shown_step(state, done.front()->path)
+                                  : fmt::format("the {} steps that support undo", done.size());
+    steps.push_back(Suggestion{"undo", run, "rolls back " + names}.ranked(Rank::alternative));
   }
 }
 
-/// The recipe caught the failure of a step, and failed by itself: a resume would say the same for
-/// ever. What it did in between may have taken back the steps before, whose results a rewind keeps:
-/// then only a new run begins with what is there.
-std::vector<NextStep> steps_after_caught(const RunState& state, const std::string& run,
-                                         const StepState& caught, const Surroundings& around) {
-  if (around.has_reacted && around.keeps_work) {
-    return {
-        {command_text("cancel", {run}),
-         fmt::format("cancels the run (the recipe stopped after {} failed); a new run starts over",
-                     shown_step(state, caught.path))}};
-  }
-  std::vector<NextStep> steps = {rewind_suggestion(
-      state, run, caught.path, "resets the step; then resume to run the step again")};
+Suggestions with_ways_out(const RunState& state, const std::string& run, const Suggestion& first) {
+  Suggestions steps{first, {"cancel", run, "cancels the run"}};
   add_undo(steps, state, run);
   return steps;
 }
 
-/// The same, if that is what has happened; else nothing.
-std::vector<NextStep> steps_if_caught(const RunState& state, const std::string& run,
-                                      const StepState* failed) {
+/// The recipe caught the failure of a step, and then failed, as it would in every resume. If its
+/// reaction may have reverted earlier steps, whose results a rewind keeps, only a new run helps.
+Suggestions steps_if_caught(const RunState& state, const std::string& run,
+                            const StepState* failed) {
   const std::string_view code = string_field(state.error, "code");
   const bool is_mistake = failed == nullptr && code == code_text(Code::lua_error);
   const bool gave_up = failed != nullptr || is_mistake || code == code_text(Code::recipe_failed);
@@ -176,29 +166,27 @@ std::vector<NextStep> steps_if_caught(const RunState& state, const std::string& 
   if (failed != nullptr && !around.has_reacted) {
     return {};
   }
-  std::vector<NextStep> steps = steps_after_caught(state, run, *caught, around);
+  Suggestions steps;
   if (is_mistake) {  // or the recipe's own words: error 'it is rolled back'
-    steps.insert(steps.begin(),
-                 {command_text("resume", {run}), "continues after you fix the recipe"});
+    steps.push_back(continuation(state, run, "continues after you fix the recipe"));
+  }
+  if (around.has_reacted && around.keeps_work) {
+    steps.push_back({"cancel", run,
+                     "cancels the run (the recipe stopped after " +
+                         shown_step(state, caught->path) + " failed); a new run starts over" +
+                         new_run_repeats(state)});
+  } else {
+    steps.push_back(rewind_suggestion(state, run, caught->path,
+                                      "resets the step; then resume to run the step again"));
+    add_undo(steps, state, run);
   }
   return steps;
 }
 
-/// Returns the choices after a module's own rollback, at which a resume would only stop.
-std::vector<NextStep> steps_if_rolled_back(const RunState& state, const std::string& run) {
-  for (const Rollback& rollback : open_rollbacks(state)) {
-    if (rollback.is_certain) {
-      return {{command_text("cancel", {run}), "ends the run, which has rolled back its change"},
-              rewind_suggestion(state, run, rollback.restart, "tries again; then resume")};
-    }
-  }
-  return {};
-}
-
 /// Returns the choices if the recipe has called `fail` outside its steps, and a resume has done
 /// nothing but reach it again, because the finished steps keep their results.
-std::vector<NextStep> steps_if_failed_again(const RunState& state, const std::string& run,
-                                            const StepState* failed) {
+Suggestions steps_if_failed_again(const RunState& state, const std::string& run,
+                                  const StepState* failed) {
   if (failed != nullptr || string_field(state.error, "code") != code_text(Code::recipe_failed) ||
       state.starts.size() < 2) {
     return {};
@@ -209,18 +197,19 @@ std::vector<NextStep> steps_if_failed_again(const RunState& state, const std::st
   if (std::ranges::any_of(state.steps, ran_in_this_session)) {
     return {};
   }
-  std::vector<NextStep> steps = {
-      {command_text("cancel", {run}),
-       "ends the run, whose finished steps keep their results; a new run starts over"},
-      {continue_command(state, run), "if you have changed the recipe or the cause of its failure"}};
+  Suggestions steps = {
+      {"cancel", run,
+       "ends the run, whose finished steps keep their results; a new run starts over" +
+           new_run_repeats(state)},
+      continuation(state, run, "if you have changed the recipe or the cause of its failure")};
   add_undo(steps, state, run);
   add_steps_for_changed_files(steps, state, run);
   return steps;
 }
 
-NextStep call_done_suggestion(const std::string& run, const StepState& failed) {
-  return {command_text("mark", {run, failed.path, "call-done"}, kReason),
-          "if its work is done: a resume continues after the command"};
+Suggestion call_done_suggestion(const std::string& run, const StepState& failed) {
+  return mark_suggestion(run, failed.path, "call-done",
+                         "if its work is done: a resume continues after the command");
 }
 
 bool offers_call_done(const RunState& state, const StepState& failed) {
@@ -229,54 +218,63 @@ bool offers_call_done(const RunState& state, const StepState& failed) {
 }
 
 /// Returns the answers for a failed command that was not repeated.
-std::vector<NextStep> steps_for_unconfirmed(const RunState& state, const std::string& run,
-                                            const StepState& failed) {
+Suggestions steps_for_unconfirmed(const RunState& state, const std::string& run,
+                                  const StepState& failed) {
   const bool looks_done = Error::from_json(state.error).detail.value("looks_done", false);
-  std::vector<NextStep> steps{
-      {continue_command(state, run, looks_done ? "--repeat " + shell_word(failed.path) : ""),
-       "if it is safe to repeat: runs the failed command again from its start"},
-      call_done_suggestion(run, failed),
-      {command_text("cancel", {run}), "ends the run without repeating anything"}};
+  const Suggestion repeat = continuation(
+      state, run, "if it is safe to repeat: runs the failed command again from its start");
+  Suggestions steps{looks_done ? repeat.with("--repeat", failed.path) : repeat,
+                    call_done_suggestion(run, failed),
+                    {"cancel", run, "ends the run without repeating anything"}};
   if (looks_done) {
     std::swap(steps[0], steps[1]);
   }
+  steps.front().is_choice = true;
   return steps;
 }
 
-void append_new_commands(std::vector<NextStep>& steps, const std::vector<NextStep>& more) {
-  for (const NextStep& step : more) {
-    if (std::ranges::find(steps, step.command, &NextStep::command) == steps.end()) {
-      steps.push_back(step);
-    }
+/// Returns the command that the error names because a resume would fail in the same way.
+std::optional<Suggestion> repair_of_error(const RunState& state, const std::string& run) {
+  const std::optional<Repair> repair = Error::from_json(state.error).repair();
+  const StepState* step = repair ? state.find_step(repair->step) : nullptr;
+  if (step == nullptr || !has_result(step->state)) {
+    return {};
   }
+  return repair->rewinds
+             ? rewind_suggestion(state, run, step->path, repair->meaning + "; then resume")
+             : rerun_suggestion(state, run, {step->path}, repair->meaning);
 }
 
 /// Adds the alternatives to a resume after a step of the recipe has failed.
-void add_alternatives(std::vector<NextStep>& steps, const RunState& state, const std::string& run,
+void add_alternatives(Suggestions& steps, const RunState& state, const std::string& run,
                       const StepState& failed) {
   for (const Rollback& rollback : open_rollbacks(state)) {
-    append_new_commands(steps, {rewind_suggestion(state, run, rollback.restart,
-                                                  "if the change was rolled back; then resume")});
+    // Without an edition, an unattended resume only warns of the rollback.
+    if (rollback.question.empty() && !rollback.is_certain && recorded_edition(state) == 1 &&
+        !std::exchange(steps.front().is_choice, true)) {
+      steps.front().meaning.insert(0, "if nothing was rolled back: ");
+    }
+    steps.push_back(rewind_suggestion(state, run, rollback.restart,
+                                      "if the change was rolled back; then resume"));
   }
-  append_new_commands(steps, reruns_for_missing_file(state, run, failed, error_of_step(failed)));
-  const std::vector<NextStep> rewinds = ways_back(state, run, failed);
+  append(steps, reruns_for_missing_file(state, run, failed, error_of_step(failed)));
+  const Suggestions rewinds = ways_back(state, run, failed);
   if (!rewinds.empty() && error_of_step(failed).detail.contains("needs_rewind")) {
     steps.clear();  // a resume would read the same failure again
   }
-  append_new_commands(steps, rewinds);
+  append(steps, rewinds);
   if (!is_failed_check(failed)) {
-    std::vector<NextStep> marks = steps_for_failed(failed, run);
+    Suggestions marks = steps_for_failed(failed, run);
     if (offers_call_done(state, failed)) {
       marks.front().rank = Rank::unlisted;  // it would omit the rest of the step
     }
-    append_new_commands(steps, marks);
+    append(steps, marks);
     if (is_stuck(state, failed) && !rewinds.empty()) {
       steps.pop_back();  // `skip` would continue with the earlier step's broken result
     }
   }
   if (is_stuck(state, failed)) {
-    append_new_commands(
-        steps, {ranked(Rank::alternative, {command_text("cancel", {run}), "cancels the run"})});
+    steps.push_back(Suggestion{"cancel", run, "cancels the run"}.ranked(Rank::alternative));
   }
 }
 
@@ -298,52 +296,47 @@ const StepState* failed_step(const RunState& state) {
   return first;
 }
 
-NextStep way_on(const RunState& state, const std::string& run, const StepState* failed) {
+Suggestion way_on(const RunState& state, const std::string& run, const StepState* failed) {
   const std::string at = failed == nullptr ? "" : " at " + shown_step(state, failed->path);
   const bool undoes = is_being_undone(state);
-  return {continue_command(state, run), (undoes         ? "continues the undo"
-                                         : state.cancel ? "continues the cancellation"
-                                                        : "continues") +
-                                            at};
+  return continuation(state, run,
+                      (undoes         ? "continues the undo"
+                       : state.cancel ? "continues the cancellation"
+                                      : "continues") +
+                          at);
 }
 
-NextStep forced_end(const std::string& run) {
-  return {command_text("cancel", {run}, "--force"),
-          "cancels the run without running anything else"};
+Suggestion mark_suggestion(const std::string& run, const std::string& step, const char* verdict,
+                           std::string meaning) {
+  return {"mark", run, std::move(meaning), step, {verdict}, {{kReason}}};
 }
 
-std::vector<NextStep> steps_for_failed(const StepState& step, const std::string& run) {
-  return {ranked(Rank::alternative, {command_text("mark", {run, step.path, "done"}, kReason),
-                                     "if you completed the step manually"}),
-          ranked(Rank::last_resort,
-                 {command_text("skip", {run, step.path}, kReason), "skips the step"})};
+Suggestions steps_for_failed(const StepState& step, const std::string& run) {
+  return {mark_suggestion(run, step.path, "done", "if you completed the step manually")
+              .ranked(Rank::alternative),
+          {"skip", run, "skips the step", step.path, {}, {{kReason}}, Rank::last_resort}};
 }
 
-std::vector<NextStep> steps_after_failure(const RunState& state, const std::string& run) {
+Suggestions steps_after_failure(const RunState& state, const std::string& run) {
   const StepState* failed = failed_step(state);
   if (failed != nullptr && Error::from_json(state.error).detail.contains("looks_done")) {
     return steps_for_unconfirmed(state, run, *failed);
   }
+  if (const auto repair = repair_of_error(state, run); repair && !undo_has_begun(state)) {
+    return with_ways_out(state, run, *repair);
+  }
   const bool is_of_recipe =
       !undo_has_begun(state) && (failed == nullptr || !is_ending(failed->path));
-  if (is_of_recipe) {
-    if (std::vector<NextStep> steps = steps_if_rolled_back(state, run); !steps.empty()) {
-      return steps;
-    }
-    if (std::vector<NextStep> steps = steps_if_caught(state, run, failed); !steps.empty()) {
-      return steps;
-    }
-    if (std::vector<NextStep> steps = steps_if_failed_again(state, run, failed); !steps.empty()) {
+  for (const auto special_case : {steps_if_caught, steps_if_failed_again}) {
+    if (Suggestions steps = is_of_recipe ? special_case(state, run, failed) : Suggestions();
+        !steps.empty()) {
       return steps;
     }
   }
   if (is_of_recipe && failed != nullptr && is_unapproved_gate(*failed)) {
-    std::vector<NextStep> steps = {{continue_command(state, run), "asks for approval again"},
-                                   {command_text("cancel", {run}), "cancels the run"}};
-    add_undo(steps, state, run);
-    return steps;
+    return with_ways_out(state, run, continuation(state, run, "asks for approval again"));
   }
-  std::vector<NextStep> steps = {first_after_failure(state, run, failed)};
+  Suggestions steps = {first_after_failure(state, run, failed)};
   const Json detail = Error::from_json(state.error).detail;
   if (failed != nullptr && detail.contains("replayed")) {
     steps.front().meaning = "continues after you fix the recipe";
@@ -351,21 +344,23 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
                  rerun_suggestion(state, run, {failed->path}, "starts the step over"));
   }
   if (const std::string& path = string_field(detail, "reused_in"); is_of_recipe && !path.empty()) {
-    steps = {{command_text("cancel", {run}), "ends the run, which has failed again after --reuse"},
-             {continue_command(state, run, "--repeat " + shell_word(path)),
-              "if the reused result causes the failure: makes the calls again"},
-             {continue_command(state, run), "if you have fixed another cause"}};
+    steps = {
+        {"cancel", run, "ends the run, which has failed again after --reuse"},
+        continuation(state, run, "if the reused result causes the failure: makes the calls again")
+            .with("--repeat", path),
+        continuation(state, run, "if you have fixed another cause")};
   }
-  const std::vector<NextStep> marks = marks_with_result(state, run);
+  const Suggestions marks = marks_with_result(state, run);
   steps.insert(steps.begin(), marks.begin(), marks.end());
   if (is_being_undone(state)) {
-    steps.push_back({command_text("undo", {run}, "--accept-changes"),
-                     "continues with a corrected recipe instead of its stored copy"});
+    steps.push_back(
+        Suggestion{"undo", run, "continues with a corrected recipe instead of its stored copy"}
+            .with("--accept-changes"));
   }
   if (failed != nullptr && is_of_recipe) {
     add_alternatives(steps, state, run, *failed);
   } else if (failed != nullptr) {
-    append_new_commands(steps, steps_for_failed(*failed, run));
+    append(steps, steps_for_failed(*failed, run));
   }
   if (is_of_recipe) {
     add_retry_of_items(steps, state, run);

@@ -3,220 +3,293 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <map>
+#include <cstddef>
 #include <set>
+#include <span>
+#include <utility>
 
-#include "engine/advice/after_failure.h"
+#include "engine/advice/earlier_work.h"
 #include "engine/advice/input_answers.h"
-#include "engine/base/command_text.h"
+#include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/path.h"
-#include "engine/base/text/shown_text.h"
-#include "engine/journal/locations/left_files.h"
-#include "engine/journal/open_call.h"
-#include "engine/journal/rewind.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/step_titles.h"
 #include "engine/journal/stops/rollbacks.h"
-#include "engine/journal/stops/stop_table.h"
+#include "engine/journal/undo_order.h"
 
 namespace runbook {
 namespace {
 
-std::string with_result(std::string_view meaning, const std::string& result) {
-  return result.empty() ? std::string(meaning) : fmt::format("{} ({})", meaning, result);
+using Answer = StopAnswer::Type;
+
+Suggestion flag_answer(const std::string& run, const char* flag, const std::string& step,
+                       std::string_view meaning, const std::string& result = {}) {
+  const std::string shown = result.empty() ? "" : " (" + result + ")";
+  return Suggestion{"resume", run, std::string(meaning) + shown}.with(flag, step);
 }
 
-std::string repetition_clause(const std::vector<const CallState*>& calls) {
-  std::vector<std::string> commands;
-  commands.reserve(calls.size());
-  for (const CallState* call : calls) {
-    commands.push_back(call_command(*call));
+Suggestions start_over(const RunState& state, const std::string& run, const OpenConflict& conflict,
+                       std::string_view condition) {
+  const std::string& path = conflict.rewind_to.empty() ? conflict.step : conflict.rewind_to;
+  if (restarted_steps(state, Suggestion().with("--rerun", path)).empty()) {
+    return {};  // it was renamed
   }
-  return commands.empty() ? "" : ", which can repeat " + listed_calls(commands);
+  if (conflict.rewind_to.empty()) {
+    return {flag_answer(run, "--rerun", path, std::string(condition) + "starts the step over")};
+  }
+  return {rewind_suggestion(
+      state, run, path, fmt::format("{}lets a resume start over from \"{}\"", condition, path))};
 }
 
-std::string rewind_condition(const std::vector<const CallState*>& calls) {
-  const CallState* open = call_blocking_rewind(calls);
-  if (open == nullptr) {
+/// The meaning of a --rerun lacks the work that it repeats, because it may be merged with others.
+Suggestions listed_answers(const RunState& state, const std::string& run,
+                           const OpenConflict& conflict) {
+  const StepState* step = state.find_step(conflict.step);
+  Suggestions answers;
+  for (const auto& [type, text] : conflict.row().answers) {
+    Suggestions more;
+    if (type == Answer::reuse && conflict.can_reuse) {
+      more = {flag_answer(run, "--reuse", conflict.step, text, conflict.earlier)};
+    } else if (type == Answer::repeat) {
+      more = {flag_answer(run, "--repeat", conflict.step, text, conflict.present)};
+    } else if (type == Answer::new_call && !is_under(conflict.step, "undo")) {  // undo has no --new
+      more = {flag_answer(run, "--new", conflict.step, text)};
+    } else if (type == Answer::cancel) {
+      more = {{"cancel", run,
+               fmt::format("{}ends the run{}", conflict.can_reuse ? text : "",
+                           new_run_repeats(state))}};
+    } else if (type == Answer::update_inputs && (step == nullptr || has_result(step->state))) {
+      more = answers_for_changed_inputs(state, run);
+    } else if (type == Answer::start_over || type == Answer::update_inputs) {
+      more = start_over(state, run, conflict, text);
+    }
+    if (!more.empty() &&
+        (more.front().is_recommended || (type == Answer::repeat && conflict.prefers_repeat))) {
+      answers.insert(answers.begin(), more.front());  // a larger rewind is not needed
+    } else {
+      append(answers, more);
+    }
+  }
+  return answers;
+}
+
+std::vector<Rollback> stopping_rollbacks(const RunState& state) {
+  std::vector<Rollback> rollbacks = open_rollbacks(state);
+  std::erase_if(rollbacks,
+                [](const Rollback& one) { return !one.is_certain && one.question.empty(); });
+  return rollbacks;
+}
+
+bool restarts(const RunState& state, const Suggestion& suggestion, const Rollback& rollback) {
+  return std::ranges::any_of(restarted_steps(state, suggestion), [&](const std::string& step) {
+    return is_under(rollback.step, step);
+  });
+}
+
+/// Adapts the commands that would end at the question about a rollback.
+Suggestions with_rollbacks_answered(const RunState& state, const std::string& run,
+                                    Suggestions steps) {
+  for (const Rollback& rollback : stopping_rollbacks(state)) {
+    const auto meets_stop = [&](const Suggestion& step) {
+      return step.command != "cancel" && step.command != "undo" && !restarts(state, step, rollback);
+    };
+    const Suggestion::Option excluded{"--repeat", rollback.question};  // by --reuse of that step
+    std::erase_if(steps, [&](const Suggestion& step) {
+      return meets_stop(step) &&
+             (rollback.is_certain || std::ranges::count(step.options, excluded) > 0);
+    });
+    for (Suggestion& step : steps) {
+      const Suggestion answered = step.with("--reuse", rollback.question);
+      if (step.command == "resume" && meets_stop(step) && !answered.is_same_command(step)) {
+        step = answered;
+        step.meaning = "only if nothing was rolled back; " + step.meaning;
+        step.is_recommended = false;
+        step.is_choice = true;
+      }
+    }
+    if (!steps.empty() && steps.front().is_choice && meets_stop(steps.front())) {
+      Suggestion cancel{"cancel", run,
+                        "if the change was rolled back: ends the run" + new_run_repeats(state)};
+      cancel.is_choice = true;
+      steps.insert(steps.begin(), cancel);
+    }
+    if (std::ranges::none_of(steps, [&](const auto& s) { return restarts(state, s, rollback); })) {
+      steps.push_back(rewind_suggestion(state, run, rollback.restart,
+                                        "to make the change again: starts over; then resume"));
+    }
+  }
+  return steps;
+}
+
+Suggestions completed(const RunState& state, const std::string& run, Suggestions answers,
+                      std::span<const OpenConflict> conflicts) {
+  const bool can_continue = std::ranges::any_of(
+      answers, [](const Suggestion& one) { return one.has("--reuse") || one.has("--repeat"); });
+  for (Suggestion& answer : answers) {
+    if (answer.has("--rerun")) {
+      answer = with_repeated_work(state, answer);
+    }
+    answer.is_choice = can_continue && !answers.front().is_recommended;
+  }
+  const bool precedes_attempts = conflicts.front().row().is_about_finished_work;
+  return precedes_attempts ? with_rollbacks_answered(state, run, std::move(answers)) : answers;
+}
+
+/// Returns the loop if several of its items have this conflict, and none has another. One flag then
+/// also answers for the items that the session has not reached.
+std::string answered_path(const RunState& state, const OpenConflict& conflict,
+                          const std::vector<OpenConflict>& conflicts) {
+  const StepState* item = item_around(state, state.find_step(conflict.step));
+  const std::string_view loop = item == nullptr ? "" : parent_path(item->path);
+  std::size_t count = 0;
+  for (const OpenConflict& other : conflicts) {
+    if (!loop.empty() && is_under(other.step, loop)) {
+      if (other.kind != conflict.kind || other.can_reuse != conflict.can_reuse) {
+        return conflict.step;
+      }
+      ++count;
+    }
+  }
+  const bool can_cover = conflict.row().on_replay == StopRow::Policy::decides;
+  return count > 1 && can_cover ? std::string(loop) : conflict.step;
+}
+
+void merge_answer(Suggestions& merged, const Suggestion& answer) {
+  const auto same = std::ranges::find(merged, answer_name(answer), answer_name);
+  if (same == merged.end()) {
+    merged.push_back(answer);
+  } else if (answer.command == "resume") {
+    *same = same->with(answer.options);
+    same->meaning +=
+        same->meaning.find(answer.meaning) == std::string::npos ? "; " + answer.meaning : "";
+  }
+}
+
+/// Adds a rewind to the latest change. It comes last, because it keeps the earlier changes.
+void add_narrow_rewind(Suggestions& answers, const RunState& state, const std::string& run) {
+  const auto broad = std::ranges::find(answers, "rewind", &Suggestion::command);
+  const std::vector<Rollback> open = stopping_rollbacks(state);
+  if (open.size() == 1 && !is_under(open[0].step, open[0].restart) && broad != answers.end() &&
+      broad->repeats_calls) {
+    const std::string name = shown_step(state, open[0].step);
+    answers.push_back(rewind_suggestion(state, run, open[0].step,
+                                        "if only " + name + " was rolled back; then resume"));
+  }
+}
+
+}  // namespace
+
+Suggestions conflict_answers(const RunState& state, const std::string& run,
+                             const OpenConflict& conflict) {
+  return completed(state, run, listed_answers(state, run, conflict), {&conflict, 1});
+}
+
+const std::string& answer_name(const Suggestion& answer) {
+  return answer.command == "resume" ? answer.options.front().flag : answer.command;
+}
+
+std::vector<Suggestion::Option> answer_options(const RunState& state, const OpenConflict& conflict,
+                                               const Suggestion& answer) {
+  if (answer.command == "resume") {
+    return answer.options;
+  }
+  // `rewind` rejects an open call, but --rerun would abandon it.
+  if (!conflict.row().is_about_finished_work || !state.open_calls.empty() || !answer.has("--to")) {
     return {};
   }
-  return open->resource.empty() ? "after you mark the interrupted call: "
-                                : "after a resume has determined the interrupted call's outcome: ";
-}
-
-void add_start_over(const RunState& state, const OpenConflict& conflict,
-                    std::vector<ConflictAnswer>& answers) {
-  const bool rewinds = !conflict.rewind_to.empty();
-  const std::string& path = rewinds ? conflict.rewind_to : conflict.step;
-  const auto is_inside = [&path](const StepState& step) { return is_under(step.path, path); };
-  if (std::ranges::none_of(state.steps, is_inside)) {
-    return;  // it was renamed
-  }
-  if (rewinds) {
-    answers.push_back(rewind_answer(state, path, "lets a resume start over from " + path));
-    if (!stop_row(conflict.kind).is_about_finished_work) {
-      answers.back().reruns.clear();
-    }
-    return;
-  }
-  const std::vector<std::string> forgotten = forgotten_by_rerun(state, path);
-  const auto calls = calls_made_again(state, path, forgotten);
-  std::string meaning = "starts the step over" + repetition_clause(calls);
-  if (const std::string files = rewritten_files(state, forgotten); !files.empty()) {
-    meaning += "; overwrites " + files;
-  }
-  answers.push_back({"--rerun", meaning, !calls.empty()});
-}
-
-/// Returns none if a call is open: `rewind` rejects that, but --rerun would abandon the call.
-std::vector<std::string> reruns_for_rewind(const RunState& state, const std::string& to) {
-  if (!state.open_calls.empty()) {
-    return {};
-  }
-  std::vector<std::string> reruns{to};
-  std::set<std::string, std::less<>> covered{to};
-  for (const std::string& path : forgotten_by_rewind(state, to)) {
-    std::string_view outer = path;
-    while (!outer.empty() && !covered.contains(outer)) {
-      outer = parent_path(outer);
-    }
-    if (outer.empty() && !is_under(to, path)) {
-      reruns.push_back(path);
+  const std::string& to = answer.options.front().step;
+  std::vector<Suggestion::Option> reruns{{"--rerun", to}};
+  std::set<std::string_view> covered{to};
+  for (const std::string& path : restarted_steps(state, answer)) {
+    if (!is_under_any(path, covered)) {
+      reruns.push_back({"--rerun", path});
       covered.insert(path);
     }
   }
   return reruns;
 }
 
-void add_input_answers(const RunState& state, const OpenConflict& conflict,
-                       std::vector<ConflictAnswer>& answers) {
-  const StepState* step = state.find_step(conflict.step);
-  if (step != nullptr && !has_result(step->state)) {  // one of its calls has used the file
-    add_start_over(state, conflict, answers);
-    return;
-  }
-  std::vector<ConflictAnswer> more = answers_for_changed_inputs(state);
-  if (!more.empty() && more.front().is_recommended) {
-    answers.insert(answers.begin(), more.front());  // the larger rewind is not needed
-  } else {
-    answers.insert(answers.end(), more.begin(), more.end());
-  }
-}
-
-}  // namespace
-
-ConflictAnswer rewind_answer(const RunState& state, const std::string& path,
-                             const std::string& effect) {
-  const auto calls = calls_made_again(state, path, forgotten_by_rewind(state, path));
-  return {.name = "rewind",
-          .meaning = rewind_condition(calls) + effect + repetition_clause(calls),
-          .repeats_calls = !calls.empty(),
-          .rewind_to = path,
-          .reruns = reruns_for_rewind(state, path)};
-}
-
-std::vector<ConflictAnswer> conflict_answers(const RunState& state, const OpenConflict& conflict) {
-  const StopRow& wording = stop_row(conflict.kind);
-  const ConflictAnswer cancel{"cancel", "ends the run; a new run starts from its first step"};
-  std::vector<ConflictAnswer> answers;
-  if (conflict.kind == kRollbackKind) {
-    answers.push_back(cancel);
-  }
-  if (conflict.can_reuse) {
-    answers.push_back({"--reuse", with_result(wording.reuse, conflict.earlier)});
-  }
-  if (!wording.repeat.empty()) {
-    answers.insert(conflict.prefers_repeat ? answers.begin() : answers.end(),
-                   ConflictAnswer{"--repeat", with_result(wording.repeat, conflict.present)});
-  }
-  if (conflict.kind == "changed_call" && !is_under(conflict.step, "undo")) {  // undo has no --new
-    answers.push_back({"--new", "makes the new call as well"});
-  }
-  if (conflict.kind == "repeated_work" || conflict.kind == "partial_load") {
-    answers.push_back(cancel);
-  } else if (conflict.kind == kRemovedItem) {
-    answers.insert(answers.begin(), cancel);
-  } else if (conflict.kind == kChangedInput) {
-    add_input_answers(state, conflict, answers);
-    answers.push_back(cancel);
-  } else {
-    add_start_over(state, conflict, answers);
-  }
-  return answers;
-}
-
-std::string conflict_command(const OpenConflict& conflict, const ConflictAnswer& answer,
-                             const std::string& run, const std::string& resume) {
-  if (answer.is_flag()) {
-    std::string command = resume;
-    for (const std::string& step :
-         answer.reruns.empty() ? std::vector{conflict.step} : answer.reruns) {
-      const std::string flag = fmt::format(" {} {}", answer.name, shell_word(step));
-      if ((resume + " ").find(flag + " ") == std::string::npos) {
-        command += flag;
-      }
+Suggestions answer_commands(const RunState& state, const std::vector<OpenConflict>& conflicts,
+                            const Suggestion& resume, const Suggestion& rerun,
+                            bool may_name_loops) {
+  Suggestions merged;
+  for (OpenConflict conflict :
+       std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts))) {
+    if (conflicts.size() > 1) {
+      conflict.earlier = conflict.present = "";
     }
-    return command;
-  }
-  if (answer.name == "rewind") {
-    return command_text(
-        "rewind", {run},
-        "--to " + shell_word(answer.rewind_to) + (answer.is_recommended ? " --yes" : ""));
-  }
-  return command_text(answer.name, {run});
-}
-
-std::string conflict_advice(const OpenConflict& conflict) {
-  if (conflict.prefers_repeat && conflict.kind == "repeated_change") {
-    return "Choose repeat if the later work rolled this change back after the failure.";
-  }
-  if (conflict.prefers_repeat) {
-    return "Choose repeat if the step failed because of this result, which reuse would keep.";
-  }
-  if (!conflict.can_reuse) {
-    return "The step cannot continue with its earlier result.";
-  }
-  return std::string(stop_row(conflict.kind).advice);
-}
-
-std::string conflict_prevention(std::string_view kind) {
-  return std::string(stop_row(kind).prevention);
-}
-
-std::span<const OpenConflict> shown_conflicts(const std::vector<OpenConflict>& conflicts) {
-  return std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts));
-}
-
-std::vector<NextStep> answer_commands(const RunState& state, const std::string& run,
-                                      const std::vector<OpenConflict>& conflicts) {
-  const Json& detail = state.error.at("detail");
-  std::vector<NextStep> steps;
-  std::map<std::string, std::size_t> positions;
-  for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
-    for (const ConflictAnswer& answer : conflict_answers(state, conflict)) {
-      const auto [position, is_first] = positions.try_emplace(answer.name, steps.size());
-      if (is_first) {
-        const std::string& flags =
-            string_field(detail, answer.reruns.empty() ? "flags" : "rerun_flags");
-        steps.push_back({continue_command(state, run, flags), answer.shown_meaning()});
-      } else if (!answer.is_flag()) {
-        continue;
+    for (Suggestion answer : listed_answers(state, resume.run, conflict)) {
+      if (may_name_loops && (answer.has("--reuse") || answer.has("--repeat"))) {
+        answer.options.front().step = answered_path(state, conflict, conflicts);
+        answer.meaning += answer.options.front().step == conflict.step ? "" : ", in every item";
       }
-      NextStep& step = steps[position->second];
-      step.command = conflict_command(conflict, answer, run, step.command);
-      step.repeats_calls = step.repeats_calls || answer.repeats_calls;
-      if (step.meaning.find(answer.meaning) == std::string::npos) {
-        step.meaning += "; " + answer.meaning;
-      }
+      merge_answer(merged, answer);
     }
   }
-  if (state.cancel) {
-    steps.push_back(forced_end(run));
+  if (conflicts.front().kind == stop_name(StopKind::rollback)) {
+    add_narrow_rewind(merged, state, resume.run);
   }
-  return steps;
+  merged = completed(state, resume.run, std::move(merged), conflicts);
+  for (Suggestion& answer : merged) {
+    if (answer.command == "resume") {
+      const bool discards = answer.has("--rerun") && conflicts.front().row().is_about_finished_work;
+      answer.options = (discards ? rerun : resume).with(answer.options).options;
+      answer.command = resume.command;
+    }
+  }
+  return merged;
 }
 
-std::vector<NextStep> steps_for_conflicts(const RunState& state, const std::string& run) {
-  const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
-  return conflicts.empty() ? std::vector<NextStep>() : answer_commands(state, run, conflicts);
+// A rollback is decided before any attempt, so its answers come first.
+std::vector<OpenConflict> predicted_conflicts(const RunState& state) {
+  std::vector<OpenConflict> conflicts;
+  for (const Rollback& rollback : stopping_rollbacks(state)) {
+    const bool rewinds =
+        rollback.is_certain || rollback.needs_rewind || rollback.restart != rollback.question;
+    conflicts.push_back({.step = rollback.question,
+                         .kind = stop_name(StopKind::rollback),
+                         .text = {},
+                         .can_reuse = !rollback.is_certain,
+                         .rewind_to = rewinds ? rollback.restart : ""});
+  }
+  if (std::ranges::count(conflicts, false, &OpenConflict::can_reuse) > 0) {
+    return conflicts;  // no attempt follows
+  }
+  for (const StepState* step : next_session(state).unfinished) {
+    const Json detail = step->state == State::failed ? error_of_step(*step).detail : Json();
+    if (const Json stop = detail.is_object() ? detail.value("next_stop", Json()) : Json();
+        string_field(stop, "step") == step->path) {
+      conflicts.push_back(
+          {.step = step->path, .kind = string_field(stop, "kind"), .text = {}, .can_reuse = true});
+    }
+  }
+  return conflicts;
+}
+
+Suggestions with_stops_answered(const RunState& state, const std::string& run, Suggestions steps) {
+  if (undo_has_begun(state)) {
+    return steps;
+  }
+  const std::vector<OpenConflict> conflicts = predicted_conflicts(state);
+  const Suggestion resume = continuation(state, run);
+  const auto is_plain = [&resume](const Suggestion& step) { return step.is_same_command(resume); };
+  if (const auto plain = std::ranges::find_if(steps, is_plain);
+      plain != steps.end() && !conflicts.empty()) {
+    // A flag for the loop would also answer for the items that have no prediction.
+    const bool is_complete =
+        std::ranges::all_of(next_session(state).unfinished, [&](const StepState* step) {
+          return std::ranges::count(conflicts, step->path, &OpenConflict::step) > 0;
+        });
+    const Suggestions answers = answer_commands(state, conflicts, resume, resume, is_complete);
+    Suggestions others(std::next(plain), steps.end());
+    steps.erase(plain, steps.end());
+    append(steps, answers);
+    for (Suggestion& other : others) {
+      steps.push_back(other.ranked(std::max(other.rank, Suggestion::Rank::alternative)));
+    }
+  }
+  return with_rollbacks_answered(state, run, std::move(steps));
 }
 
 }  // namespace runbook

@@ -1,15 +1,21 @@
 #include "engine/advice/decision_commands.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstddef>
 
 #include "engine/advice/after_failure.h"
+#include "engine/advice/earlier_work.h"
 #include "engine/advice/repeating_commands.h"
-#include "engine/base/command_text.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/loops/loop_records.h"
+#include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
+#include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -31,44 +37,43 @@ std::vector<const StepState*> steps_in(const RunState& state, State wanted) {
 }
 
 /// Returns whether a probe ran but could not determine the outcome yet.
-bool is_inconclusive(const Json& error) {
-  return error.is_object() && error.contains("detail") && error["detail"].is_object() &&
-         error["detail"].value("looked", Json()) == true;
+bool is_inconclusive(const Error& error) {
+  return error.detail.contains("looked") && error.detail.at("looked") == true;
 }
 
 bool can_look_again(const StepState* step) {
-  return !step->value.empty() && is_inconclusive(step->value.parse());
+  return is_inconclusive(error_of_step(*step));
 }
 
 /// Adds the commands that decide the outcome of this step.
-void add_words(std::vector<NextStep>& steps, const RunState& state, const std::string& run,
+void add_words(Suggestions& steps, const RunState& state, const std::string& run,
                const StepState& step) {
   const std::string& path = step.path;
   if (const auto open = state.open_calls_of(path); !open.empty()) {
     const std::string& primitive = open.front()->primitive;
     if (!has_unfinished_call(step)) {
-      steps.push_back(
-          {command_text("mark", {run, path, "call-done"}, kReason),
-           "only if " + primitive + " finished, or you finished it: the step continues"});
+      steps.push_back(mark_suggestion(
+          run, path, "call-done",
+          "only if " + primitive + " finished, or you finished it: the step continues"));
     }
-    const bool is_unsafe = !step.value.empty() &&
-                           Error::from_json(step.value.parse()).detail.contains("rerun_is_unsafe");
+    const bool is_unsafe = error_of_step(step).detail.contains("rerun_is_unsafe");
     if (is_unsafe && !state.cancel) {
       if (can_look_again(&step)) {
-        steps.front().rank = NextStep::Rank::alternative;  // the probe has found partial work
+        steps.front().rank = Suggestion::Rank::alternative;  // the probe has found partial work
       }
-      steps.push_back({command_text("cancel", {run}), "ends the run without repeating anything"});
+      steps.push_back({"cancel", run, "ends the run without repeating anything"});
     }
-    steps.push_back(
-        {command_text("mark", {run, path, "not-done"}, kReason),
-         is_unsafe ? "only if the work under \"evidence\" may be done twice: runs the call again"
-                   : "only if it did not finish: it starts over, and partial changes remain"});
+    steps.push_back(mark_suggestion(
+        run, path, "not-done",
+        is_unsafe ? "only if the work under \"evidence\" may be done twice: runs the call again"
+                  : "only if it did not finish: it starts over, and partial changes remain"));
   } else if (!is_under(path, "undo")) {
-    steps.push_back({command_text("resume", {run}, "--new " + shell_word(path)),
-                     "treats the changed call as new and executes it"});
+    steps.push_back(
+        Suggestion{"resume", run, "treats the changed call as new and executes it"}.with("--new",
+                                                                                         path));
   }
-  steps.push_back({command_text("mark", {run, path, "done"}, kReason),
-                   "marks the whole step done without running it"});
+  steps.push_back(
+      mark_suggestion(run, path, "done", "marks the whole step done without running it"));
   steps.push_back(
       rerun_suggestion(state, run, {path}, "runs the whole step again, regardless of the outcome"));
 }
@@ -80,18 +85,25 @@ bool is_still_done(const RunState& state, std::string_view path) {
          (undoes && is_under(path, "undo"));
 }
 
-std::string answer_command(const Question& question, const std::string& run,
-                           const std::string& path) {
-  std::vector<std::string> words = {run, path};
-  for (const auto& field : question.asked.fields.items()) {
-    words.push_back(field.key() + "=...");
+Suggestions steps_for_tolerated(const RunState& state, const std::string& run) {
+  const std::vector<const StepState*> items = tolerated_items(state);
+  if (items.empty()) {
+    return {{"resume", run, "finishes the run"}};
   }
-  return command_text("answer", words);
+  const std::string retried = items.size() == 1 ? shown_step(state, items.front()->path)
+                                                : fmt::format("the {} failed items", items.size());
+  Suggestions steps = steps_for_failed(*items.front(), run);
+  steps[0].meaning = "if you completed the item manually";
+  steps[1].meaning = "skips the item";
+  return {Suggestion{"resume", run, "retries " + retried}.with("--retry-failed"),
+          steps[0],
+          steps[1].ranked(Suggestion::Rank::main),
+          {"cancel", run, "ends the run without a retry, and runs its cleanup"}};
 }
 
 }  // namespace
 
-std::vector<NextStep> steps_for_unknown(const RunState& state, const std::string& run) {
+Suggestions steps_for_unknown(const RunState& state, const std::string& run) {
   std::vector<const StepState*> unknown = steps_in(state, State::unknown);
   std::erase_if(unknown, [&](const StepState* step) { return !is_still_done(state, step->path); });
   bool can_check = unknown.empty() || std::ranges::any_of(unknown, can_look_again);
@@ -99,26 +111,25 @@ std::vector<NextStep> steps_for_unknown(const RunState& state, const std::string
   const auto open = state.open_calls_of(path);
   if (unknown.empty() && is_still_done(state, path) && !open.empty()) {
     unknown.push_back(state.find_step(path));  // the recipe no longer reaches this step
-    can_check = is_inconclusive(state.error) || !open.front()->resource.empty();
+    can_check = is_inconclusive(Error::from_json(state.error)) || !open.front()->resource.empty();
   }
-  std::vector<NextStep> steps;
+  Suggestions steps;
   if (can_check) {
-    steps.push_back({continue_command(state, run),
-                     state.cancel ? "checks the outcome again, then cancels the run"
-                                  : "checks the outcome again"});
+    steps.push_back(continuation(state, run,
+                                 state.cancel ? "checks the outcome again, then cancels the run"
+                                              : "checks the outcome again"));
   }
   for (const StepState* step : unknown) {
     add_words(steps, state, run, *step);
   }
-  if (state.cancel) {
-    steps.push_back(forced_end(run));
+  for (Suggestion& step : steps) {
+    step.is_choice = !can_check;
   }
   return steps;
 }
 
-std::vector<NextStep> steps_for_waiting(const RunState& state, const std::string& run,
-                                        Timestamp now) {
-  std::vector<NextStep> steps;
+Suggestions steps_for_waiting(const RunState& state, const std::string& run, Timestamp now) {
+  Suggestions steps;
   for (const StepState* step : steps_in(state, State::waiting)) {
     const auto question = state.questions.find(step->path);
     if (question == state.questions.end() || !question->second.is_open(now)) {
@@ -129,25 +140,94 @@ std::vector<NextStep> steps_for_waiting(const RunState& state, const std::string
             ? "; someone other than " + one_line(state.created.user) + " must run it"
             : "";
     if (question->second.asked.fields.is_object()) {
-      steps.push_back(
-          {answer_command(question->second, run, step->path), "submits the answer" + who});
+      steps.push_back({"answer", run, "submits the answer" + who, step->path});
+      for (const auto& field : question->second.asked.fields.items()) {
+        steps.back().words.push_back(field.key() + "=...");
+      }
     } else {
-      steps.push_back({command_text("approve", {run, step->path}), "approves the gate" + who});
-      steps.push_back(
-          ranked(steps.size() == 1 ? NextStep::Rank::main : NextStep::Rank::alternative,
-                 {command_text("deny", {run, step->path}), "denies the gate: the step fails"}));
+      steps.push_back({"approve", run, "approves the gate" + who, step->path});
+      steps.push_back(Suggestion{"deny", run, "denies the gate: the step fails", step->path}.ranked(
+          steps.size() == 1 ? Suggestion::Rank::main : Suggestion::Rank::alternative));
     }
   }
   if (!suspended_waits(state).empty()) {
-    steps.push_back({continue_command(state, run), "checks again, and continues if possible"});
+    steps.push_back(continuation(state, run, "checks again, and continues if possible"));
     if (!held_failures(state).empty()) {
       steps.push_back(
-          {continue_command(state, run, "--retry-failed"), "also retries the failed items"});
+          continuation(state, run, "also retries the failed items").with("--retry-failed"));
     }
   } else if (steps.empty() || !runs_on_cluster(state)) {  // a job cannot prompt
-    steps.push_back({continue_command(state, run), "continues, and prompts again if necessary"});
+    steps.push_back(continuation(state, run, "continues, and prompts again if necessary"));
   }
   return steps;
+}
+
+Suggestions steps_for_submitted(const RunState& state, const std::string& run, bool is_job_over) {
+  Suggestions steps{continuation(state, run, "replaces the job with a new one"),
+                    {"cancel", run, "cancels the run and removes the job"}};
+  if (!is_job_over) {
+    steps.insert(steps.begin(), Suggestion{"logs", run, "waits for the job"}.with("-f"));
+  }
+  return steps;
+}
+
+Suggestions steps_for_lost_events(const std::string& run) {
+  return {{.command = "explain",
+           .meaning = "shows how to avoid repeating the lost steps",
+           .words = {code_text(Code::store_restored)}},
+          Suggestion{"skip", run, "first, for each step that had finished", "STEP"}.with(
+              "--reason TEXT"),
+          {"store accept-restore", run, "accepts the loss"}};
+}
+
+bool is_in_tolerated_item(const RunState& state, std::string_view path) {
+  for (; !path.empty(); path = parent_path(path)) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && is_tolerated(state, *step)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+const StepState* first_tolerated_cause(const RunState& state) {
+  const std::vector<const StepState*> items = tolerated_items(state);
+  if (items.empty() || string_field(state.error, "code") != code_text(Code::items_tolerated)) {
+    return nullptr;
+  }
+  const Json error = items.front()->value.parse();
+  const StepState* inner = state.find_step(string_field(error, "path"));
+  return inner == nullptr ? items.front() : inner;
+}
+
+void add_retry_of_items(Suggestions& steps, const RunState& state, const std::string& run) {
+  const std::vector<const StepState*> items = tolerated_items(state);
+  if (!items.empty() && !steps.empty() && steps.front().is_same_command(continuation(state, run))) {
+    const std::string failures = items.size() == 1
+                                     ? "failure of " + shown_step(state, items.front()->path)
+                                     : fmt::format("failures ({})", items.size());
+    steps.insert(
+        steps.begin() + 1,
+        continuation(state, run, "also retries the tolerated " + failures).with("--retry-failed"));
+  }
+}
+
+Suggestions steps_for_loops(const RunState& state, const std::string& run) {
+  if (state.session_open || undo_has_begun(state)) {
+    return {};
+  }
+  const std::string_view code = string_field(state.error, "code");
+  if (code == code_text(Code::items_tolerated)) {
+    return steps_for_tolerated(state, run);
+  }
+  if (code != code_text(Code::limit_unmatched)) {
+    return {};
+  }
+  const Suggestion corrected{"resume", run, "continues with a corrected pattern"};
+  const Suggestion optional{"resume", run,
+                            "continues after you set limit = 'optional' on the loop"};
+  return {can_correct_limit(state) ? corrected.with("--limit PATTERN") : optional,
+          {"cancel", run, "cancels the run"}};
 }
 
 }  // namespace runbook

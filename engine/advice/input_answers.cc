@@ -3,11 +3,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <optional>
 #include <set>
-#include <string>
 #include <string_view>
 
+#include "engine/advice/earlier_work.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/input_records.h"
@@ -20,7 +20,8 @@ class InputAdvisor {
  public:
   using Steps = InputHistory::Steps;
 
-  explicit InputAdvisor(const RunState& state) : state_(state), history_(state) {
+  InputAdvisor(const RunState& state, const std::string& run)
+      : state_(state), run_(run), history_(state) {
     for (const auto& [file, steps] : history_.outdated_steps()) {
       files_.insert(file);
       outdated_.insert(outdated_.end(), steps.begin(), steps.end());
@@ -35,11 +36,11 @@ class InputAdvisor {
     }
   }
 
-  std::vector<ConflictAnswer> answers() const {
+  Suggestions answers() const {
     if (outdated_.empty()) {
       return {};
     }
-    const ConflictAnswer by_rewind = rewind();
+    const Suggestion by_rewind = rewind();
     if (by_rewind.is_recommended || !can_rerun()) {
       return {by_rewind};
     }
@@ -94,7 +95,7 @@ class InputAdvisor {
     return applies_changed_file(step) || (has_no_reading && !history_.may_have_effect(step));
   }
 
-  ConflictAnswer rewind() const {
+  Suggestion rewind() const {
     const std::string target = rewind_target();
     bool has_effect = false;
     bool is_safe = true;
@@ -110,31 +111,22 @@ class InputAdvisor {
         finished.push_back(step);
       }
     }
-    ConflictAnswer answer = rewind_answer(
-        state_, target, fmt::format("lets a resume run {} again", listed_steps(finished)));
+    const std::string meaning = fmt::format("lets a resume run {} again", listed_steps(finished));
+    Suggestion answer =
+        with_repeated_work(state_, Suggestion{"rewind", run_, meaning}.with("--to", target));
     answer.is_recommended = (is_safe || !has_effect) && !answer.repeats_calls;
     if (!answer.is_recommended && !answer.repeats_calls) {
       answer.meaning += "; unsafe if that work saves an earlier state, as a backup does";
     }
-    return answer;
-  }
-
-  bool is_in_outdated_step(std::string_view path) const {
-    while (!path.empty() && !outdated_paths_.contains(path)) {
-      path = parent_path(path);
-    }
-    return !path.empty();
+    return answer.is_recommended ? answer.with("--yes") : answer;
   }
 
   bool is_discarded_by_rerun(const StepState& step) const {
-    return enclosing_paths_.contains(step.path) || is_in_outdated_step(step.path);
+    return enclosing_paths_.contains(step.path) || is_under_any(step.path, outdated_paths_);
   }
 
   bool is_in_independent_item(const StepState& step) const {
-    const StepState* item = &step;
-    while (item != nullptr && item->kind != Kind::item) {
-      item = enclosing_step(state_, *item);
-    }
+    const StepState* item = item_around(state_, &step);
     return item != nullptr && !is_discarded_by_rerun(*item);
   }
 
@@ -172,8 +164,8 @@ class InputAdvisor {
            std::ranges::count(state_.calls_of(step), CallState::End::ok, &CallState::end) > 0;
   }
 
-  ConflictAnswer rerun() const {
-    ConflictAnswer answer{.name = "--rerun", .meaning = {}, .is_recommended = true};
+  Suggestion rerun() const {
+    Suggestion answer{.command = "resume", .run = run_, .is_recommended = true};
     Steps repeated = outdated_;
     Steps kept;
     for (const StepState& step : state_.steps) {
@@ -193,7 +185,7 @@ class InputAdvisor {
       }
     }
     for (const StepState* step : repeated) {
-      answer.reruns.push_back(step->path);
+      answer.options.push_back({"--rerun", step->path});
     }
     answer.meaning = fmt::format("runs only {} again", listed_steps(repeated));
     if (!kept.empty()) {
@@ -208,6 +200,7 @@ class InputAdvisor {
   }
 
   const RunState& state_;
+  const std::string& run_;
   InputHistory history_;
   std::set<std::string> files_;
   Steps outdated_;  ///< in their order
@@ -216,8 +209,8 @@ class InputAdvisor {
 
 }  // namespace
 
-std::vector<ConflictAnswer> answers_for_changed_inputs(const RunState& state) {
-  return InputAdvisor(state).answers();
+Suggestions answers_for_changed_inputs(const RunState& state, const std::string& run) {
+  return InputAdvisor(state, run).answers();
 }
 
 }  // namespace runbook

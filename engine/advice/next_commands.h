@@ -1,14 +1,16 @@
 #pragma once
-// What a run's state means for the person in front of it: its phase, and what to type.
+// The phase of a run, and the commands to suggest in it. Every view renders these lists.
 
-#include <cstdint>
 #include <string>
-#include <string_view>
-#include <vector>
 
+#include "engine/advice/suggestion.h"
 #include "engine/journal/run_state.h"
+#include "engine/journal/stops/open_conflicts.h"
 
 namespace runbook {
+
+inline constexpr const char* kMustChoose =
+    "You must choose: runbook cannot tell which answer is right, and recommends none.";
 
 /// Returns the phase as it is now: running as long as somebody drives the run, also if it waits;
 /// interrupted if nobody does and the last session has no recorded end; else the recorded one.
@@ -17,40 +19,26 @@ RunPhase phase_now(const RunState& state, bool driven);
 /// drives the run; else the recorded one.
 State step_state_now(const StepState& step, bool driven);
 
-/// A command to type, and what it does in a few words.
-struct NextStep {
-  std::string command, meaning;
-  /// It repeats a finished once call, which `meaning` names. It is never first, and never in JSON.
-  bool repeats_calls = false;
-  /// Decides which commands a stop prints. Only `status` and JSON have those that are `unlisted`.
-  enum class Rank : std::uint8_t { main, alternative, last_resort, unlisted };
-  Rank rank = Rank::main;
-};
+/// Returns what can be done in this phase at `now`, the best first. Empty if the run continues
+/// without an operator, or nothing is left to do.
+Suggestions next_steps(const RunState& state, const std::string& run, RunPhase phase,
+                       Timestamp now);
+/// Returns the same for these open conflicts, whose values the meanings show if they are loaded.
+Suggestions steps_for_conflicts(const RunState& state, const std::string& run,
+                                const std::vector<OpenConflict>& conflicts);
+/// Returns what follows an operator's mark, skip or rewind.
+Suggestions steps_after_repair(const RunState& state, const std::string& run);
+/// Returns the at most three commands that a stop prints.
+Suggestions printed_steps(Suggestions steps);
+/// Returns the commands for JSON and notifications: those that repeat no finished once call.
+Suggestions safe_steps(Suggestions steps);
+bool must_choose(const Suggestions& steps);
 
-inline NextStep ranked(NextStep::Rank rank, NextStep step) {
-  step.rank = rank;
-  return step;
-}
-/// Returns the at most three commands that a stop prints, by rank.
-std::vector<NextStep> printed_steps(std::vector<NextStep> steps);
-
-/// Returns what can be done in this phase at `now`, the best first. Empty if the run goes on by
-/// itself, or nothing is left to do.
-std::vector<NextStep> next_steps(const RunState& state, const std::string& run, RunPhase phase,
-                                 Timestamp now);
 /// Returns whether runbook itself now ends a run that has failed with this error, because somebody
 /// has cancelled it meanwhile. Then nothing is left to type.
 bool is_ended_next(const RunState& state, const Json& error);
-/// Returns commands that only look: at what the failed step has printed, and at its attempts. None
-/// if the run has not failed, or none of its steps has.
-std::vector<std::string> look_commands(const RunState& state, const std::string& run,
-                                       RunPhase phase);
-/// Returns "runbook undo RUN" if an undo has begun and nobody has cancelled the run, else "runbook
-/// resume RUN", which goes on with a cancel, too. `options` are added as they stand.
-std::string continue_command(const RunState& state, const std::string& run,
-                             std::string_view options = {});
-/// Returns the commands of next_steps() that repeat no finished once call.
-std::vector<std::string> next_commands(const RunState& state, const std::string& run,
-                                       RunPhase phase, Timestamp now);
+/// Returns the commands that show the output and the attempts of the step that failed or has an
+/// unknown outcome; none if there is no such step.
+Suggestions look_commands(const RunState& state, const std::string& run, RunPhase phase);
 
 }  // namespace runbook

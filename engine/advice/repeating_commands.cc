@@ -1,85 +1,140 @@
 #include "engine/advice/repeating_commands.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
-#include "engine/base/command_text.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/path.h"
-#include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 
 namespace runbook {
 namespace {
 
-NextStep with_repeated_calls(NextStep step, const std::vector<const CallState*>& calls) {
-  if (const std::string names = finished_call_names(calls); !names.empty()) {
-    step.repeats_calls = true;
-    step.meaning += "; repeats " + names;
+bool has_steps_under(const RunState& state, const std::string& path) {
+  return std::ranges::any_of(state.steps,
+                             [&path](const StepState& step) { return is_under(step.path, path); });
+}
+
+std::vector<const CallState*> calls_in(const RunState& state,
+                                       const std::vector<std::string>& steps) {
+  std::vector<const CallState*> calls;
+  for (const std::string& path : steps) {
+    if (const StepState* step = state.find_step(path)) {
+      std::ranges::copy(state.calls_of(*step), std::back_inserter(calls));
+    }
   }
-  return step;
+  return calls;
 }
 
 }  // namespace
 
-NextStep rerun_suggestion(const RunState& state, const std::string& run,
-                          const std::vector<std::string>& steps, std::string meaning,
-                          const IsLostCall& is_lost) {
-  std::string flags;
-  for (const std::string& step : steps) {
-    flags += (flags.empty() ? "--rerun " : " --rerun ") + shell_word(step);
+bool is_under_any(std::string_view path, const std::set<std::string_view>& ancestors) {
+  while (!path.empty() && !ancestors.contains(path)) {
+    path = parent_path(path);
   }
-  std::vector<const CallState*> calls;
-  for (const CallState& call : state.calls) {
-    const auto contains_call = [&](const std::string& step) { return is_under(call.step, step); };
-    if (!call.forgotten && std::ranges::any_of(steps, contains_call)) {
-      calls.push_back(&call);
+  return !path.empty();
+}
+
+std::vector<std::string> restarted_steps(const RunState& state, const Suggestion& suggestion) {
+  std::vector<std::string> steps;
+  std::set<std::string_view> reruns;
+  for (const Suggestion::Option& option : suggestion.options) {
+    if (option.flag == "--rerun") {
+      reruns.insert(option.step);
+    } else if (option.flag == "--to" && has_steps_under(state, option.step)) {
+      steps = forgotten_by_rewind(state, option.step);
+      std::erase_if(steps, [&to = option.step](const std::string& path) {
+        return path != to && is_under(to, path);
+      });
     }
   }
+  for (const StepState& step : state.steps) {
+    if (!reruns.empty() && is_under_any(step.path, reruns)) {
+      steps.push_back(step.path);
+    }
+  }
+  return steps;
+}
+
+Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
+                              const IsLostCall& is_lost) {
+  const std::vector<std::string> steps = restarted_steps(state, suggestion);
+  std::vector<const CallState*> calls = calls_in(state, steps);
   if (is_lost != nullptr) {
     std::erase_if(calls, [&is_lost](const CallState* call) { return is_lost(*call); });
   }
-  return with_repeated_calls({continue_command(state, run, flags), std::move(meaning)}, calls);
+  if (const std::string files = rewritten_files(state, steps); !files.empty()) {
+    suggestion.meaning += "; overwrites " + files;
+  }
+  if (const std::string names = finished_call_names(calls); !names.empty()) {
+    suggestion.repeats_calls = true;
+    suggestion.meaning += "; repeats " + names;
+  }
+  if (const CallState* open = call_blocking_rewind(calls);
+      open != nullptr && suggestion.has("--to")) {
+    suggestion.repeats_calls = true;
+    suggestion.meaning.insert(
+        0, open->resource.empty()
+               ? "after you mark the interrupted call: "
+               : "after a resume has determined the interrupted call's outcome: ");
+  }
+  return suggestion;
 }
 
-NextStep rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
-                           std::string meaning) {
-  const auto is_inside = [&to](const StepState& step) { return is_under(step.path, to); };
-  if (std::ranges::none_of(state.steps, is_inside)) {  // it was renamed
-    return {command_text("rewind", {run}, "--to STEP"), std::move(meaning)};
+std::vector<std::string> repeats_in_hint(const RunState& state, const std::string& run,
+                                         std::string_view hint) {
+  std::vector<std::string> sentences;
+  for (const Suggestion& found : commands_in(hint)) {
+    const std::string names = finished_call_names(calls_in(state, restarted_steps(state, found)));
+    if (!names.empty() && (found.run.empty() || found.run == run || found.run == "@last")) {
+      sentences.push_back(
+          fmt::format("the hint's {} repeats {}", found.has("--to") ? "rewind" : "--rerun", names));
+    }
   }
-  const std::vector<std::string> forgotten = forgotten_by_rewind(state, to);
-  const std::vector<const CallState*> calls = calls_made_again(state, to, forgotten);
-  const std::string files = rewritten_files(state, forgotten);
-  const bool is_harmless = calls.empty() && files.empty();
-  const std::string flags = "--to " + shell_word(to) + (is_harmless ? " --yes" : "");
-  if (!files.empty()) {
-    meaning += "; overwrites " + files;
-  }
-  return with_repeated_calls({command_text("rewind", {run}, flags), std::move(meaning)}, calls);
+  return sentences;
 }
 
-std::vector<std::string> preceding_work(const RunState& state, const StepState& failed,
-                                        std::size_t limit) {
-  std::vector<std::string> paths;
-  for (std::size_t index = failed.index; index > 0 && paths.size() < limit; --index) {
-    const StepState& step = state.steps[index - 1];
-    const bool acts = step.kind == Kind::step || step.kind == Kind::item;
-    const StepState* outer = enclosing_step(state, step);
-    if (!acts || step.state != State::ok || step.is_moved || is_ending(step.path) ||
-        (outer != nullptr && !is_under(failed.path, outer->path))) {
-      continue;
-    }
-    const std::string_view path =
-        step.kind == Kind::item ? parent_path(step.path) : std::string_view(step.path);
-    if (!is_under(failed.path, path) && std::ranges::find(paths, path) == paths.end()) {
-      paths.emplace_back(path);
+std::string command_with_repeats(const RunState& state, const Suggestion& suggestion) {
+  const std::string names =
+      finished_call_names(calls_in(state, restarted_steps(state, suggestion)));
+  return render_command(suggestion) + (names.empty() ? "" : "  # repeats " + names);
+}
+
+std::string new_run_repeats(const RunState& state) {
+  std::vector<const CallState*> calls;
+  for (const CallState& call : state.calls) {
+    if (!is_ending(call.step)) {
+      calls.push_back(&call);
     }
   }
-  return paths;
+  const std::string names = finished_call_names(calls);
+  return names.empty() ? "" : "; a new run repeats " + names;
+}
+
+Suggestion rerun_suggestion(const RunState& state, const std::string& run,
+                            const std::vector<std::string>& steps, std::string meaning,
+                            const IsLostCall& is_lost) {
+  Suggestion rerun = continuation(state, run, std::move(meaning));
+  for (const std::string& step : steps) {
+    rerun.options.push_back({"--rerun", step});
+  }
+  return with_repeated_work(state, std::move(rerun), is_lost);
+}
+
+Suggestion rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
+                             std::string meaning) {
+  const Suggestion bare{"rewind", run, std::move(meaning)};
+  if (!has_steps_under(state, to)) {  // it was renamed
+    return bare.with("--to STEP");
+  }
+  const Suggestion rewind = with_repeated_work(state, bare.with("--to", to));
+  return rewind.meaning == bare.meaning ? rewind.with("--yes") : rewind;
 }
 
 }  // namespace runbook

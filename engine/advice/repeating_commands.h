@@ -1,28 +1,40 @@
 #pragma once
 // Suggestions that run finished work again: --rerun and rewind. Each names the once calls that it
-// would repeat.
+// would repeat, and the files that it would overwrite.
 
-#include <cstddef>
 #include <functional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "engine/advice/next_commands.h"
+#include "engine/advice/suggestion.h"
+#include "engine/journal/run_state.h"
 
 namespace runbook {
 
 /// Returns whether the effect of a finished call is gone, so that repeating it doubles nothing.
 using IsLostCall = std::function<bool(const CallState& call)>;
 
-NextStep rerun_suggestion(const RunState& state, const std::string& run,
-                          const std::vector<std::string>& steps, std::string meaning,
-                          const IsLostCall& is_lost = nullptr);
-/// The command has --yes only if it repeats no once call and overwrites no file.
-NextStep rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
-                           std::string meaning);
+bool is_under_any(std::string_view path, const std::set<std::string_view>& ancestors);
+/// Returns the steps that the command starts over, without those around them.
+std::vector<std::string> restarted_steps(const RunState& state, const Suggestion& suggestion);
+/// Completes the meaning with that work, and sets `repeats_calls`.
+Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
+                              const IsLostCall& is_lost = nullptr);
+/// Returns a sentence for each command in a hint that repeats a finished once call of the run.
+std::vector<std::string> repeats_in_hint(const RunState& state, const std::string& run,
+                                         std::string_view hint);
+/// Returns the command line of `suggestion`, and a comment with the once calls that it repeats.
+std::string command_with_repeats(const RunState& state, const Suggestion& suggestion);
+/// Returns "; a new run repeats `pay`", or nothing if the run has finished no once call.
+std::string new_run_repeats(const RunState& state);
 
-/// Returns up to `limit` finished steps or loops before the failed step, the nearest first.
-std::vector<std::string> preceding_work(const RunState& state, const StepState& failed,
-                                        std::size_t limit);
+Suggestion rerun_suggestion(const RunState& state, const std::string& run,
+                            const std::vector<std::string>& steps, std::string meaning,
+                            const IsLostCall& is_lost = nullptr);
+/// The command has --yes only if it repeats no once call and overwrites no file.
+Suggestion rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
+                             std::string meaning);
 
 }  // namespace runbook

@@ -3,161 +3,307 @@
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
+#include <optional>
+#include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/records/session_context.h"
+#include "engine/journal/submission.h"
+#include "engine/journal/undo_order.h"
+#include "engine/journal/waits/suspended_waits.h"
 
 namespace runbook {
 namespace {
 
-constexpr std::string_view kResume = "resume";
-constexpr std::string_view kProgram = "runbook ";
-constexpr std::string_view kLatestRun = " @last";
+// Lists of words, each between spaces.
+constexpr std::string_view kWithLatestRun = " resume status logs show ";
+constexpr std::string_view kWithOnlyRun = " resume status cancel undo rewind stop ";
+constexpr std::string_view kWithRunAndStep = " mark skip approve deny answer logs show ";
+constexpr std::string_view kStepOptions =
+    " --to --until --rerun --new --same --reuse --repeat --except --approve --answer ";
+constexpr std::string_view kWithWords = " run list state store schedule services ";
+/// Between other ordinary words, the remaining commands are prose: "the team runbook status page".
+constexpr std::string_view kLinkingWords = " to and or then when if again run with ";
 
-bool is_command_name_character(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_';
+bool is_among(std::string_view word, std::string_view list) {
+  return !word.empty() && list.find(" " + std::string(word) + " ") != std::string_view::npos;
 }
 
-/// Returns whether `rest` continues the word before it, as in "resume-ingest" or "resume.sh".
-bool continues_word(std::string_view rest) {
-  if (rest.starts_with('.') || rest.starts_with('/')) {
-    rest.remove_prefix(1);
+bool is_ordinary_word(std::string_view word) {
+  return !word.empty() && std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; });
+}
+
+bool is_prose_word(std::string_view word) {
+  return is_ordinary_word(word) && !is_among(word, kLinkingWords);
+}
+
+struct ShellWord {
+  std::string value;
+  std::string_view typed;
+  /// A placeholder such as $STEP or <step> is not a literal, and stays as it is.
+  [[nodiscard]] bool is_literal() const {
+    return !value.empty() && (typed != value || shell_word(value) == typed);
   }
-  return !rest.empty() && is_command_name_character(rest.front());
-}
+};
 
-/// Returns the lowercase word that `text` starts with; empty if it is only part of a longer name.
-std::string_view leading_command(std::string_view text) {
-  const auto end =
-      std::find_if(text.begin(), text.end(), [](char c) { return c < 'a' || c > 'z'; });
-  const auto length = static_cast<std::size_t>(end - text.begin());
-  return text.substr(0, continues_word(text.substr(length)) ? 0 : length);
-}
-
-/// Returns whether the text ends inside a quoted argument after the run ID, such as a step name.
-bool is_inside_argument(std::string_view text, std::string_view run) {
-  const std::size_t id = text.rfind(run);
-  return id != std::string_view::npos && std::ranges::count(text.substr(id), '\'') % 2 == 1;
-}
-
-/// Returns whether a command that defaults to the latest run names none. `rest` follows its name.
-bool lacks_run(std::string_view command, std::string_view rest, std::string_view run) {
-  if (command != "resume" && command != "status" && command != "logs" && command != "show") {
-    return false;
+/// Returns the word after the space at the start of the text, without punctuation at its end.
+ShellWord next_word(std::string_view text) {
+  ShellWord word;
+  if (!text.starts_with(' ')) {
+    return word;
   }
-  if (rest.starts_with(" -")) {  // the ID, or another recipe's name, can follow the options
-    return command == "resume" &&
-           (run.empty() || rest.substr(0, rest.find(kProgram)).find(run) == std::string_view::npos);
-  }
-  return !rest.starts_with(' ') || rest.starts_with(" to ") || rest.starts_with(" (");
-}
-
-/// Returns what replaces a resume that names no run; empty if it stays. `is_clause` is true for
-/// "then resume" without options, and false for a command in any other position.
-std::string continuation_text(const SuggestionContext& context, bool is_clause) {
-  switch (context.continuation) {
-    case Continuation::undo:
-      return command_text("undo", {context.run});
-    case Continuation::start:
-      return is_clause ? "start it again" : "";
-    case Continuation::plan:
-      if (is_clause) {
-        return "plan again";
-      }
-      return context.run.empty() ? command_text("plan", {context.recipe}) : "";
-    case Continuation::repeat_command:
-      return "repeat the command";
-    case Continuation::resume:
+  text.remove_prefix(1);
+  std::size_t length = 0;
+  while (text.starts_with('\'')) {
+    const std::size_t close = text.find('\'', length + 1);
+    if (text.substr(length).starts_with("\\'")) {
+      word.value += '\'';
+      length += 2;
+    } else if (text.substr(length).starts_with('\'') && close != std::string_view::npos) {
+      word.value += text.substr(length + 1, close - length - 1);
+      length = close + 1;
+    } else {
       break;
-  }
-  return {};
-}
-
-std::string with_continuation(std::string_view text, const SuggestionContext& context) {
-  std::string done;
-  for (std::size_t at = text.find(kResume); at != std::string_view::npos; at = text.find(kResume)) {
-    const std::string_view rest = text.substr(at + kResume.size());
-    const bool is_command = text.substr(0, at).ends_with(kProgram);
-    const std::string_view before = text.substr(0, is_command ? at - kProgram.size() : at);
-    const bool has_options = rest.starts_with(" -");
-    const bool is_clause = !has_options && (before.ends_with("then ") ||
-                                            before.ends_with("Then ") || before.ends_with(" and "));
-    // Only -p means the same to every command.
-    const bool is_continuation = (is_command || is_clause) && !continues_word(rest) &&
-                                 lacks_run(kResume, rest, context.run) &&
-                                 (!has_options || rest.starts_with(" -p "));
-    const std::string replacement = is_continuation ? continuation_text(context, is_clause) : "";
-    done += replacement.empty() ? text.substr(0, at + kResume.size()) : before;
-    done += replacement;
-    text = rest;
-  }
-  return done.append(text);
-}
-
-/// Returns the context's options that a command lacks. `rest` follows its run ID.
-std::string missing_options(std::string_view command, std::string_view rest,
-                            const SuggestionContext& context) {
-  if (command != kResume && command != "undo" && command != "cancel") {
-    return {};
-  }
-  rest = rest.substr(0, std::min(rest.find('\n'), rest.find(kProgram)));
-  std::string options;
-  const auto add = [&](bool is_wanted, const std::string& flag, const std::string& value) {
-    if (is_wanted && rest.find(flag) == std::string_view::npos) {
-      options += flag + value;
     }
-  };
-  add(command == kResume && !context.until.empty(), " --until ", shell_word(context.until));
-  add(context.is_here, " --here", "");
-  add(context.is_mocked, " --mocks", "");
+  }
+  if (const std::size_t end = text.find_first_of("\"$`\\\n", 1);
+      text.starts_with('"') && end != std::string_view::npos && text[end] == '"') {
+    word.value = text.substr(1, end - 1);
+    length = end + 1;
+  } else if (length == 0) {
+    const std::string_view plain = text.substr(0, text.find_first_of(" \n\t;\"'`()]"));
+    length = plain.find_last_not_of(".,:!?") + 1;
+    word.value = plain.substr(0, length);
+  }
+  word.typed = text.substr(0, length);
+  return word;
+}
+
+void skip_word(std::string_view& text, const ShellWord& word) {
+  text.remove_prefix(word.typed.size() + 1);
+}
+
+std::vector<Suggestion::Option> read_options(std::string_view& text) {
+  std::vector<Suggestion::Option> options;
+  for (ShellWord flag; (flag = next_word(text)).typed.starts_with('-') && flag.typed != "--";) {
+    skip_word(text, flag);
+    Suggestion::Option& option =
+        options.emplace_back(Suggestion::Option{.flag = std::string(flag.typed)});
+    const ShellWord word = next_word(text);
+    if (is_among(flag.value, kStepOptions) && word.is_literal()) {
+      const std::size_t end = flag.value == "--answer"
+                                  ? word.value.rfind('.', word.value.rfind('='))
+                                  : std::string::npos;
+      option.step = word.value.substr(0, end);
+      option.suffix = word.value.substr(option.step.size());
+    } else if (!word.typed.empty() && !word.typed.starts_with('-')) {
+      option.flag += " " + std::string(word.typed);
+    } else {
+      continue;
+    }
+    skip_word(text, word);
+  }
   return options;
 }
 
-std::string with_store_and_run(std::string_view text, const SuggestionContext& context) {
-  std::string done;
-  std::size_t arguments = 0;     // where those of the previous command start in `done`
-  bool follows_new_run = false;  // @last then refers to that run
-  for (std::size_t at = text.find(kProgram); at != std::string_view::npos;
-       at = text.find(kProgram)) {
-    const std::string_view command = leading_command(text.substr(at + kProgram.size()));
-    std::size_t end = at + kProgram.size() + command.size();
-    if (command == "store" && text.substr(end).starts_with(' ')) {  // after its action
-      end = std::min(text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-", end + 1), text.size());
+/// Reads the command that follows "runbook", as far as its arguments are known.
+std::optional<Suggestion> read_command(std::string_view& text, std::string_view before) {
+  const ShellWord name = next_word(text);
+  if (!is_ordinary_word(name.typed)) {
+    return std::nullopt;
+  }
+  ShellWord word = next_word(text.substr(name.typed.size() + 1));
+  before.remove_suffix(before.ends_with(' ') ? 1 : 0);
+  if (is_prose_word(before.substr(before.find_last_of(" \n") + 1)) && is_prose_word(word.typed) &&
+      !is_among(name.value, kWithWords)) {
+    return std::nullopt;
+  }
+  skip_word(text, name);
+  Suggestion found{.command = name.value};
+  const auto take = [&](std::string& field) {
+    if (word.is_literal() && !word.value.starts_with('-')) {
+      field = word.value;
+      skip_word(text, word);
+      word = next_word(text);
     }
-    done += text.substr(0, end);
-    const bool names_run =
-        !context.run.empty() &&
-        !is_inside_argument(std::string_view(done).substr(arguments), context.run);
-    arguments = done.size();
-    text.remove_prefix(end);
-    if (std::ranges::count(context.state_commands, command) > 0) {
-      done += " --state " + shell_word(context.state);
+  };
+  const bool has_step = is_among(name.value, kWithRunAndStep);
+  if (name.value == "store" && !word.typed.empty() && !word.value.starts_with('-')) {
+    found.command += " " + std::string(word.typed);  // --state follows its action
+    skip_word(text, word);
+  } else if (has_step || is_among(name.value, kWithOnlyRun)) {
+    if (!is_ordinary_word(word.typed)) {
+      take(found.run);
     }
-    follows_new_run = follows_new_run || command == "run";
-    if (!names_run) {
-      continue;
-    }
-    const std::string id = " " + context.run;
-    const bool has_id = text.starts_with(id);
-    if (has_id) {
-      text.remove_prefix(id.size());
-    } else if (text.starts_with(kLatestRun) && !follows_new_run) {
-      text.remove_prefix(kLatestRun.size());
-    } else if (!lacks_run(command, text, context.run)) {
-      continue;
-    }
-    done += id + missing_options(command, text, context);
-    if (!has_id) {  // a sentence follows, whose apostrophes are not quotes
-      arguments = done.size();
+    if (has_step && !found.run.empty()) {
+      take(found.step);
     }
   }
-  return done.append(text);
+  found.options = read_options(text);
+  return found;
+}
+
+/// Removes the text up to the end of the next command, and appends that before it to `prose`.
+std::optional<Suggestion> take_command(std::string_view& text, std::string& prose) {
+  constexpr std::string_view kProgram = "runbook";
+  for (std::size_t at = 0; (at = text.find(kProgram)) != std::string_view::npos;) {
+    const bool is_word = at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0;
+    prose += text.substr(0, at);
+    text.remove_prefix(at + kProgram.size());
+    if (std::optional<Suggestion> found = is_word ? read_command(text, prose) : std::nullopt) {
+      return found;
+    }
+    prose += kProgram;
+  }
+  prose += text;
+  return std::nullopt;
+}
+
+/// Returns whether the command would select the latest run. `rest` is the text after it.
+bool lacks_run(const Suggestion& found, std::string_view rest, const std::string& run) {
+  if (!found.run.empty() || !is_among(found.command, kWithLatestRun)) {
+    return false;
+  }
+  if (found.options.empty()) {
+    const std::string_view next = next_word(rest).typed;
+    return (next.empty() && !rest.starts_with(" \"")) || is_among(next, kLinkingWords);
+  }
+  const std::string line =
+      render_command(found) + std::string(rest.substr(0, rest.find("runbook")));
+  return found.command == "resume" && (run.empty() || line.find(run) == std::string::npos);
+}
+
+/// A nested step that has not started may belong to a loop, or to a recipe with other titles.
+std::string titled_argument(const StepTitles& titles, const std::string& path) {
+  return titles.has_path(path) || path.find('/') == std::string::npos ? titles.shown(path) : path;
+}
+
+std::string options_text(const std::vector<Suggestion::Option>& options, const StepTitles& titles) {
+  std::string text;
+  for (const auto& [flag, step, suffix] : options) {
+    text += (text.empty() ? "" : " ") + flag;
+    text += step.empty() ? "" : " " + shell_word(titled_argument(titles, step) + suffix);
+  }
+  return text;
+}
+
+/// Returns the step of the session's --until; empty if it had none, or if that has taken effect.
+std::string pending_until(const RunState& state) {
+  const auto context = recorded_context(state);
+  if (!context || !context->options || !context->options->contains("--until") || state.cancel) {
+    return {};
+  }
+  if (is_submitted(state)) {
+    return {};  // a resume without options keeps all those of the job
+  }
+  std::string until = context->options->at("--until");
+  const StepState* step = state.find_step(until);
+  // The exit code is 2 if there is no such step.
+  const bool has_stopped = !state.session_open && state.phase == RunPhase::interrupted &&
+                           (state.exit == 0 || state.exit == 2);
+  return has_stopped || (step != nullptr && has_result(step->state)) ? "" : until;
+}
+
+/// A session that only stopped for an answer has not used its --cancel-on-failure yet. A resume
+/// without options keeps all those of a submitted job.
+bool keeps_cancel_on_failure(const RunState& state) {
+  const Json& options = state.session.options;
+  return state.phase == RunPhase::waiting && !is_submitted(state) && !state.cancel &&
+         suspended_waits(state).empty() && options.is_object() &&
+         options.value("cancel_on_failure", false);
 }
 
 }  // namespace
 
-std::string render_suggestions(std::string_view text, const SuggestionContext& context) {
-  return with_store_and_run(with_continuation(text, context), context);
+Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& context) {
+  if (suggestion.run != context.run || !is_among(suggestion.command, " resume undo cancel ")) {
+    return suggestion;
+  }
+  std::vector<Suggestion::Option> kept = context.kept;
+  std::erase_if(kept, [&suggestion](const Suggestion::Option& option) {
+    return suggestion.has(option.flag) ||
+           (option.flag == "--until" && suggestion.command != "resume");
+  });
+  suggestion.options.insert(suggestion.options.begin(), kept.begin(), kept.end());
+  return suggestion;
+}
+
+std::string render_command(const Suggestion& suggestion, const SuggestionContext& context,
+                           const StepTitles& titles) {
+  std::string command = suggestion.command;
+  if (std::ranges::count(context.state_commands, command.substr(0, command.find(' '))) > 0 &&
+      !suggestion.has("--state")) {
+    command += " --state " + shell_word(context.state);
+  }
+  std::vector<std::string> words{suggestion.run, titled_argument(titles, suggestion.step)};
+  std::erase(words, "");
+  words.insert(words.end(), suggestion.words.begin(), suggestion.words.end());
+  return command_text(command, words,
+                      options_text(with_kept_options(suggestion, context).options, titles));
+}
+
+std::string render_suggestions(std::string_view text, const SuggestionContext& context,
+                               const StepTitles& titles) {
+  std::string done;
+  bool follows_new_run = false;  // @last then refers to that run
+  while (std::optional<Suggestion> found = take_command(text, done)) {
+    const bool is_unnamed = lacks_run(*found, text, context.run);
+    // Only -p means the same to every command.
+    const bool continues = is_unnamed && found->command == "resume" &&
+                           (found->options.empty() || found->options[0].flag.starts_with("-p "));
+    if (continues && context.continuation == Continuation::repeat_command) {
+      done += found->options.empty() ? "repeat the command" : "repeat the command with ";
+      done += options_text(found->options, titles);
+      continue;
+    }
+    if (continues && context.continuation == Continuation::undo) {
+      found->command = "undo";
+    }
+    if (!context.run.empty() && (is_unnamed || (found->run == "@last" && !follows_new_run))) {
+      found->run = context.run;
+    }
+    follows_new_run = follows_new_run || found->command == "run";
+    done += render_command(*found, context, titles);
+  }
+  return done;
+}
+
+Suggestions commands_in(std::string_view text) {
+  Suggestions commands;
+  std::string prose;
+  while (std::optional<Suggestion> found = take_command(text, prose)) {
+    commands.push_back(std::move(*found));
+  }
+  return commands;
+}
+
+std::vector<Suggestion::Option> parse_options(const std::string& flags) {
+  const std::string text = " " + flags;
+  std::string_view rest = text;
+  std::vector<Suggestion::Option> options = read_options(rest);
+  if (!options.empty() && !rest.empty()) {  // a value ends with punctuation
+    options.back() = {.flag = options_text({options.back()}, {}) + std::string(rest)};
+  }
+  return options;
+}
+
+SuggestionContext kept_options(const RunState& state, const std::string& run) {
+  SuggestionContext context{.run = run};
+  if (std::string until = pending_until(state); !until.empty()) {
+    context.kept.push_back({"--until", std::move(until)});
+  }
+  if (!state.created.mocked.is_null()) {
+    context.kept.push_back({"--mocks"});
+  }
+  return context;
+}
+
+Suggestion continuation(const RunState& state, const std::string& run, std::string meaning) {
+  const bool undoes = is_undo_submitted(state) || is_being_undone(state);
+  const Suggestion command = with_kept_options(
+      {undoes ? "undo" : "resume", run, std::move(meaning)}, kept_options(state, run));
+  return !undoes && keeps_cancel_on_failure(state) ? command.with("--cancel-on-failure") : command;
 }
 
 }  // namespace runbook

@@ -1,37 +1,76 @@
 #pragma once
-// Renders the commands that a message suggests. Modules, recipes and recorded errors write them for
-// the usual case: "runbook resume", for the latest run in the default store.
+// Renders suggestions, and completes the `runbook` commands in the text of hints. Modules, recipes
+// and recorded errors write those for the usual case: the latest run in the default store.
 
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
+
+#include "engine/advice/suggestion.h"
+#include "engine/journal/run_state.h"
+#include "engine/journal/step_titles.h"
 
 namespace runbook {
 
 /// How the user continues after correcting the cause of an error.
-enum class Continuation : std::uint8_t {
-  resume,
-  undo,
-  start,  ///< no run was created
-  plan,
-  repeat_command
-};
+enum class Continuation : std::uint8_t { resume, undo, repeat_command };
 
 struct SuggestionContext {
   Continuation continuation = Continuation::resume;
-  std::string run{};     ///< for commands that name no run, or @last; may be empty
-  std::string recipe{};  ///< of a plan that has no run
-  std::string state{};   ///< the value of --state; empty for the default store
+  std::string run{};    ///< for commands that name no run, or @last; may be empty
+  std::string state{};  ///< the value of --state; empty for the default store
   std::vector<std::string_view> state_commands{};  ///< the commands that take --state
-
-  // Options for the commands that execute `run`. A command that has the option keeps its own.
-  std::string until{};  ///< only for a resume
-  bool is_here = false;
-  bool is_mocked = false;
+  /// For the commands that execute `run`, unless they have the option. --until is only for resume.
+  std::vector<Suggestion::Option> kept{};
 };
 
-/// Adapts the commands in `text` to the context, and keeps the advice around them.
-std::string render_suggestions(std::string_view text, const SuggestionContext& context);
+Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& context);
+/// Returns the command line. A step that its title might not select keeps its name.
+std::string render_command(const Suggestion& suggestion, const SuggestionContext& context = {},
+                           const StepTitles& titles = {});
+/// Renders each `runbook` command in the text. All other text stays as it is.
+std::string render_suggestions(std::string_view text, const SuggestionContext& context,
+                               const StepTitles& titles = {});
+
+/// Returns the `runbook` commands in a hint.
+Suggestions commands_in(std::string_view text);
+/// Reads options that a session has recorded as text.
+std::vector<Suggestion::Option> parse_options(const std::string& flags);
+
+/// Keeps --until if the session stopped before it reached that step, and --mocks if the run is
+/// mocked.
+SuggestionContext kept_options(const RunState& state, const std::string& run);
+/// Returns `undo` if an undo has begun and the run is not cancelled, and otherwise `resume`, which
+/// also continues a cancel. It has the kept options.
+Suggestion continuation(const RunState& state, const std::string& run, std::string meaning = {});
+
+class StateOption {
+ public:
+  /// Adds nothing.
+  StateOption() = default;
+  /// Adds the folder to `commands`, those that take the option, whose texts must outlive this.
+  StateOption(std::string_view folder, std::vector<std::string_view> commands)
+      : context_{.state = std::string(folder), .state_commands = std::move(commands)} {}
+
+  /// Returns a copy that also names `run` in commands that have no run, or @last.
+  StateOption for_run(std::string run, Continuation continuation = Continuation::resume) const {
+    StateOption option = *this;
+    option.context_.run = std::move(run);
+    option.context_.continuation = continuation;
+    return option;
+  }
+
+  /// Returns "runbook resume --state FOLDER 7f3a".
+  std::string render(const Suggestion& suggestion, const StepTitles& titles = {}) const {
+    return render_command(suggestion, context_, titles);
+  }
+  /// Does the same for each command in the text.
+  std::string put_into(std::string_view text) const { return render_suggestions(text, context_); }
+
+ private:
+  SuggestionContext context_;
+};
 
 }  // namespace runbook

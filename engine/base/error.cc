@@ -33,6 +33,22 @@ Error::Error(Code code_, std::string message_, std::string hint_, Json detail_)
   }
 }
 
+Error& Error::with_repair(const Repair& repair) {
+  detail["repair"] = {{"command", repair.rewinds ? "rewind" : "rerun"},
+                      {"step", repair.step},
+                      {"meaning", repair.meaning}};
+  return *this;
+}
+
+std::optional<Repair> Error::repair() const {
+  if (!detail.contains("repair")) {
+    return std::nullopt;
+  }
+  const Json& fields = detail.at("repair");
+  return Repair{string_field(fields, "step"), string_field(fields, "command") == "rewind",
+                string_field(fields, "meaning")};
+}
+
 void Error::set_position(std::string_view position) {
   const std::size_t colon = position.rfind(':');
   if (colon == std::string_view::npos || !(detail.is_null() || detail.is_object()) ||
@@ -65,7 +81,7 @@ Error Error::from_json(const Json& value) {
 
 const std::vector<CodeInfo>& all_codes() {
   static const std::vector<CodeInfo> codes = {
-#define RB_ERROR(number, name, exit, sentence, hint) {Code::name, #name, exit, sentence, hint},
+#define RB_ERROR(number, name, exit, sentence, hint) {Code{number}, #name, exit, sentence, hint},
 #include "engine/base/error_codes.def"
 #undef RB_ERROR
   };

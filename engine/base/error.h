@@ -13,14 +13,25 @@
 namespace runbook {
 
 /// The numbers of errors, from the table error_codes.def: `Code::effect_outside_step` is RB1203.
+#ifdef RUNBOOK_SHARES_TEMPLATES
+enum class Code : int;  // each target defines the names that it uses: see used_codes.cmake
+#else
 enum class Code : int {
 #define RB_ERROR(number, name, exit, sentence, hint) name = number,
 #include "engine/base/error_codes.def"
 #undef RB_ERROR
 };
+#endif
 
 /// Whether what failed has changed anything outside. After `unknown` a once call must be examined.
 enum class EffectDone { none, done, unknown };
+
+/// The earlier step that must run again, because a resume alone would fail in the same way.
+struct Repair {
+  std::string step;
+  bool rewinds = false;  ///< the steps after it must run again too
+  std::string meaning;   ///< "plans again"
+};
 
 struct Error : std::exception {
   Code code;
@@ -43,6 +54,9 @@ struct Error : std::exception {
     effect = value;
     return *this;
   }
+  /// Stores the repair in `detail`, which must be null or an object. Returns this error.
+  Error& with_repair(const Repair& repair);
+  std::optional<Repair> repair() const;
   /// Puts the place "file:line" into `detail` as {file, line}, unless that has a file already or is
   /// no object. A null one becomes an object. REQUIRES: such a place, or "", which changes nothing.
   void set_position(std::string_view position);

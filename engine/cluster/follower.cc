@@ -13,7 +13,7 @@
 #include <utility>
 #include <variant>
 
-#include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/cluster/launcher.h"
@@ -192,8 +192,8 @@ class RunFollower {
          fmt::format("job {} on {} {} ({}){}{}", state_.submission->job, state_.submission->cluster,
                      problem, job_->text(), job_->output.empty() ? "" : "\n", job_->output),
          fmt::format("{}{}{}: {}\nor cancel the run: {}", job_->hint,
-                     job_->hint.empty() ? "" : "\n", remedy, continue_command(state_, run_),
-                     command_text("cancel", {run_}))});
+                     job_->hint.empty() ? "" : "\n", remedy,
+                     render_command(continuation(state_, run_)), command_text("cancel", {run_}))});
   }
 
   static RunReport ended_by(const Error& error) {

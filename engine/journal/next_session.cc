@@ -26,8 +26,8 @@ bool has_work_left(const RunState& state, const StepState& step) {
          !is_kept_on_resume(state, step.path);
 }
 
-std::string partly_done_text(const CallState& call, bool runs_again) {
-  const std::string command = fmt::format("{} in {}", call_command(call), call.step);
+std::string partly_done_text(const CallState& call, bool runs_again, const StepTitles& titles) {
+  const std::string command = fmt::format("{} in {}", call_command(call), titles.shown(call.step));
   std::string progress = one_line(string_field(call.error.at("detail"), "progress"), 600);
   if (progress.empty()) {
     progress = "any changes that it has already made remain";
@@ -38,14 +38,15 @@ std::string partly_done_text(const CallState& call, bool runs_again) {
   return fmt::format("{} did not finish; {}", command, progress);
 }
 
-std::vector<std::string> partly_done_texts(const RunState& state, bool runs_again) {
+std::vector<std::string> partly_done_texts(const RunState& state, bool runs_again,
+                                           const StepTitles& titles) {
   constexpr std::size_t kListedCalls = 5;
   std::vector<std::string> texts;
   std::size_t count = 0;
   for (const StepState& step : state.steps) {
     const CallState* call = has_work_left(state, step) ? partly_done_call(state, step) : nullptr;
     if (call != nullptr && ++count <= kListedCalls) {
-      texts.push_back(partly_done_text(*call, runs_again));
+      texts.push_back(partly_done_text(*call, runs_again, titles));
     }
   }
   if (count > kListedCalls) {
@@ -56,16 +57,16 @@ std::vector<std::string> partly_done_texts(const RunState& state, bool runs_agai
 
 }  // namespace
 
-std::vector<std::string> NextSession::nested_names(Timestamp now) const {
+std::vector<std::string> NextSession::nested_names(Timestamp now, const StepTitles& titles) const {
   std::vector<std::string> names;
   std::set<std::string_view> loops;
   for (const StepState* step : nested) {
     const std::string age = format_duration(
         std::chrono::milliseconds(std::max<Timestamp>(now - step->finished_time, 0)));
     if (step->kind != Kind::item) {
-      names.push_back(fmt::format("{} ({} ago)", step->path, age));
+      names.push_back(fmt::format("{} ({} ago)", titles.shown(step->path), age));
     } else if (const std::string_view loop = parent_path(step->path); loops.insert(loop).second) {
-      names.push_back(fmt::format("the finished items of {} ({} ago)", loop, age));
+      names.push_back(fmt::format("the finished items of {} ({} ago)", titles.shown(loop), age));
     }
   }
   return names;
@@ -80,7 +81,7 @@ std::string NextSession::innermost(std::string path) const {
   return path;
 }
 
-NextSession next_session(const RunState& state) {
+NextSession next_session(const RunState& state, const StepTitles& titles) {
   NextSession next;
   if (state.finished || state.cancel || undo_has_begun(state)) {
     return next;
@@ -96,7 +97,7 @@ NextSession next_session(const RunState& state) {
       }
     }
   }
-  next.notes = partly_done_texts(state, true);
+  next.notes = partly_done_texts(state, true, titles);
   for (const Rollback& rollback : open_rollbacks(state)) {
     next.notes.push_back(rollback.text());
   }
@@ -133,11 +134,11 @@ const CallState* partly_done_call(const RunState& state, const StepState& step) 
   return has_run || detail.contains("progress") ? calls.back() : nullptr;
 }
 
-std::vector<std::string> abandoned_work(const RunState& state) {
+std::vector<std::string> abandoned_work(const RunState& state, const StepTitles& titles) {
   if (state.phase != RunPhase::cancelled) {
     return {};
   }
-  return partly_done_texts(state, false);
+  return partly_done_texts(state, false, titles);
 }
 
 std::string finished_call_names(const std::vector<const CallState*>& calls) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/journal/run_state.h"
+#include "engine/journal/step_titles.h"
 
 namespace runbook {
 
@@ -18,13 +19,13 @@ struct NextSession {
   std::vector<std::string> notes;            ///< about partly done calls and possible rollbacks
 
   /// Returns "node/n1/drain (5m ago)" for each of `nested`. A loop's items count as one.
-  std::vector<std::string> nested_names(Timestamp now) const;
+  std::vector<std::string> nested_names(Timestamp now, const StepTitles& titles) const;
   /// Returns the innermost unfinished step in the one at `path`, or `path` if there is none.
   std::string innermost(std::string path) const;
 };
 
 /// Empty if the run has ended, or is being cancelled or undone.
-NextSession next_session(const RunState& state);
+NextSession next_session(const RunState& state, const StepTitles& titles = {});
 
 /// Returns whether a resume leaves the step as it is, because it or a step around it is replayed.
 bool is_kept_on_resume(const RunState& state, std::string_view path);
@@ -34,7 +35,7 @@ const StepState* enclosing_step(const RunState& state, const StepState& step);
 /// Returns the step's last once call if it failed or was interrupted, and may have left changes.
 const CallState* partly_done_call(const RunState& state, const StepState& step);
 /// Returns a sentence for each such call of an unfinished step, if the run was cancelled.
-std::vector<std::string> abandoned_work(const RunState& state);
+std::vector<std::string> abandoned_work(const RunState& state, const StepTitles& titles = {});
 /// Returns the commands of the finished calls among these, abbreviated; empty if there are none.
 std::string finished_call_names(const std::vector<const CallState*>& calls);
 /// Returns whether a probe has found that the step's interrupted call certainly did not finish.

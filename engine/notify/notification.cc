@@ -17,15 +17,15 @@ namespace {
 
 constexpr std::size_t kLongestField = 500;
 
-std::string_view event_words(const Notification& notification) {
+std::string event_words(const Notification& notification) {
   const std::string& event = notification.event;
   if (event == "waiting") {
     return notification.code == code_text(Code::run_suspended) ? "is waiting for a condition"
                                                                : "is waiting for an operator";
   }
   if (event == "unknown") {
-    return notification.has_conflict ? "has stopped at a replay conflict"
-                                     : "has a call with an unknown outcome";
+    return notification.conflict.empty() ? "has a call with an unknown outcome"
+                                         : "has stopped at " + notification.conflict;
   }
   if (event == "timed_out") {
     return "timed out";
@@ -97,6 +97,9 @@ std::string notification_json(const Notification& notification) {
   json["code"] = text_or_null(notification.code);
   json["cause"] = text_or_null(notification.cause);
   json["next"] = notification.next;
+  if (notification.must_choose) {
+    json["must_choose"] = true;
+  }
   json["url"] = text_or_null(notification.url);
   if (notification.ci) {
     json["ci"] = OrderedJson(Json(*notification.ci));
@@ -132,7 +135,7 @@ std::vector<std::string> chat_lines(const Notification& notification) {
   add("CI", notification.ci ? notification.ci->text() : "");
   add("Directory", notification.directory);
   for (std::size_t i = 0; i < notification.next.size(); ++i) {
-    add(i == 0 ? "Next" : "Or", notification.next[i]);
+    add(i > 0 ? "Or" : notification.must_choose ? "Choose" : "Next", notification.next[i]);
   }
   return lines;
 }

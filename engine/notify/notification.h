@@ -28,8 +28,9 @@ struct Notification {
   std::string url;                ///< of the run's page
   std::vector<std::string> next;  ///< commands, the best first
   std::vector<std::string> warnings{};
-  bool has_conflict = false;  ///< the run has stopped at a replay conflict
-  std::string title{};        ///< of `step`, for the chat formats
+  bool must_choose = false;  ///< none of `next` is recommended
+  std::string conflict{};    ///< conflict_label() of the run
+  std::string title{};       ///< of `step`, for the chat formats
 };
 
 /// Returns the JSON document for a target with this NotificationTarget::format. The fields of the

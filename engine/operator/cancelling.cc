@@ -7,6 +7,7 @@
 
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
+#include "engine/journal/child_records.h"
 #include "engine/journal/open_call.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/step/examination.h"
@@ -99,6 +100,12 @@ Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_
         "the run is cancelled without any finally handlers that follow it",
         stop.error.message));
   }
+}
+
+bool has_handler_to_run(const PreparedRun& run) {
+  const RunState& state = run.parts.journal.state();
+  return !run.globals.finally.empty() || !children_with_finally(state).empty() ||
+         !state.open_calls.empty();
 }
 
 void report_skipped_handlers(const PreparedRun& run) {

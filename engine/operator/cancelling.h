@@ -40,5 +40,8 @@ Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_
 
 /// Says that the `on_fail` handlers do not run. REQUIRES: replay_for_cancel() has registered them.
 void report_skipped_handlers(const PreparedRun& run);
+/// Returns whether a cancel runs a `finally` handler or the probe of an open call. REQUIRES: the
+/// recipe has been replayed.
+bool has_handler_to_run(const PreparedRun& run);
 
 }  // namespace runbook

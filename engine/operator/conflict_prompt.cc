@@ -1,5 +1,7 @@
 #include "engine/operator/conflict_prompt.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <sstream>
@@ -8,6 +10,9 @@
 #include <utility>
 
 #include "engine/advice/conflict_answers.h"
+#include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/session/conflict_report.h"
@@ -31,40 +36,34 @@ constexpr std::array<ConflictKey, 5> kConflictKeys{
      {"rewind", 'd', "rewin[d]", &RunOptions::rerun},
      {"--rerun", 'o', "[o] rerun", &RunOptions::rerun}}};
 
-const ConflictKey& key_of_answer(const ConflictAnswer& answer) {
-  return *std::ranges::find(kConflictKeys, std::string_view(answer.name), &ConflictKey::flag);
-}
-
-void apply_conflict_answer(const OpenConflict& conflict, const ConflictAnswer& answer,
-                           RunOptions& next) {
-  if (answer.reruns.empty()) {
-    (next.*key_of_answer(answer).steps).push_back(conflict.step);
-    return;
-  }
-  next.rerun.insert(next.rerun.end(), answer.reruns.begin(), answer.reruns.end());
-  next.approve.clear();  // a gate that asks again shows other values
+const ConflictKey& key_of(std::string_view name) {
+  return *std::ranges::find(kConflictKeys, name, &ConflictKey::flag);
 }
 
 Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
   Prompt prompt;
   prompt.step = conflict.step;
-  prompt.lines = {conflict.step + (stop_row(conflict.kind).is_about_finished_work
+  const RunState& state = parts.session.state();
+  prompt.lines = {conflict.step + (conflict.row().is_about_finished_work
                                        ? " is no longer current"
                                        : " conflicts with its earlier attempt")};
-  std::istringstream lines(plain_text(conflict.shown_text() + "\n" + conflict.details));
+  std::istringstream lines(plain_text(titled_message(StepTitles(state), conflict.shown_text()) +
+                                      "\n" + conflict.details));
   for (std::string line; std::getline(lines, line);) {
     prompt.lines.push_back("  " + line);
   }
-  prompt.lines.push_back("To fix the recipe, " + conflict_prevention(conflict.kind) + ".");
-  prompt.lines.push_back(conflict_advice(conflict));
-  for (const ConflictAnswer& answer : conflict_answers(parts.session.state(), conflict)) {
-    if (!answer.is_selectable()) {
-      prompt.lines.push_back(
-          "Or leave, and run: " + conflict_command(conflict, answer, parts.run_id) + "  # " +
-          answer.meaning);
+  prompt.lines.push_back(fmt::format("To fix the recipe, {}.", conflict.row().prevention));
+  const Suggestions answers = conflict_answers(state, parts.run_id, conflict);
+  if (must_choose(answers)) {
+    prompt.lines.emplace_back(kMustChoose);
+  }
+  for (const Suggestion& answer : answers) {
+    if (answer_options(state, conflict, answer).empty()) {
+      prompt.lines.push_back("Or leave, and run: " + render_command(answer) + "  # " +
+                             answer.meaning);
       continue;
     }
-    const ConflictKey& key = key_of_answer(answer);
+    const ConflictKey& key = key_of(answer_name(answer));
     prompt.choices.push_back({key.key, key.word, answer.shown_meaning()});
   }
   prompt.choices.push_back({'x', "[x] leave", "decide later; the state is saved"});
@@ -82,9 +81,16 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
   } catch (const Cancelled&) {
     co_return !dialog.parts.session.is_stopping();  // otherwise, marked or skipped elsewhere
   }
-  for (const ConflictAnswer& answer : conflict_answers(dialog.parts.session.state(), conflict)) {
-    if (answer.is_selectable() && typed == std::string(1, key_of_answer(answer).key)) {
-      apply_conflict_answer(conflict, answer, next);
+  const RunState& state = dialog.parts.session.state();
+  for (const Suggestion& answer : conflict_answers(state, dialog.parts.run_id, conflict)) {
+    const std::vector<Suggestion::Option> options = answer_options(state, conflict, answer);
+    if (!options.empty() && typed == std::string(1, key_of(answer_name(answer)).key)) {
+      for (const Suggestion::Option& option : options) {
+        (next.*key_of(option.flag).steps).push_back(option.step);
+      }
+      if (!next.rerun.empty() && conflict.row().is_about_finished_work) {
+        next.approve.clear();  // a gate that asks again shows other values
+      }
       co_return true;
     }
   }

@@ -4,7 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/advice/kept_options.h"
+#include "engine/advice/suggested_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/text/shown_text.h"
@@ -159,7 +160,8 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
     prompt.lines.push_back(fmt::format("  started   {}, attempt {}",
                                        format_timestamp(call->begun_time), call->attempt));
   }
-  prompt.lines.push_back("  evidence  " + one_line(evidence, 2000));
+  prompt.lines.push_back("  evidence  " +
+                         titled_message(StepTitles(state), one_line(evidence, 2000), step.path));
   const std::string repeated =
       finished_call_names(calls_made_again(state, step.path, forgotten_by_rerun(state, step.path)));
   const std::string settled =
@@ -215,14 +217,14 @@ Error input_needed(const RunState& state, const std::string& run, Timestamp now)
                     {"kind", kind_name(step.kind)},
                     {"flags", flags_for(step.path, found->second)}});
   }
+  const std::string resume = render_command({"resume", run}, kept_options(state, run));
   Error error(Code::input_needed, message,
-              fmt::format("{0}{1}; or in one command: {1}{2}", hint,
-                          with_kept_options(state, run, "runbook resume " + run), flags),
+              fmt::format("{0}{1}; or in one command: {1}{2}", hint, resume, flags),
               Json{{"questions", open}});
   if (runs_on_cluster(state)) {
     error.hint = hint + "a new job continues the run";
   } else if (needs_second_person) {
-    error.hint = hint + with_kept_options(state, run, "runbook resume " + run);
+    error.hint = hint + resume;
   }
   error.path = open.empty() ? std::string() : open.front()["step"].get<std::string>();
   return error.with_effect(EffectDone::none);

@@ -11,6 +11,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/step_titles.h"
 #include "engine/operator/prompts.h"
 
 namespace runbook {
@@ -189,7 +190,10 @@ bool StepConfirmation::take(const std::string& key, const std::string& step) {
 Task<void> StepConfirmation::quit() {
   constexpr std::chrono::milliseconds kPollInterval{50};
   is_quitting_ = true;
-  if (const std::vector<std::string> busy = steps_in_once_calls(state_); !busy.empty()) {
+  if (std::vector<std::string> busy = steps_in_once_calls(state_); !busy.empty()) {
+    for (std::string& step : busy) {
+      step = shown_step(state_, step);
+    }
     dialog_.reporter.notice(
         fmt::format("stopping when the calls in {} have finished; press Ctrl-C to interrupt them",
                     fmt::join(busy, ", ")));

@@ -53,15 +53,26 @@ TargetConfirmation::TargetConfirmation(OperatorDialog& dialog, lua::Globals& glo
   }
 }
 
-Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> differences,
-                                                 const RunOptions& options) {
+std::vector<ContextDifference> TargetConfirmation::changed_variables(
+    std::vector<ContextDifference> differences, const RunOptions& options) const {
   const Session& session = dialog_.parts.session;
   std::erase_if(differences, [&](const ContextDifference& difference) {
     return !is_changed_variable(difference) ||
            changes_allowed(session.state(), options).contains(difference.name);
   });
-  if (differences.empty() || session.state().steps.empty() || session.state().starts.empty() ||
-      session.dry_run != nullptr || !must_stop("changed_variable", session.settings.stops)) {
+  if (session.state().steps.empty() || session.state().starts.empty() ||
+      session.dry_run != nullptr ||
+      !must_stop(StopKind::changed_variable, session.settings.stops)) {
+    return {};
+  }
+  return differences;
+}
+
+Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> differences,
+                                                 const RunOptions& options) {
+  const Session& session = dialog_.parts.session;
+  differences = changed_variables(std::move(differences), options);
+  if (differences.empty()) {
     co_return;
   }
   // The previous session may be the one that had the wrong value.
@@ -79,10 +90,13 @@ Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> 
       }
     }
   }
-  const Error refusal(Code::target_unconfirmed, fmt::format("{}", fmt::join(changes, "; ")),
-                      "set the value that the finished steps used, then repeat the command\nto "
-                      "continue with the new value: " +
-                          repeated_command(accepting, dialog_.parts.run_id, ""));
+  const bool has_finished_step =
+      std::ranges::count(session.state().steps, State::ok, &StepState::state) > 0;
+  const Error refusal(
+      Code::target_unconfirmed, fmt::format("{}", fmt::join(changes, "; ")),
+      fmt::format("set the value {}, then repeat the command\nto continue with the new value: {}",
+                  has_finished_step ? "that the finished steps used" : "with which the run started",
+                  repeated_command(accepting, dialog_.parts.run_id, "")));
   lines.emplace_back(
       "The rest of the run may act on a different system than its earlier steps. Continue?");
   const SessionStop stop(RunPhase::interrupted, refusal);
@@ -95,7 +109,7 @@ Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting se
   }
   Session& session = dialog_.parts.session;
   if (!setting.needs_confirmation || session.dry_run != nullptr ||
-      !must_stop("ignored_setting", session.settings.stops)) {
+      !must_stop(StopKind::ignored_setting, session.settings.stops)) {
     co_await session.journal.durable();  // earlier events are printed first
     if (reported_.insert(setting.message).second) {
       session.warn(fmt::format("warning: {}; {}", setting.message, setting.hint));

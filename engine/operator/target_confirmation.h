@@ -24,6 +24,9 @@ class TargetConfirmation {
   /// session is recorded, so that the session after a refusal is compared with the same values.
   Task<void> confirm_variables(std::vector<ContextDifference> differences,
                                const RunOptions& options);
+  /// Returns the differences about which confirm_variables() would ask.
+  std::vector<ContextDifference> changed_variables(std::vector<ContextDifference> differences,
+                                                   const RunOptions& options) const;
 
  private:
   Task<void> report(const Scope& scope, lua::IgnoredSetting setting);

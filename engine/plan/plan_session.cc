@@ -22,6 +22,7 @@
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stops.h"
+#include "engine/step/replay/rollback_watch.h"
 
 namespace runbook {
 namespace {
@@ -64,6 +65,7 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
     for (std::string& warning : kept_approval_warnings(state, parts.run_id)) {
       plan.notes.push_back(std::move(warning));
     }
+    take_rollback_answers(parts.session);
     note_changed_inputs(parts.session, plan);
     lua::Ref recipe = run.loader.load_recipe();
     co_await parts.scheduler.run(std::move(recipe), parts.session.root, {}, {});

@@ -288,8 +288,8 @@ std::string plan_text(const Plan& plan, const Style& style, bool is_verbose) {
 std::string plan_markdown(const Plan& plan, bool is_verbose) {
   std::string body = plan_parameters_line(plan) + plan_body(plan, Style(), is_verbose);
   if (plan.failure && plan.failure->error) {
-    body +=
-        error_lines(*plan.failure->error, StateOption().for_plan(plan.recipe, plan.resumed_run));
+    body += error_lines(*plan.failure->error,
+                        StateOption().for_run(plan.resumed_run, Continuation::repeat_command));
   }
   body.erase(body.find_last_not_of('\n') + 1);
   const char* action = plan.is_undo ? ", undoing run " : ", resuming run ";

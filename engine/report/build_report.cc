@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/advice/next_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/journal/step_titles.h"
@@ -24,7 +25,6 @@
 #include "engine/view/context_rows.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/job_status.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -100,8 +100,8 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
     report.cause = source.text.line(facts.lost_events);
   }
   if (phase == RunPhase::unknown && !unanswered_conflicts(state).empty()) {
-    report.headline =
-        "Stopped at a replay conflict after " + report_duration(history.time.from, end);
+    report.headline = fmt::format("Stopped at {} after {}", conflict_label(state),
+                                  report_duration(history.time.from, end));
   }
   if (report.state == "submitted") {
     report.headline = "Submitted";
@@ -129,11 +129,7 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   for (const auto& [name, value] : rows) {
     report.facts.emplace_back(name, source.text.line(value));
   }
-  for (const NextStep& step :
-       titled_commands(source.titles, printed_steps(suggested_steps(state, facts)))) {
-    report.next.emplace_back(source.text.line(facts.state_option.put_into(step.command), 4000),
-                             source.text.line(step.meaning));
-  }
+  set_next_commands(report, suggested_steps(state, facts), facts, source.titles, source.text);
   report.provenance = source.text.line(
       fmt::format("Generated {}. Times are in {}. Journal: {}, head {}.", date_and_time(facts.now),
                   time_zone_text(facts.now), report_count(facts.row.head, "event"),
@@ -240,6 +236,16 @@ ReportModel build_report(Store& store, const RunState& state, const RunFacts& fa
     report.omissions.emplace_back("Logs and the results of calls are omitted (--no-logs).");
   }
   return report;
+}
+
+void set_next_commands(ReportModel& report, const Suggestions& steps, const RunFacts& facts,
+                       const StepTitles& titles, const ReportText& text) {
+  report.next_note = must_choose(steps) ? kMustChoose : "";
+  report.next.clear();
+  for (const Suggestion& step : printed_steps(steps)) {
+    report.next.emplace_back(text.line(facts.state_option.render(step, titles), 4000),
+                             text.line(titled_message(titles, step.shown_meaning()), 2000));
+  }
 }
 
 }  // namespace runbook

@@ -21,6 +21,9 @@ struct ReportOptions {
 /// Returns the model without steps and attachments.
 ReportModel report_overview(const ReportSource& source, const RunFacts& facts);
 
+void set_next_commands(ReportModel& report, const Suggestions& steps, const RunFacts& facts,
+                       const StepTitles& titles, const ReportText& text);
+
 /// Throws as read_run_state() does. Logs that are missing or unreadable are left out.
 ReportModel build_report(Store& store, const RunState& state, const RunFacts& facts,
                          const ReportOptions& options);

@@ -50,7 +50,7 @@ std::string html_next(const ReportModel& report) {
     items += fmt::format("<li>{}{}</li>", html_element("code", "command", command),
                          html_element("div", "muted", meaning));
   }
-  return html_list(items);
+  return html_element("p", "message", report.next_note) + html_list(items);
 }
 
 std::string html_attachments(const ReportModel& report) {

@@ -71,7 +71,7 @@ MarkdownEntries error_entries(const ReportModel& report) {
 }
 
 MarkdownEntries next_entries(const ReportModel& report) {
-  std::string lines;
+  std::string lines = report.next_note.empty() ? "" : "# " + report.next_note;
   for (const auto& [command, meaning] : report.next) {
     lines += fmt::format("{}# {}\n{}", lines.empty() ? "" : "\n", meaning, command);
   }

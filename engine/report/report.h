@@ -56,7 +56,8 @@ struct ReportModel {
   std::string cause;     ///< why the run is not moving; may be empty
   std::string counts;    ///< "12 steps: 11 ok, 1 failed"
   ReportFields facts;
-  ReportFields next;  ///< commands and their meanings
+  ReportFields next;        ///< commands and their meanings
+  std::string next_note{};  ///< says if the operator must choose among them
   std::vector<ReportError> errors;
   std::vector<std::string> warnings;
   std::vector<ReportDecision> decisions;

@@ -13,15 +13,15 @@
 #include <utility>
 #include <vector>
 
-#include "engine/advice/conflict_answers.h"
 #include "engine/advice/next_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/errors/excerpt.h"
 #include "engine/view/run_page.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -205,7 +205,7 @@ ReportError step_error_entry(const ReportSource& source, const StepState& step) 
   for (const OpenConflict& conflict : unanswered_conflicts(source.state)) {
     if (conflict.step == step.path) {
       entry.message = source.text.block(titled_message(source.titles, conflict.text));
-      entry.hint = "to fix the recipe, " + conflict_prevention(conflict.kind);
+      entry.hint = "to fix the recipe, " + std::string(conflict.row().prevention);
     }
   }
   if (entry.message.empty()) {

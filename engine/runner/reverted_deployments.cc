@@ -64,7 +64,7 @@ OutdatedWork reverted_finding(Session& session, const DeploymentHistory& history
                               const std::string& reverted, bool is_gone) {
   const auto& last = history.back();
   const ReplayConflict conflict{
-      .kind = "reverted_deployment",
+      .kind = StopKind::reverted_deployment,
       .step = last.scope,
       .call = last.value.primitive,
       .text = is_gone ? fmt::format("{} was removed after step \"{}\" deployed it", last.value.name,
@@ -74,7 +74,7 @@ OutdatedWork reverted_finding(Session& session, const DeploymentHistory& history
       .rewind_to = last.value.is_partial && reverted != last.scope ? reverted : ""};
   const auto accept = [&session, conflict, last] {
     if (last.value.is_waived) {  // no operator has seen it
-      session.record_warning(conflict.step, conflict.kind, conflict.text);
+      session.record_warning(conflict.step, stop_name(conflict.kind), conflict.text);
     }
     stop_checking_deployment(session, last.key);
   };

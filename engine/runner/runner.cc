@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/base/command_text.h"
-#include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"
@@ -79,10 +78,11 @@ void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
   const StepList& steps = run.parts.journal.state().steps;
   const auto done = std::ranges::find(steps, State::ok, &StepState::state);
   if (!run.inputs.late.empty() && done != steps.end()) {
-    reporter.notice(
-        fmt::format("the completed steps ran without the new parameter {}. To run them again: {}",
-                    fmt::join(run.inputs.late, ", "),
-                    command_text("rewind", {run.opened.id}, "--to " + shell_word(done->path))));
+    reporter.notice(fmt::format(
+        "the completed steps ran without the new parameter {}. To run them again: {}",
+        fmt::join(run.inputs.late, ", "),
+        command_with_repeats(run.parts.journal.state(),
+                             Suggestion{"rewind", run.opened.id}.with("--to", done->path))));
   }
 }
 
@@ -200,9 +200,9 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
     if (result.report.error && options.purpose == Purpose::run) {
       std::string& hint = result.report.error->hint;
       if (options.run.empty()) {
-        hint = render_suggestions(hint, {.continuation = Continuation::start});
+        hint = render_suggestions(hint, {.continuation = Continuation::repeat_command});
       } else if (!options.until.empty()) {
-        hint = render_suggestions(hint, {.run = options.run, .until = options.until});
+        hint = render_suggestions(hint, {.run = options.run, .kept = {{"--until", options.until}}});
       }
     }
   }

@@ -27,6 +27,7 @@
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
 #include "engine/step/examination.h"
+#include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/stored_trace.h"
 
 namespace runbook {
@@ -111,13 +112,12 @@ Task<void> RunningSession::do_purpose() {
   RunReport& report = result_.report;
   report.phase = RunPhase::ok;
   try {
-    co_await targets_->confirm_variables(differences_, options_);
     if (options_.purpose == Purpose::cancel) {
       co_await cancel_run();
-    } else if (options_.purpose == Purpose::undo) {
-      co_await undo_run();
     } else {
-      co_await drive_recipe();
+      co_await targets_->confirm_variables(differences_, options_);
+      Task<void> task = options_.purpose == Purpose::undo ? undo_run() : drive_recipe();
+      co_await std::move(task);
     }
   } catch (const Error& error) {
     report = failed(error, parts_.journal.state());
@@ -162,6 +162,7 @@ Task<void> RunningSession::drive_recipe() {
   }
   listen();
   co_await wait_for_dead_session();
+  take_rollback_answers(parts_.session);
   co_await run_recipe();
   co_await run_endings(parts_, run_->globals, result_.report);
 }
@@ -220,12 +221,22 @@ Task<void> RunningSession::cancel_run() {
   const RunState& state = parts_.journal.state();
   const bool has_run_on_fail = state.phase == RunPhase::failed;
   const std::optional<Error> last_error = last_recipe_error(state);
+  // Only a replay shows whether there is a handler, and a rejected cancel must leave no trace.
+  const bool replays_first = !targets_->changed_variables(differences_, options_).empty();
+  if (replays_first) {
+    co_await replay_for_cancel(*run_, last_error);
+    if (!options_.force && has_handler_to_run(*run_)) {
+      co_await targets_->confirm_variables(differences_, options_);
+    }
+  }
   begin();
   listen();
   record_cancel(parts_, options_.reason);
   co_await parts_.journal.durable();
   co_await wait_for_dead_session();
-  co_await replay_for_cancel(*run_, last_error);
+  if (!replays_first) {
+    co_await replay_for_cancel(*run_, last_error);
+  }
   if (!has_run_on_fail) {
     report_skipped_handlers(*run_);
   }

@@ -9,7 +9,8 @@
 #include <system_error>
 #include <utility>
 
-#include "engine/advice/kept_options.h"
+#include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/command_text.h"
 #include "engine/base/text/shown_text.h"
@@ -136,8 +137,8 @@ class RivalSearch {
       }
       found.payments = open_payments_text(state);
       found.way_on = is_being_undone(state) ? "undo" : "resume";
-      found.next_command =
-          with_kept_options(state, other.id, command_text(found.way_on, {other.id}));
+      found.next_command = render_command({found.way_on, other.id}, kept_options(state, other.id));
+      found.repeats = new_run_repeats(state);
       found.lost = find_lost_events(store_, other.id);
     }
     return found;
@@ -272,7 +273,9 @@ Error Rival::refusal(const std::string& start) const {
               "an unfinished run of this recipe exists: {} ({}since {}){}", run.id,
               run.is_own ? "" : fmt::format("started by {}, stopped ", one_line(run.started_by)),
               format_timestamp(run.updated), unseen),
-          fmt::format("{}\nor {}", ways, another), detail};
+          fmt::format("{}\nor {}{}", ways, another,
+                      repeats.empty() ? "" : "\nnote:" + repeats.substr(1)),
+          detail};
 }
 
 Error Rival::refusal_with_lock(const std::string& start) const {
@@ -298,7 +301,8 @@ Error OnceForRun::refusal() const {
   if (phase == RunPhase::cancelled || phase == RunPhase::undone) {
     return {Code::once_for_ended, fmt::format("{} was {}", subject, phase_name(phase)),
             "to run the recipe again for this value, repeat the command with --fresh (and without "
-            "--continue)",
+            "--continue)" +
+                repeats,
             detail};
   }
   return {Code::unfinished_run, subject + " already exists", "repeat the command", detail};
@@ -334,7 +338,12 @@ std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
         return OnceForRun{.run = other, .silent_starter = owner.silent};
       }
     } else if (!ended && !is_fresh) {
-      ended = OnceForRun{.run = other};
+      const auto state = has_journal ? read_intact_run_state(store, other.id) : std::nullopt;
+      ended = OnceForRun{
+          .run = other,
+          .repeats =
+              state ? new_run_repeats(*state)
+                    : "; its record is gone, so check which of its calls a new run would repeat"};
     }
   }
   return ended;

@@ -26,6 +26,7 @@ struct Rival {
   std::optional<LostSession> silent_starter{};  ///< see OnceForRun::silent_starter
   std::string next_command{};                   ///< `way_on` with the run's ID and its kept options
   std::optional<LostEvents> lost{};             ///< if set, refusal() reports this instead
+  std::string repeats{};                        ///< new_run_repeats()
 
   /// Returns the error for the blocked run: lock_held if a live process has the lock, run_locked
   /// for a silent starter, else unfinished_run. `start` is fresh_start_command(); empty if no new
@@ -51,6 +52,7 @@ struct OnceForRun {
   /// The owner of a run without events, if its lease has expired but can still be renewed. Such a
   /// run can be neither resumed nor cancelled, so other runs have to wait.
   std::optional<LostSession> silent_starter{};
+  std::string repeats{};  ///< new_run_repeats() of a cancelled or undone run
 
   /// Returns the error for a second run: run_locked, once_for_ended or unfinished_run.
   Error refusal() const;

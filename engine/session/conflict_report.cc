@@ -9,10 +9,8 @@
 #include <system_error>
 
 #include "engine/advice/conflict_answers.h"
-#include "engine/base/command_text.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
-#include "engine/base/text/shown_text.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_options.h"
@@ -45,14 +43,12 @@ std::vector<std::string> unused_answers(std::vector<std::string> names, const Ru
   return names;
 }
 
-std::string conflict_hint(const EngineParts& parts, const OpenConflict& conflict,
-                          const std::string& resume, const std::string& rerun) {
+std::string conflict_hint(const RunState& state, const OpenConflict& conflict,
+                          const Suggestion& resume, const Suggestion& rerun) {
   std::string hint;
-  for (const ConflictAnswer& answer : conflict_answers(parts.session.state(), conflict)) {
-    hint += fmt::format(
-        "{}{}  # {}", hint.empty() ? "" : "\n",
-        conflict_command(conflict, answer, parts.run_id, answer.reruns.empty() ? resume : rerun),
-        answer.shown_meaning());
+  for (const Suggestion& answer : answer_commands(state, {conflict}, resume, rerun)) {
+    hint += fmt::format("{}{}  # {}", hint.empty() ? "" : "\n", render_command(answer),
+                        answer.shown_meaning());
   }
   return hint;
 }
@@ -60,7 +56,7 @@ std::string conflict_hint(const EngineParts& parts, const OpenConflict& conflict
 OpenConflict with_private_fields(const Redactor& redactor, const ReplayConflict& conflict) {
   const auto masked = [&](const std::string& text) { return valid_text(redactor.redact(text)); };
   return {.step = conflict.step,
-          .kind = conflict.kind,
+          .kind = stop_name(conflict.kind),
           .text = conflict.text,
           .can_reuse = conflict.can_reuse,
           .prefers_repeat = conflict.prefers_repeat,
@@ -77,7 +73,7 @@ void print_conflict_warning(RunReporter& reporter, const ReplayConflict& conflic
   const std::string text = fmt::format(
       "warning: step \"{}\": {}\n  The call is repeated, because on_replay is not set.\n  To fix "
       "the recipe, {}.",
-      conflict.step, conflict.text, conflict_prevention(conflict.kind));
+      conflict.step, conflict.text, stop_row(conflict.kind).prevention);
   const Redactor& redactor = *reporter.observer.redactor;
   const std::string headline = conflict.headline.empty() ? "" : conflict.headline + "\n";
   reporter.observer.warning(redactor.redact(text),
@@ -108,10 +104,12 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
   }
   if (options.dry_run != nullptr) {  // nothing is recorded, so every option is needed again
     error.message = conflicts.front().shown_text() + indented_details(conflicts.front().details);
-    const std::string command =
-        options.run.empty() ? "" : repeated_command(options, parts.run_id, "--dry-run");
-    error.hint = options.run.empty() ? conflict_prevention(conflicts.front().kind)
-                                     : conflict_hint(parts, first, command, command);
+    error.hint = first.row().prevention;
+    if (!options.run.empty()) {
+      const Suggestion plan =
+          commands_in(repeated_command(options, parts.run_id, "--dry-run")).front();
+      error.hint = conflict_hint(parts.session.state(), first, plan, plan);
+    }
     return conflicts;
   }
   RunOptions next = options_after_question(options, parts.session.state());
@@ -119,12 +117,12 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
   error.detail["flags"] = flags;
   next.approve.clear();  // a gate that asks again shows other values
   const std::string rerun_flags = remaining_flags(next);
-  if (stop_row(first.kind).is_about_finished_work) {
+  if (first.row().is_about_finished_work) {
     error.detail["rerun_flags"] = rerun_flags;
   }
-  const char* command = options.purpose == Purpose::undo ? "undo" : "resume";
-  error.hint = conflict_hint(parts, first, command_text(command, {parts.run_id}, flags),
-                             command_text(command, {parts.run_id}, rerun_flags));
+  const Suggestion resume{options.purpose == Purpose::undo ? "undo" : "resume", parts.run_id};
+  error.hint = conflict_hint(parts.session.state(), first, resume.with(parse_options(flags)),
+                             resume.with(parse_options(rerun_flags)));
   return conflicts;
 }
 

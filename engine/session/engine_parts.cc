@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "engine/advice/conflict_answers.h"
 #include "engine/base/secrets/protected_values.h"
 #include "engine/io/process/children_record.h"
 #include "engine/journal/stops/edition.h"
@@ -167,6 +168,9 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   session.settings.stops = {edition, options.attendance(context.reporter.observer.can_ask())};
   if (string_field(journal.state().error, "code") == code_text(Code::replay_conflict)) {
     session.settings.open_questions = unanswered_conflicts(journal.state());
+  }
+  if (!options.reuse.empty()) {
+    session.settings.predicted_questions = predicted_conflicts(journal.state());
   }
   if (!options.retry_failed) {
     session.held_failures = held_failures(journal.state());

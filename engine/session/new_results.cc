@@ -4,9 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/base/command_text.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
-#include "engine/base/text/shown_text.h"
 #include "engine/journal/rewind.h"
 
 namespace runbook {
@@ -28,16 +27,10 @@ std::vector<std::string> done_before(const RunState& state, const StepState& aga
 }
 
 /// A run that is over is not rewound.
-std::string command_for(const std::string& run, const std::string& step,
+std::string command_for(const RunState& state, const std::string& run, const std::string& step,
                         const std::vector<std::string>& behind, bool is_over) {
-  if (!is_over) {
-    return command_text("rewind", {run}, "--to " + shell_word(step));
-  }
-  std::string reruns;
-  for (const std::string& path : behind) {
-    reruns += (reruns.empty() ? "--rerun " : " --rerun ") + shell_word(path);
-  }
-  return command_text("resume", {run}, reruns);
+  return command_with_repeats(state, is_over ? rerun_suggestion(state, run, behind, {})
+                                             : Suggestion{"rewind", run}.with("--to", step));
 }
 
 }  // namespace
@@ -62,7 +55,7 @@ std::vector<std::string> new_results(const RunState& state, const std::string& r
         "rerun: {}{}. To run {} again, with all side effects: {}",
         step->path, fmt::join(behind.begin(), named, ", "),
         left == 0 ? "" : fmt::format(" and {} more", left), behind.size() == 1 ? "it" : "them",
-        command_for(run, step->path, behind, is_over)));
+        command_for(state, run, step->path, behind, is_over)));
   }
   return sentences;
 }

@@ -171,6 +171,7 @@ Task<AttemptEnd> AttemptRunner::run_once() {
   attempt.on_replay =
       spec.options.on_replay == OnReplay::unset ? outer.on_replay : spec.options.on_replay;
   attempt.is_retry = is_retry;
+  attempt.has_probe = static_cast<bool>(spec.options.probe);
   attempt.only_reads = spec.options.reads && session.dry_run == nullptr;
   Scope scope{.path = path,
               .attempt = &attempt,
@@ -205,6 +206,9 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     thrown = std::current_exception();
   }
   const bool is_traced = attempt.replay && attempt.replay->must_end(!thrown);
+  if (thrown) {
+    RollbackWatch::of(session).note_failed_step(attempt);
+  }
   if (is_traced || thrown) {
     thrown = co_await end_replay(attempt, thrown);
   }

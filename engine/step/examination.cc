@@ -13,6 +13,7 @@
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/journal/step_titles.h"
 #include "engine/step/local_evidence.h"
 #include "engine/step/probes.h"
 #include "engine/step/recorded_ends.h"
@@ -106,8 +107,9 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
 }
 
 void report_open(Session& session, const CallState& call, const std::string& reason) {
-  session.notice(fmt::format("the outcome of {} in {} is unknown{}{}", call.primitive, call.step,
-                             reason.empty() ? "" : ": ", reason));
+  session.notice(fmt::format("the outcome of {} in {} is unknown{}{}", call.primitive,
+                             shown_step(session.state(), call.step), reason.empty() ? "" : ": ",
+                             reason));
 }
 
 /// Unlike ask_primitive(), does not wait for a probe that fails: a host that is gone must not keep
@@ -128,7 +130,8 @@ Task<void> wait_for_open_call(Session& session, const CallState& call) {
       session.notice(fmt::format(
           "waiting for {} in {} to finish. To end the run now, without its finally steps, press "
           "Ctrl-C and then run: {}",
-          call.primitive, call.step, command_text("cancel", {session.journal.run()}, "--force")));
+          call.primitive, shown_step(session.state(), call.step),
+          command_text("cancel", {session.journal.run()}, "--force")));
     }
     co_return found;
   };

@@ -184,7 +184,7 @@ const CallState* match_once_call(Session& session, Scope& scope, const CallSpec&
     attempt.substituted.push_back(recorded.begun);
     return &recorded;
   }
-  ReplayConflict conflict{.kind = "changed_call",
+  ReplayConflict conflict{.kind = StopKind::changed_call,
                           .call = traced->name(),
                           .text = stuck->evidence,
                           .details = difference_details(session, recorded.arguments,

@@ -62,6 +62,7 @@ struct Attempt {
 
   Attempt* parent = nullptr;
   OnReplay on_replay = OnReplay::unset;
+  bool has_probe = false;                 ///< the step has one
   bool is_retry = false;                  ///< the previous attempt was made in this session
   bool only_reads = false;                ///< its commands count as reads
   bool has_recorded_values = false;       ///< it has received a value from an earlier attempt

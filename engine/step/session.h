@@ -60,7 +60,8 @@ struct SessionSettings {
   std::vector<std::string> repeat{};  ///< the steps named by --repeat
   StopContext stops{};
   std::vector<OpenConflict> open_questions{};  ///< the conflicts that stopped the previous session
-  std::uint32_t consented_sessions = UINT32_MAX;  ///< as in RunOptions
+  std::vector<OpenConflict> predicted_questions{};  ///< those that `reuse` may answer in advance
+  std::uint32_t consented_sessions = UINT32_MAX;    ///< as in RunOptions
   bool has_mocks = false;
   std::string once_for{};  ///< for a lock function, which runs before the run is recorded
 

@@ -316,13 +316,17 @@ class SqliteStore final : public SqliteShared {
 void refuse_lost_journal(const std::filesystem::path& folder) {
   const std::filesystem::path path = database_file(folder);
   std::error_code absent;
-  const bool is_gone =
-      std::filesystem::status(path, absent).type() == std::filesystem::file_type::not_found;
-  if ((is_gone || std::filesystem::file_size(path, absent) == 0) &&
-      has_local_run_directories(folder)) {
+  const auto is_missing = [&] {
+    return std::filesystem::status(path, absent).type() == std::filesystem::file_type::not_found;
+  };
+  const auto has_no_data = [&] {
+    return is_missing() || std::filesystem::file_size(path, absent) == 0;
+  };
+  // A concurrent first run may create the database and its directory between the first two checks.
+  if (has_no_data() && has_local_run_directories(folder) && has_no_data()) {
     throw Error(Code::journal_corrupt,
                 fmt::format("{} is {}, but there are run directories next to it", path.string(),
-                            is_gone ? "missing" : "empty"),
+                            is_missing() ? "missing" : "empty"),
                 fmt::format("restore the file from a backup. If those runs are no longer needed, "
                             "delete them instead to start a new store: rm -r {}",
                             shell_word((folder / "runs").string())));

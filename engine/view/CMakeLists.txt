@@ -1,7 +1,7 @@
 runbook_library(runbook_view
   SOURCES view.cc markdown.cc write_behind.cc github_command.cc text_stream.cc wording.cc errors/excerpt.cc text_width.cc style.cc transitions.cc
-          errors/card.cc errors/failure_card.cc errors/decision_cards.cc errors/conflict_card.cc resume_table.cc ending.cc prompt_line.cc
+          errors/card.cc errors/failure_card.cc errors/decision_cards.cc resume_table.cc ending.cc prompt_line.cc
           formats/plain.cc formats/github_summary.cc formats/github.cc job_status.cc formats/jsonl.cc formats/quiet.cc formats/tree_steps.cc formats/tree_lines.cc formats/tree_screen.cc formats/tree.cc
           run_page.cc run_json.cc progress_meter.cc progress_lines.cc undo_remainder.cc
-          context_rows.cc diff_colors.cc errors/stop_reason.cc schedule_table.cc titled_text.cc
+          context_rows.cc diff_colors.cc errors/stop_reason.cc schedule_table.cc
   LINK runbook_advice)

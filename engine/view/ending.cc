@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "engine/advice/kept_options.h"
+#include "engine/advice/suggested_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/closing_notes.h"
@@ -10,10 +11,8 @@
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/waits/open_requests.h"
-#include "engine/view/errors/conflict_card.h"
 #include "engine/view/errors/decision_cards.h"
 #include "engine/view/errors/failure_card.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/undo_remainder.h"
 
 namespace runbook {
@@ -58,7 +57,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     return;
   }
   const StepTitles titles(state);
-  resume_ = titled_commands(titles, with_kept_options(state, run_, "runbook resume " + run_));
+  resume_ = render_command({"resume", run_}, kept_options(state, run_), titles);
   is_question_ = ended->state == RunPhase::unknown;
   if (ended->state == RunPhase::ok) {
     results_ = output_lines(state);
@@ -69,7 +68,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
   } else if (ended->state == RunPhase::cancelled && state.cancel) {
     // After the card of a failure that was to cancel it (--cancel-on-failure), if that was why.
     const bool is_forced = state.session.options.contains("force");
-    const std::vector<std::string> abandoned = abandoned_work(state);
+    const std::vector<std::string> abandoned = abandoned_work(state, titles);
     const std::string sentence = fmt::format(
         "Cancelled permanently by {}{}.{}{}", state.cancel->actor, reason_of(*state.cancel),
         is_forced ? " --force skipped any remaining finally handlers." : "",
@@ -78,7 +77,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
       failure_ += line + "\n";
     }
     for (const std::string& text : abandoned) {
-      failure_ += plain_text(titled_message(titles, text)) + ".\n";
+      failure_ += plain_text(text) + ".\n";
     }
   } else if (ended->state == RunPhase::undone) {
     const std::string remainder = undo_remainder_text(state, run_, false);
@@ -102,7 +101,9 @@ std::string EndingPrinter::card(const Event& event, const RunState& state,
   if (error.hint.empty() && ended.state != RunPhase::waiting && ended.state != RunPhase::unknown) {
     error.hint = code_info(error.code).hint;
   }
-  error.hint = with_kept_options(state, run_, error.hint);
+  if (const SuggestionContext kept = kept_options(state, run_); !kept.kept.empty()) {
+    error.hint = render_suggestions(error.hint, kept);
+  }
   error = titled_error(StepTitles(state), error);
   const CardFacts facts{
       state, run_, error, ended.state, output_.log_file, event.time, output_.state_option};

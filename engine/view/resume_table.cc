@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "engine/advice/titled_text.h"
 #include "engine/journal/next_session.h"
 #include "engine/view/text_width.h"
-#include "engine/view/titled_text.h"
 
 namespace runbook {
 
@@ -40,14 +40,8 @@ KeptSteps titled_steps(const StepTitles& titles, KeptSteps kept) {
       path = titles.shown(path);
     }
   }
-  // Only the first ones are printed.
-  for (auto* texts : {&kept.kept, &kept.open}) {
-    for (std::size_t i = 0; i < std::min(texts->size(), kNamed); ++i) {
-      (*texts)[i] = titled_message(titles, (*texts)[i]);
-    }
-  }
-  for (std::string& note : kept.notes) {
-    note = titled_message(titles, note);
+  for (std::size_t i = 0; i < std::min(kept.kept.size(), kNamed); ++i) {  // only these are printed
+    kept.kept[i] = titled_message(titles, kept.kept[i]);
   }
   const std::size_t remark = std::min(kept.next.rfind(" (attempt "), kept.next.size());
   kept.next.replace(0, remark, titles.shown(kept.next.substr(0, remark)));
@@ -77,12 +71,12 @@ Rows resume_rows(const KeptSteps& kept) {
 }
 
 Rows next_session_rows(const RunState& state, Timestamp now) {
-  const NextSession next = next_session(state);
-  const KeptSteps kept =
-      titled_steps(StepTitles(state), {.kept = next.nested_names(now), .notes = next.notes});
+  const StepTitles titles(state);
+  const NextSession next = next_session(state, titles);
   Rows rows;
-  add_names(rows, "keep", kept.kept, ": a resume does not repeat or check this work");
-  for (const std::string& note : kept.notes) {
+  add_names(rows, "keep", next.nested_names(now, titles),
+            ": a resume does not repeat or check this work");
+  for (const std::string& note : next.notes) {
     rows.emplace_back("note", note);
   }
   return rows;

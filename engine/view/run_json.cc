@@ -163,10 +163,12 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
     json["open"].push_back(open_call_json(state.calls[index]));
   }
   json["next"] = OrderedJson::array();
-  for (const NextStep& step : suggested_steps(state, facts)) {
-    if (!step.repeats_calls) {
-      json["next"].push_back(facts.state_option.put_into(step.command));
-    }
+  const Suggestions next = suggested_steps(state, facts);
+  for (const Suggestion& step : safe_steps(next)) {
+    json["next"].push_back(facts.state_option.render(step));
+  }
+  if (must_choose(next)) {
+    json["must_choose"] = true;
   }
   if (!driven) {
     add_next_session_json(json, state);

@@ -5,8 +5,9 @@
 #include <map>
 #include <set>
 
+#include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
-#include "engine/base/command_text.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -28,7 +29,6 @@
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/schedule_table.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/transitions.h"
 #include "engine/view/wording.h"
 
@@ -146,7 +146,7 @@ std::string open_call_lines(const RunState& state, Timestamp now, const StepTitl
   std::string text;
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
-    text += fmt::format("  {}  started {} ({}){}{}\n", titled_message(titles, open_call_text(call)),
+    text += fmt::format("  {}  started {} ({}){}{}\n", open_call_text(call, titles),
                         date_and_time(call.begun_time), ago(call.begun_time, now),
                         call.resource.empty() ? "" : "  consumes " + call.resource,
                         what_became_of_its_step(state, call));
@@ -256,8 +256,8 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
     rows.emplace_back("lease", silent_host_text(host, facts.now));
   }
   std::string_view name = "more";
-  for (const std::string& command : look_commands(state, facts.row.id, phase)) {
-    rows.emplace_back(name, facts.state_option.put_into(titled_commands(titles, command)));
+  for (const Suggestion& command : look_commands(state, facts.row.id, phase)) {
+    rows.emplace_back(name, facts.state_option.render(command, titles));
     name = {};
   }
   return aligned(rows, "  ");
@@ -291,23 +291,13 @@ std::string approval_text(const RunState& state, const StepState& step) {
                      answer.comment.empty() ? "" : ": ", one_line(answer.comment));
 }
 
-std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& facts) {
+Suggestions suggested_steps(const RunState& state, const RunFacts& facts) {
+  const std::string& run = facts.row.id;
   if (!facts.lost_events.empty()) {
-    return {{command_text("explain", {code_text(Code::store_restored)}),
-             "shows how to avoid repeating the lost steps"},
-            {command_text("skip", {facts.row.id}, "STEP --reason TEXT"),
-             "first, for each step that had finished"},
-            {command_text("store", {"accept-restore", facts.row.id}), "accepts the loss"}};
+    return steps_for_lost_events(run);
   }
   if (is_submitted(state) && facts.driver == 0) {
-    std::vector<NextStep> steps{
-        {continue_command(state, facts.row.id), "replaces the job with a new one"},
-        {command_text("cancel", {facts.row.id}), "cancels the run and removes the job"}};
-    if (!facts.job.is_over()) {
-      steps.insert(steps.begin(),
-                   {command_text("logs", {facts.row.id}, "-f"), "waits for the job"});
-    }
-    return steps;
+    return steps_for_submitted(state, run, facts.job.is_over());
   }
   return next_steps(state, facts.row.id, phase_now(state, facts.driver != 0), facts.now);
 }
@@ -354,8 +344,8 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
     add_section(page, "On resume", aligned(next_session_rows(state, facts.now), "  "));
   }
   std::string abandoned;
-  for (const std::string& text : abandoned_work(state)) {
-    abandoned += "  " + titled_message(titles, text) + "\n";
+  for (const std::string& text : abandoned_work(state, titles)) {
+    abandoned += "  " + text + "\n";
   }
   add_section(page, "Partly done", abandoned);
   std::string services;
@@ -368,13 +358,15 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
     outputs.emplace_back(name, one_line(value_text(value), 400));
   }
   add_section(page, "Outputs", aligned(outputs, "  "));
-  std::string next;
-  const std::vector<NextStep> choices = titled_commands(titles, suggested_steps(state, facts));
-  const bool explains =
-      printed_steps(choices).size() < choices.size() || !unanswered_conflicts(state).empty();
-  for (const NextStep& step : choices) {
-    next += "  " + facts.state_option.put_into(step.command);
-    next += explains || step.repeats_calls ? "  # " + step.meaning + "\n" : "\n";
+  const Suggestions choices = suggested_steps(state, facts);
+  std::string next = must_choose(choices) ? fmt::format("  {}\n", kMustChoose) : "";
+  const bool explains = printed_steps(choices).size() < choices.size() || must_choose(choices) ||
+                        !unanswered_conflicts(state).empty();
+  for (const Suggestion& step : choices) {
+    next += "  " + facts.state_option.render(step, titles);
+    next += explains || step.repeats_calls
+                ? "  # " + titled_message(titles, step.shown_meaning()) + "\n"
+                : "\n";
   }
   add_section(page, "Next", next);
   return plain_text(page);

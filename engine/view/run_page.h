@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/advice/next_commands.h"
-#include "engine/advice/state_option.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/journal/run_state.h"
 #include "engine/store/store.h"
 #include "engine/view/job_status.h"
@@ -48,7 +48,7 @@ std::vector<std::pair<std::string, std::string>> run_option_rows(const RunState&
 /// an empty string.
 std::string approval_text(const RunState& state, const StepState& step);
 /// Returns next_steps() for the state that the run has now.
-std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& facts);
+Suggestions suggested_steps(const RunState& state, const RunFacts& facts);
 
 /// Returns the steps of a finished run with their times; the items of a large loop are one line.
 std::string step_outline(const RunState& state);

@@ -5,9 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/advice/kept_options.h"
 #include "engine/advice/next_commands.h"
-#include "engine/base/command_text.h"
+#include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/journal/loops/tolerated_items.h"
@@ -15,7 +16,6 @@
 #include "engine/journal/rewind.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/answered_question.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -90,20 +90,17 @@ class Wording {
     std::string text = fmt::format("{} exit={}", phase_name(ended.state), ended.exit);
     const bool for_good = ended.state == RunPhase::ok || ended.state == RunPhase::cancelled ||
                           ended.state == RunPhase::undone;
-    const std::vector<std::string> next = next_commands(state_, run_, ended.state, event.time);
+    const Suggestions next = safe_steps(next_steps(state_, run_, ended.state, event.time));
     const bool resume_is_vain =
-        !next.empty() && (next.front().starts_with("runbook rewind ") ||
-                          next.front().starts_with("runbook cancel ") ||
-                          next.front().find(" --retry-failed") != std::string::npos ||
-                          next.front().find(" --limit PATTERN") != std::string::npos);
+        !next.empty() && (next.front().command == "rewind" || next.front().command == "cancel" ||
+                          next.front().has("--retry-failed") ||
+                          (ended.state != RunPhase::unknown && next.front().has("--limit")));
     if (resume_is_vain) {
-      text += state_option_.put_into(
-          fmt::format(" next=\"{}\"", titled_commands(titles_, next.front())));
+      text += fmt::format(" next=\"{}\"", state_option_.render(next.front(), titles_));
     } else if (!for_good && !is_ended_next(state_, ended.error)) {
-      const std::string command =
-          fmt::format("runbook {} {}", undo_has_begun(state_) ? "undo" : "resume", run_);
-      text += state_option_.put_into(fmt::format(
-          " resume=\"{}\"", titled_commands(titles_, with_kept_options(state_, run_, command))));
+      const Suggestion resume = with_kept_options(
+          {undo_has_begun(state_) ? "undo" : "resume", run_}, kept_options(state_, run_));
+      text += fmt::format(" resume=\"{}\"", state_option_.render(resume, titles_));
     }
     line("end", text);
   }
@@ -120,7 +117,9 @@ class Wording {
       text +=
           "; later steps keep their results. To repeat them too, with all their side effects, "
           "run: " +
-          state_option_.put_into(command_text("rewind", {run_}, "--to " + shell_word(to)));
+          render_suggestions(state_option_.put_into(command_with_repeats(
+                                 state_, Suggestion{"rewind", run_}.with("--to", rewound.to))),
+                             {}, titles_);
     }
     line("rewind", text);
   }

@@ -8,7 +8,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "engine/advice/state_option.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/journal/run_state.h"
 #include "engine/journal/step_titles.h"
 #include "engine/view/style.h"

@@ -6,9 +6,9 @@
 #include <cctype>
 #include <utility>
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/terminal/terminal_input.h"
-#include "engine/view/titled_text.h"
 
 namespace runbook {
 namespace {
@@ -154,10 +154,13 @@ Task<std::optional<std::string>> read_choice(Loop& loop, TerminalInput& input, c
 
 // Whoever else wants to ask waits.
 Task<std::optional<std::string>> View::ask(Loop& loop, Prompt prompt, CancelPtr cancel) {
-  for (std::string& line : prompt.lines) {  // the other indented lines are the recipe's own text
-    if (!line.starts_with(' ') || line.starts_with("  evidence  ")) {
-      line = titled_message(titles_, line);
+  for (std::string& line : prompt.lines) {  // indented lines may be the recipe's own text
+    if (!line.starts_with(' ')) {
+      line = titled_message(titles_, line, &line == prompt.lines.data() ? prompt.step : "");
     }
+  }
+  for (Prompt::Choice& choice : prompt.choices) {
+    choice.meaning = titled_message(titles_, choice.meaning);
   }
   std::shared_ptr<Latch> asking = asking_.lock();
   if (!asking) {

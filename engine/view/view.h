@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/state_option.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/clock.h"
 #include "engine/journal/run_observer.h"
 #include "engine/journal/step_titles.h"

@@ -157,7 +157,7 @@ Task<Outcome> IgnitionJournal::reconcile_future(Chain& chain, std::string id, st
     }
     co_return Outcome::cannot_tell(
         fmt::format("{} is unused, but the transaction may still arrive. If it cannot, run `npx "
-                    "hardhat ignition wipe {} '{}'`, then resume",
+                    "hardhat ignition wipe {} '{}'`, then runbook resume",
                     what, directory_.filename().string(), id));
   }
   const Json user = co_await chain.transaction_at(future.from, nonce);

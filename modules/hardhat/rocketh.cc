@@ -28,11 +28,11 @@ Task<Json> await_rocketh_receipt(Call& call, Chain& chain, std::string hash,
     }
     const std::string waiting = hash + " of an earlier deploy is not mined";
     if (loop.clock().steady() >= deadline) {
-      Error error(Code::transaction_open,
-                  fmt::format("{} after {}", waiting, format_duration(patience)),
-                  fmt::format("runbook resume waits again. If the transaction can never be mined, "
-                              "first remove it from {}",
-                              kRockethPendingFile));
+      Error error(
+          Code::transaction_open, fmt::format("{} after {}", waiting, format_duration(patience)),
+          fmt::format("to wait again: runbook resume. If the transaction can never be mined, "
+                      "first remove it from {}",
+                      kRockethPendingFile));
       throw Error(error.with_transient().with_effect(EffectDone::none));
     }
     call.waits(waiting, 0);

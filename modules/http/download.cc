@@ -171,8 +171,8 @@ Task<void> discard_data(Download& download) {
 [[noreturn]] void throw_transfer_error(const Download& download, Error error) {
   if (error.code == Code::http_timed_out || error.code == Code::http_request_lost) {
     error.hint = download.part.size() > 0 && download.part.version().is_resumable
-                     ? "runbook resume continues the download"
-                     : "runbook resume starts the download again";
+                     ? "to continue the download: runbook resume"
+                     : "to start the download again: runbook resume";
   }
   if (error.code == Code::http_timed_out) {
     error.hint += "; for a slow server, raise the stall_timeout or connect_timeout option";

@@ -1,5 +1,6 @@
 #pragma once
-// Tells a plan which objects a preview of kubectl or helm concerns (engine/module/planned_objects.h).
+// Tells a plan which objects a preview of kubectl or helm concerns
+// (engine/module/planned_objects.h).
 
 #include "engine/module/module.h"
 

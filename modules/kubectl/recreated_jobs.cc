@@ -70,7 +70,7 @@ Task<std::optional<std::vector<Json>>> guard_created_jobs(Call& call, tool::Comm
     }
   }
   const ReplayConflict conflict{
-      .kind = "deleted_job",
+      .kind = StopKind::deleted_job,
       .call = fmt::format("kubectl delete {}", fmt::join(names, " ")),
       .text = fmt::format(
           "the step is about to delete {}, which its earlier attempt created, and to run it again",

@@ -93,7 +93,7 @@ Task<bool> continues_earlier_job(Call& call, Json earlier, bool is_changed) {
   const std::string outcome = text_at(earlier, "/outcome");
   if (outcome == "failed" && number_at(earlier, "/succeeded") > 0) {
     call.resolve_conflict(
-        {.kind = "repeated_work",
+        {.kind = StopKind::repeated_work,
          .call = "kubectl.run_job " + name,
          .text = fmt::format("a new Job repeats the work of the {} pod(s) of job/{} that succeeded",
                              number_at(earlier, "/succeeded"), name),

@@ -195,7 +195,7 @@ Task<void> confirm_repeated_work(Call& call, Agent& agent, Json versions) {
     call.announce("warning: " + text);
     co_return;
   }
-  call.resolve_conflict({.kind = "repeated_work",
+  call.resolve_conflict({.kind = StopKind::repeated_work,
                          .call = "nomad job run " + string_field(versions.front(), "ID"),
                          .text = text,
                          .can_reuse = false});

@@ -66,8 +66,8 @@ SavedPlan get_plan(Call& call) {
     refuse(Code::terraform_plan_gone, fmt::format("this run has no saved plan {}", id));
   }
   if (plan->end() == "0") {
-    refuse(Code::terraform_plan_gone, fmt::format("the plan {} has already been applied", id),
-           plan_again(*plan));
+    reject_plan(Code::terraform_plan_gone, fmt::format("the plan {} has already been applied", id),
+                *plan);
   }
   if (plan->about.at("workspace") != workspace_key(call)) {
     reject_other_workspace(*plan);
@@ -84,11 +84,12 @@ Task<void> refuse_former_paths(Call& call, const SavedPlan& plan) {
   const Json shown = co_await show_plan(call, plan);
   const std::vector<std::string> users = users_of_path(shown, root);
   if (!users.empty()) {
-    refuse(Code::terraform_stale,
-           fmt::format("the saved plan cannot be applied here: it was created in {}, and has that "
-                       "path in {}",
-                       root, fmt::join(users, ", ")),
-           plan_again(plan));
+    reject_plan(
+        Code::terraform_stale,
+        fmt::format("the saved plan cannot be applied here: it was created in {}, and has that "
+                    "path in {}",
+                    root, fmt::join(users, ", ")),
+        plan);
   }
 }
 
@@ -147,16 +148,17 @@ Task<Intent> prepare_saved(Call& call) {
   const Json now = co_await state_version(call);
   const bool is_same = now == asked.about.at("before");
   if (!is_same && asked.end().empty()) {
-    refuse(Code::terraform_stale,
-           fmt::format(
-               "the saved plan is stale: the state has changed since the plan was created at {}",
-               asked.shown().at("at").get<std::string>()),
-           plan_again(asked));
+    reject_plan(
+        Code::terraform_stale,
+        fmt::format(
+            "the saved plan is stale: the state has changed since the plan was created at {}",
+            asked.shown().at("at").get<std::string>()),
+        asked);
   }
   if (!is_whole(asked)) {
-    refuse(Code::terraform_plan_gone,
-           fmt::format("the file of the saved plan {} is missing or was modified", asked.id()),
-           plan_again(asked));
+    reject_plan(Code::terraform_plan_gone,
+                fmt::format("the file of the saved plan {} is missing or was modified", asked.id()),
+                asked);
   }
   co_await refuse_former_paths(call, asked);
   if (is_same) {
@@ -201,7 +203,7 @@ Error partial(Call& call, const Progress& progress, const std::string& printed,
         fmt::format("; the state, including its secrets, is saved in {}", file.string());
   }
   if (error.code == Code::terraform_stale) {
-    error.hint = plan_again(plan);
+    error = needs_new_plan(error, plan);
   }
   if (error.code == Code::tool_failed || error.code == Code::terraform_config) {
     error.code = Code::terraform_partial;

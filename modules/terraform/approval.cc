@@ -53,12 +53,12 @@ void refuse_losses(const Call& call, const SavedPlan& plan, std::vector<std::str
   }
   // Of a gate that was answered before the plan was made anew. Both as format_timestamp() writes.
   if (approved.value("at", "") < plan.shown().at("at").get<std::string>()) {
-    refuse(
+    reject_plan(
         Code::terraform_unapproved,
         fmt::format(
             "the approval by {} is older than the plan, and the plan has destructive changes to {}",
             approved.value("by", "an unknown user"), losses_text(plan.shown(), lost)),
-        plan_again(plan));
+        plan);
   }
 }
 
@@ -66,11 +66,16 @@ void refuse_losses(const Call& call, const SavedPlan& plan) {
   refuse_losses(call, plan, plan.shown().at("lost").get<std::vector<std::string>>());
 }
 
-std::string plan_again(const SavedPlan& plan) {
+Error needs_new_plan(Error error, const SavedPlan& plan) {
   const std::string call = plan.about.at("call");
   const std::string step = call.substr(std::min(call.find(' ') + 1, call.size()));
-  return fmt::format("plan again: {}, then runbook resume",
-                     command_text("rewind", {"@last"}, "--to " + shell_word(step)));
+  error.hint = fmt::format("plan again: {}, then runbook resume",
+                           command_text("rewind", {"@last"}, "--to " + shell_word(step)));
+  return error.with_repair({.step = step, .rewinds = true, .meaning = "lets the run plan again"});
+}
+
+void reject_plan(Code code, std::string message, const SavedPlan& plan) {
+  throw needs_new_plan(Error(code, std::move(message)).with_effect(EffectDone::none), plan);
 }
 
 Json diffs_for_approval(Call& call, const Json& plan) {

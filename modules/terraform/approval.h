@@ -11,8 +11,10 @@ void refuse_losses(const Call& call, const SavedPlan& plan);
 /// Does the same for these losses alone.
 void refuse_losses(const Call& call, const SavedPlan& plan, std::vector<std::string> lost);
 
-/// Returns a hint with the command that makes the plan anew, and all that follows it.
-std::string plan_again(const SavedPlan& plan);
+/// Returns the error with the advice to repeat the step that made the plan, and all later ones.
+Error needs_new_plan(Error error, const SavedPlan& plan);
+/// Throws such an error, before any change.
+[[noreturn]] void reject_plan(Code code, std::string message, const SavedPlan& plan);
 
 /// Returns { diffs, omitted_diffs }, as `plan` declares them. `plan` is the result of show_plan().
 Json diffs_for_approval(Call& call, const Json& plan);

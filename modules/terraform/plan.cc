@@ -183,7 +183,10 @@ Task<Json> show_plan(Call& call, const SavedPlan& plan) {
     co_return co_await read_json(call, std::move(command));
   } catch (Error& error) {
     if (error.code == Code::terraform_stale) {
-      error.hint = plan.about.is_null() ? "to plan again, run: runbook resume" : plan_again(plan);
+      error.hint = "to plan again, run: runbook resume";
+      if (!plan.about.is_null()) {
+        error = needs_new_plan(error, plan);
+      }
     }
     throw;
   }

@@ -85,7 +85,7 @@ describe('http.download', { concurrency: 3 }, () => {
   const FAILURES = {
     'a wrong checksum': [(q, r) => send(q, r, { body: OTHER }), VERIFIED, new RegExp(`RB0709.*${sha256(OTHER)}.*${sha256(FILE)}`)],
     'an error page': [(q, r) => r.writeHead(404).end('no such release'), '', /status 404: no such release/],
-    'a body that is always short': [(q, r) => send(q, r, { headers: {}, stop: 'close' }), '', /RB0706.*starts the download again/],
+    'a body that is always short': [(q, r) => send(q, r, { headers: {}, stop: 'close' }), '', /RB0706.*start the download again/],
     'a silent server': [() => {}, `stall_timeout = '300ms'`, /no data received for 300 ?ms/],
     'an encoded body': [(q, r) => send(q, r, { headers: { 'Content-Encoding': 'gzip' } }), '', /Content-Encoding/],
     'a body without a length': [(q, r) => r.socket.end('HTTP/1.0 200 OK\r\n\r\nhalf'), '', /no Content-Length/],

@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
@@ -154,13 +155,17 @@ int start_program(std::vector<std::string> argv, const fs::path& folder,
   return start(std::move(argv), folder, environment, out, out);
 }
 
-bool eventually(const std::function<bool()>& holds) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
-  while (!holds()) {
-    if (std::chrono::steady_clock::now() > deadline) {
+bool eventually(const std::function<bool()>& holds, std::chrono::seconds limit) {
+  using std::chrono::milliseconds, std::chrono::steady_clock;
+  const auto deadline = steady_clock::now() + limit;
+  for (auto start = steady_clock::now(); !holds(); start = steady_clock::now()) {
+    const auto now = steady_clock::now();
+    if (now > deadline) {
       return false;
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    // A slow poll, such as a command, gets a longer pause.
+    std::this_thread::sleep_for(
+        std::clamp<steady_clock::duration>(3 * (now - start), milliseconds(5), milliseconds(200)));
   }
   return true;
 }

@@ -2,6 +2,7 @@
 // Runs the real program as a script would, with its streams in files (tests/support/terminal.h is
 // for people).
 
+#include <chrono>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -47,7 +48,8 @@ int start_program(std::vector<std::string> argv, const std::filesystem::path& fo
                   const Environment& environment = {});
 /// Waits for it to end; the exit code, or 128 + signal.
 int wait_for(int pid);
-/// Waits until `holds()` is true; false after two minutes.
-bool eventually(const std::function<bool()>& holds);
+/// Waits until `holds()` is true; false after the limit.
+bool eventually(const std::function<bool()>& holds,
+                std::chrono::seconds limit = std::chrono::minutes(2));
 
 }  // namespace runbook::test

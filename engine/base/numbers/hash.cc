@@ -8,7 +8,6 @@
 #include <openssl/sha.h>
 
 #include <algorithm>
-#include <initializer_list>
 #include <optional>
 
 #include "engine/base/error.h"
@@ -23,12 +22,15 @@ constexpr std::string_view kStandard =
 constexpr std::string_view kUrl =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-Digest sha256_of(std::initializer_list<std::string_view> parts) {
+SHA256_CTX begin_sha256(std::string_view prefix) {
   SHA256_CTX context;
   SHA256_Init(&context);
-  for (const std::string_view part : parts) {
-    SHA256_Update(&context, part.data(), part.size());
-  }
+  SHA256_Update(&context, prefix.data(), prefix.size());
+  return context;
+}
+
+Digest finish_sha256(SHA256_CTX context, const void* data, std::size_t size) {
+  SHA256_Update(&context, data, size);
   Digest digest{};
   SHA256_Final(digest.data(), &context);
   return digest;
@@ -82,17 +84,29 @@ bool is_hex_digit(char c) {
 }
 
 Digest sha256(std::string_view bytes) {
-  return sha256_of({bytes});
+  return finish_sha256(begin_sha256({}), bytes.data(), bytes.size());
 }
 
-Digest hmac_sha256(std::string_view key, std::string_view bytes) {
+Digest hmac_sha256(std::string_view key, std::string_view bytes, int rounds) {
   constexpr std::size_t kBlock = 64;
-  std::string inner = key.size() > kBlock ? bytes_of(sha256(key)) : std::string(key);
-  inner.resize(kBlock, '\0');
-  std::string outer = inner;
-  std::ranges::for_each(inner, [](char& c) { c = static_cast<char>(c ^ 0x36); });
-  std::ranges::for_each(outer, [](char& c) { c = static_cast<char>(c ^ 0x5c); });
-  return sha256_of({outer, bytes_of(sha256_of({inner, bytes}))});
+  std::string block = key.size() > kBlock ? bytes_of(sha256(key)) : std::string(key);
+  block.resize(kBlock, '\0');
+  const auto begin_with_key = [&block](char pad) {
+    std::string padded = block;
+    std::ranges::for_each(padded, [pad](char& c) { c = static_cast<char>(c ^ pad); });
+    return begin_sha256(padded);
+  };
+  const SHA256_CTX inner = begin_with_key(0x36);
+  const SHA256_CTX outer = begin_with_key(0x5c);
+  const auto hmac = [&](const void* data, std::size_t size) {
+    const Digest first = finish_sha256(inner, data, size);
+    return finish_sha256(outer, first.data(), first.size());
+  };
+  Digest digest = hmac(bytes.data(), bytes.size());
+  for (int round = 1; round < rounds; ++round) {
+    digest = hmac(digest.data(), digest.size());
+  }
+  return digest;
 }
 
 std::string to_hex(std::string_view bytes) {

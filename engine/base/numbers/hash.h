@@ -11,8 +11,8 @@ namespace runbook {
 using Digest = std::array<std::uint8_t, 32>;
 
 Digest sha256(std::string_view bytes);
-/// Returns the HMAC of the bytes under this key.
-Digest hmac_sha256(std::string_view key, std::string_view bytes);
+/// Returns the HMAC of the bytes under this key. Each further round takes that of the last digest.
+Digest hmac_sha256(std::string_view key, std::string_view bytes, int rounds = 1);
 
 bool is_hex_digit(char c);
 std::string to_hex(std::string_view bytes);  ///< lower case, no 0x

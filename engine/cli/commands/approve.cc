@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/journal/load.h"
@@ -29,11 +29,11 @@ void select_open_question(SteeringCommand& command, Timestamp now) {
     }
   }
   if (open.empty()) {
-    throw Error(Code::nothing_asked,
-                fmt::format("run {} is not waiting for an answer", command.row.id),
-                suspended_waits(state).empty() ? ""
-                                               : "it waits for a condition; to check again: " +
-                                                     continue_command(state, command.row.id));
+    throw Error(
+        Code::nothing_asked, fmt::format("run {} is not waiting for an answer", command.row.id),
+        suspended_waits(state).empty() ? ""
+                                       : "it waits for a condition; to check again: " +
+                                             render_command(continuation(state, command.row.id)));
   }
   if (open.size() > 1) {
     const StepTitles titles(state);

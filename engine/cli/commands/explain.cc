@@ -53,6 +53,23 @@ local half = math.floor(7 / 2)
 log(('half is %d'):format(half))
 )";
 
+std::string answers_text(const StopRow& row) {
+  constexpr std::array<std::string_view, 7> kNames{"",
+                                                   "`--reuse`",
+                                                   "`--repeat`",
+                                                   "`--new`",
+                                                   "`--rerun` or `rewind`",
+                                                   "`rewind` or `--rerun`",
+                                                   "`cancel`"};
+  std::string text;
+  for (const auto& [type, command] : row.answers) {
+    const std::string_view name =
+        type == StopAnswer::Type::other ? command : kNames.at(static_cast<std::size_t>(type));
+    text += fmt::format("{}{}", text.empty() || name.empty() ? "" : ", ", name);
+  }
+  return text;
+}
+
 std::string stop_text(const StopRow& row) {
   constexpr std::array<std::string_view, 4> kWhen{"Stops", "Asks at a terminal and in the web UI",
                                                   "Asks at a terminal", "Warns"};
@@ -62,7 +79,7 @@ std::string stop_text(const StopRow& row) {
   return fmt::format(
       "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Without an edition: {}\n  "
       "on_replay: {}\n",
-      row.kind, code_text(row.code), code_info(row.code).exit, row.condition, row.answers,
+      row.name, code_text(row.code), code_info(row.code).exit, row.condition, answers_text(row),
       kWhen.at(static_cast<std::size_t>(row.without_edition)),
       kPolicy.at(static_cast<std::size_t>(row.on_replay)));
 }

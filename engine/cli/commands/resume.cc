@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -146,7 +147,9 @@ std::string restart_command(const Context& context, const Project& project, Stor
   if (runs_on_cluster(state)) {
     flags += " --on " + state.submission->cluster;
   }
-  return start_command(options, declared, created.parameters) + flags;
+  const std::string repeats = new_run_repeats(state);
+  return start_command(options, declared, created.parameters) + flags +
+         (repeats.empty() ? "" : "\nnote:" + repeats.substr(1));
 }
 
 /// Nothing is left to do: says so, and gives the results again.

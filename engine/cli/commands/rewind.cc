@@ -29,6 +29,7 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/mocked_run.h"
+#include "engine/view/errors/card.h"
 
 namespace runbook {
 
@@ -137,9 +138,10 @@ int rewind(Context& context) {
   Event event;
   event.payload = std::move(rewound);
   append_directly(*store, row.id, context.clock, {event});
+  const RunState after = read_run_state(*store, row.id);
   context.err.write(
-      fmt::format("Rewound to {}.\n{}\n", to,
-                  context.state_option.put_into("Next:  " + continue_command(state, row.id))));
+      fmt::format("Rewound to {}.\n{}", to,
+                  next_lines(steps_after_repair(after, row.id), after, context.state_option)));
   return 0;
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
@@ -214,10 +215,10 @@ class StopCommand {
         has_withdrawn_job_ ||
         (!message_.empty() && phase == RunPhase::interrupted && !state_.session_open);
     context_.err.write(context_.state_option.put_into(
-        has_stopped
-            ? fmt::format("Run {} has stopped.\nNext:  {}\n", run_, continue_command(state_, run_))
-            : fmt::format("Run {} is not running. Its state is {}.\nNext:  {}\n", run_,
-                          phase_name(phase), command_text("status", {run_}))));
+        has_stopped ? fmt::format("Run {} has stopped.\nNext:  {}\n", run_,
+                                  render_command(continuation(state_, run_)))
+                    : fmt::format("Run {} is not running. Its state is {}.\nNext:  {}\n", run_,
+                                  phase_name(phase), command_text("status", {run_}))));
   }
 
   const Context& context_;

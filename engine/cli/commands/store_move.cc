@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "engine/advice/state_option.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file_lock.h"
 #include "engine/base/identity.h"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file_lock.h"
 #include "engine/base/text/shown_text.h"
@@ -114,7 +114,8 @@ void look_at_lock(Store& store, const fs::path& folder, const RunRow& row,
           {Is::remark, "lock",
            fmt::format("lock \"{}\" is held by run {}, which is unfinished but not running", lock,
                        row.id),
-           continue_command(read_intact_run_state(store, row.id).value_or(RunState()), row.id)});
+           render_command(
+               continuation(read_intact_run_state(store, row.id).value_or(RunState()), row.id))});
     }
   }
 }

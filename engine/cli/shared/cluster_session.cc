@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
@@ -232,7 +232,7 @@ void continue_on_cluster(const Context& context, const Project& project, Store& 
     }
     cluster.print(fmt::format("Your input is recorded, but no job was submitted: {}\n{}  {}",
                               one_line(error.message, 2000), resume_request(state),
-                              continue_command(state, row.id)));
+                              render_command(continuation(state, row.id))));
   }
 }
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/advice/state_option.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/clock.h"
 #include "engine/module/module_list.h"
 #include "engine/view/text_stream.h"

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/cli/shared/profile.h"
@@ -20,7 +21,6 @@
 #include "engine/store/memory_store.h"
 #include "engine/testing/served_mocks.h"
 #include "engine/view/errors/failure_card.h"
-#include "engine/view/titled_text.h"
 
 namespace runbook {
 namespace {
@@ -59,9 +59,9 @@ void print_plan(Context& context, const Plan& plan) {
         plan_text(titled_plan(plan), screen_style(arguments, format), arguments.has("verbose")));
   }
   if (plan.failure && plan.failure->error) {
-    context.err.write(
-        plan_failure_text(*plan.failure->error, plan.titles,
-                          context.state_option.for_plan(plan.recipe, plan.resumed_run)));
+    context.err.write(plan_failure_text(
+        *plan.failure->error, plan.titles,
+        context.state_option.for_run(plan.resumed_run, Continuation::repeat_command)));
   }
 }
 

@@ -188,7 +188,7 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
   if (runs_on_cluster(*state)) {
     notification.directory.clear();  // a job's directory is gone when the message is read
   }
-  notification.has_conflict = !unanswered_conflicts(*state).empty();
+  notification.conflict = conflict_label(*state);
   for (const std::string& warning : warning_lines(*state)) {
     notification.warnings.push_back(masked(warning));
   }
@@ -210,7 +210,12 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
     const std::string& text = question->second.asked.text;
     notification.cause = text.empty() ? "the step needs an answer" : one_line(masked(text), 500);
   }
-  notification.next = next_commands(*state, run, phase, context_.clock.now());
+  const Suggestions steps = next_steps(*state, run, phase, context_.clock.now());
+  notification.must_choose = must_choose(steps);
+  notification.next.clear();
+  for (const Suggestion& step : safe_steps(steps)) {
+    notification.next.push_back(render_command(step));
+  }
   if (is_driven) {
     notification.next = {command_text("logs", {run}, "-f")};
   } else if (notification.next.empty()) {

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "engine/advice/titled_text.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/open_call.h"
@@ -11,7 +12,6 @@
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/omitted_work.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

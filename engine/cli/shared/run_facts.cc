@@ -105,7 +105,7 @@ std::string listed_failure(Store& store, const RunRow& row) {
   }
   const std::optional<RunState> state = read_intact_run_state(store, row.id);
   if (state && !unanswered_conflicts(*state).empty()) {
-    return "blocked by a replay conflict";
+    return "blocked by " + conflict_label(*state);
   }
   return state ? indirect_failure(*state) : std::string();
 }

@@ -272,7 +272,7 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
         [&context](std::string_view value) { context.err.write_unmasked(github_mask(value)); });
   }
   const SuggestionContext rejected{
-      .continuation = continuation_of(options.purpose), .run = options.run, .is_here = true};
+      .continuation = continuation_of(options.purpose), .run = options.run, .kept = {{"--here"}}};
   RunReport report = placement.is_remote()
                          ? placement.submit(std::move(options), *view)
                          : drive(context.clock, store, context.modules, std::move(options), *view);

@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "engine/advice/loop_commands.h"
+#include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
@@ -19,7 +21,7 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/shared_store.h"
-#include "engine/view/titled_text.h"
+#include "engine/view/errors/card.h"
 
 namespace runbook {
 
@@ -74,7 +76,8 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
   } catch (const Error& error) {
     throw titled_error(recorded_titles(command), error);
   }
-  context.err.write(titled_message(recorded_titles(command), done.sentence) + "\n");
+  context.err.write(
+      titled_message(recorded_titles(command), done.sentence, command.instruction.step) + "\n");
   const Instruction::Kind kind = command.instruction.kind;
   const bool is_answer = kind == Instruction::Kind::approve || kind == Instruction::Kind::answer;
   // Without a driver, the session that cancels the run prints these warnings.
@@ -98,9 +101,10 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
                           command.instruction.step);
       return done;
     }
-    const std::string next =
-        continue_command(state, command.row.id, needs_retry ? "--retry-failed" : "");
-    context.err.write(context.state_option.put_into(fmt::format("Next:  {}\n", next)));
+    const Suggestions next =
+        needs_retry ? Suggestions{continuation(state, command.row.id).with("--retry-failed")}
+                    : steps_after_repair(state, command.row.id);
+    context.err.write(next_lines(next, state, context.state_option));
     if (const auto ci = recorded_ci_job(state.session.options); ci && !needs_retry) {
       context.err.write(fmt::format("Or re-run {}.\n", ci->text()));
     }

@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "engine/advice/titled_text.h"
 #include "engine/journal/step_titles.h"
-#include "engine/view/titled_text.h"
 
 namespace runbook {
 namespace {

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
@@ -215,13 +216,13 @@ void refuse_to_end(const RunState& state, const std::string& run) {
         fmt::format("to see the details, run: {}\nto check the outcome and continue, run: {}\nto "
                     "handle unknown outcomes automatically in later runs, set the step option "
                     "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)",
-                    command_text("status", {run}), continue_command(state, run)),
+                    command_text("status", {run}), render_command(continuation(state, run))),
         Json{{"run", run}});
   }
   if (const auto waits = suspended_waits(state); !waits.empty() && phase != RunPhase::failed) {
-    throw Error(Code::run_suspended,
-                fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
-                "to check again, run: " + continue_command(state, run), Json{{"run", run}});
+    throw Error(
+        Code::run_suspended, fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
+        "to check again, run: " + render_command(continuation(state, run)), Json{{"run", run}});
   }
   if (phase == RunPhase::waiting) {
     throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/text/normal_form.h"
 #include "engine/cli/shared/confirmation.h"
@@ -36,13 +37,15 @@ std::optional<RunRow> find_newer_success(Store& store, const RunRow& row,
   return newer && newer->created > row.created ? newer : std::nullopt;
 }
 
-Error outdated_run_error(const std::string& message, const RunOptions& options, bool can_cancel) {
-  std::string hint =
-      "to continue it anyway: " + repeated_command(options, options.run, "--accept-changes");
-  if (can_cancel) {
-    hint += "\nto end it, so that a new run can start: " + command_text("cancel", {options.run});
-  }
-  return {Code::run_outdated, message, hint, Json{{"run", options.run}}};
+/// The override comes last. `cancel` says when to cancel the run; it is empty if the run has ended.
+Error outdated_run_error(const std::string& message, const RunOptions& options,
+                         const std::string& cancel) {
+  const std::string hint =
+      cancel.empty() ? "" : fmt::format("{}: {}\n", cancel, command_text("cancel", {options.run}));
+  return {
+      Code::run_outdated, message,
+      hint + "to continue it anyway: " + repeated_command(options, options.run, "--accept-changes"),
+      Json{{"run", options.run}}};
 }
 
 }  // namespace
@@ -70,22 +73,22 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
                   newer->id, ago(newer->updated, context.clock.now()), row.id));
   const RunState state = read_run_state(store, row.id);
   const bool was_accepted = state.session_started_time > newer->updated &&
-                            must_stop("newer_run", {.edition = recorded_edition(state)});
+                            must_stop(StopKind::newer_run, {.edition = recorded_edition(state)});
   if (options.accept_changes || was_accepted || state.cancel ||
-      !must_stop("newer_run", command_stop_context(context, options)) ||
+      !must_stop(StopKind::newer_run, command_stop_context(context, options)) ||
       (can_ask(context.arguments) && is_confirmed(context, "Resume the older run?"))) {
     return;
   }
   throw outdated_run_error(
       fmt::format("run {} is older than the successful run {}. Nothing was changed.", row.id,
                   newer->id),
-      options, !state.finished);
+      options, state.finished ? "" : "to end it, and keep the later run's changes");
 }
 
 std::optional<Error> other_commit_error(const Context& context, Store& store, const RunState& state,
                                         const RunOptions& options) {
   if (options.accept_changes ||
-      !must_stop("other_commit", command_stop_context(context, options))) {
+      !must_stop(StopKind::other_commit, command_stop_context(context, options))) {
     return std::nullopt;
   }
   const std::optional<OtherCommit> commits = find_other_commit(store, state, options);
@@ -102,7 +105,8 @@ std::optional<Error> other_commit_error(const Context& context, Store& store, co
                   "finished steps would not be repeated for this commit",
                   options.run, commit_summary({.commit = commits->started}),
                   commit_summary({.commit = commits->requested})),
-      suggested, true);
+      suggested,
+      "to run this commit, end that run and then repeat the command" + new_run_repeats(state));
 }
 
 }  // namespace runbook

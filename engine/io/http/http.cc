@@ -24,16 +24,16 @@ bool ends_request(const Cancel& cancel, const HttpRequest& request) {
 }
 
 /// Holds a transfer for one request; keeps the sockets alive for as long as a coroutine uses them.
-class Lease {
+class BorrowedTransfer {
  public:
-  explicit Lease(std::shared_ptr<HttpMulti> multi)
+  explicit BorrowedTransfer(std::shared_ptr<HttpMulti> multi)
       : multi_(std::move(multi)), transfer_(multi_->acquire()) {}
-  ~Lease() {
+  ~BorrowedTransfer() {
     multi_->abort(transfer_);  // still in flight if a sink has thrown
     multi_->release(transfer_);
   }
-  Lease(const Lease&) = delete;
-  Lease& operator=(const Lease&) = delete;
+  BorrowedTransfer(const BorrowedTransfer&) = delete;
+  BorrowedTransfer& operator=(const BorrowedTransfer&) = delete;
   HttpMulti& multi() { return *multi_; }
   HttpTransfer& transfer() { return transfer_; }
 
@@ -96,7 +96,7 @@ std::chrono::milliseconds since(Clock& clock, std::chrono::steady_clock::time_po
 
 /// One request on its way, as its Cancel node sees it.
 struct Abortable {
-  Lease& lease;
+  BorrowedTransfer& lease;
   const Cancel& cancel;
   const HttpRequest& request;
   bool is_aborted = false;
@@ -110,7 +110,7 @@ struct Abortable {
 };
 
 /// Runs a prepared transfer to its end. The sink also gets the data that precedes a failure.
-Task<void> stream_to_sink(Lease& lease, const HttpRequest& request) {
+Task<void> stream_to_sink(BorrowedTransfer& lease, const HttpRequest& request) {
   HttpTransfer& transfer = lease.transfer();
   lease.multi().start_stream(transfer);
   co_await lease.multi().await_data(transfer, request.stall_timeout);
@@ -179,7 +179,7 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
   if (!cancel) {
     cancel = Cancel::root();
   }
-  Lease lease(impl_->multi);
+  BorrowedTransfer lease(impl_->multi);
   Clock& clock = impl_->loop.clock();
   const auto started = clock.steady();
   for (int redirects = 0;; ++redirects) {

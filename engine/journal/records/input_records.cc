@@ -101,7 +101,7 @@ std::string listed_steps(const InputHistory::Steps& steps) {
   std::string text;
   for (std::size_t i = 0; i < std::min(steps.size(), kListedSteps); ++i) {
     text += i == 0 ? "" : ", ";
-    text += steps[i]->path;
+    text += "\"" + steps[i]->path + "\"";
   }
   if (steps.size() > kListedSteps) {
     text += fmt::format(" and {} more", steps.size() - kListedSteps);

@@ -75,7 +75,7 @@ class InputHistory {
 
 /// Returns the paths of the first few steps, and the number of the others.
 std::string listed_steps(const InputHistory::Steps& steps);
-/// Returns "app.conf has changed since configure/a used it".
+/// Returns `app.conf has changed since "configure/a" used it`.
 std::string changed_input_text(const std::string& file, const InputHistory::Steps& users);
 
 }  // namespace runbook

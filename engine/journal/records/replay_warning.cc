@@ -7,11 +7,12 @@
 #include "engine/journal/journal.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/rollbacks.h"
+#include "engine/journal/stops/stop_table.h"
 
 namespace runbook {
 
 std::string ReplayWarning::line() const {
-  if (kind == kRollbackKind || step.empty()) {
+  if (kind == stop_name(StopKind::rollback) || step.empty()) {
     return text;
   }
   if (call.empty()) {  // a module's own warning, which is not about a conflict
@@ -51,7 +52,7 @@ std::string final_warning_lines(const RunState& state) {
     }
   }
   for (const ReplayWarning& warning : replay_warnings(state)) {
-    if (warning.kind != kRollbackKind) {
+    if (warning.kind != stop_name(StopKind::rollback)) {
       warnings.push_back(warning.line() +
                          (warning.call.empty() ? "" : ". Check the step's result."));
     }

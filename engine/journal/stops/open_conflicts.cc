@@ -4,7 +4,6 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
-#include "engine/journal/stops/stop_table.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -40,7 +39,7 @@ std::vector<OpenConflict> unanswered_conflicts(const RunState& state) {
   std::vector<OpenConflict> conflicts = conflicts_in_error(Error::from_json(state.error));
   std::erase_if(conflicts, [&state](const OpenConflict& conflict) {
     const StepState* step = state.find_step(conflict.step);
-    if (stop_row(conflict.kind).is_about_finished_work) {
+    if (conflict.row().is_about_finished_work) {
       return step == nullptr || step->state == State::pending || state.cancel.has_value();
     }
     return step == nullptr ||
@@ -48,6 +47,14 @@ std::vector<OpenConflict> unanswered_conflicts(const RunState& state) {
            (state.cancel && !is_under(conflict.step, "finally"));
   });
   return conflicts;
+}
+
+std::string conflict_label(const RunState& state) {
+  const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
+  if (conflicts.empty()) {
+    return {};
+  }
+  return conflicts.front().row().is_about_finished_work ? "outdated work" : "a replay conflict";
 }
 
 void load_conflict_details(std::vector<OpenConflict>& conflicts,

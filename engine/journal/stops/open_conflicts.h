@@ -8,19 +8,21 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
+#include "engine/journal/stops/stop_table.h"
 
 namespace runbook {
 
 class SharedStore;
 
 struct OpenConflict {
-  std::string step, kind, text;  ///< as in ReplayConflict
+  std::string step, kind, text;  ///< as in ReplayConflict, with the stored name of the kind
   bool can_reuse = false;
   bool prefers_repeat = false;
   std::string rewind_to{};
   /// Never in the journal; see load_conflict_details().
   std::string details{}, headline{}, earlier{}, present{};
 
+  const StopRow& row() const { return stop_row(stored_stop_kind(kind)); }
   const std::string& shown_text() const { return headline.empty() ? text : headline; }
 };
 
@@ -33,6 +35,8 @@ inline constexpr const char* kConflictDetailsFile = "until_end/conflicts.json";
 std::vector<OpenConflict> conflicts_in_error(const Error& error);
 /// Returns the conflicts of the last session whose steps still need an answer.
 std::vector<OpenConflict> unanswered_conflicts(const RunState& state);
+/// Returns "outdated work" or "a replay conflict" for those conflicts; nothing if there are none.
+std::string conflict_label(const RunState& state);
 /// Adds the details, or the reason why they cannot be read. Reads them from `source`, unless it
 /// is null.
 void load_conflict_details(std::vector<OpenConflict>& conflicts,

@@ -15,7 +15,7 @@ namespace runbook {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Rollback, step, failed, changes, effects, restart,
                                                 needs_rewind, is_certain, failure, status,
-                                                continued_at)
+                                                continued_at, question)
 
 namespace {
 
@@ -48,7 +48,7 @@ std::vector<Rollback> recorded_rollbacks(const RunState& state) {
   std::vector<Rollback> rollbacks;
   for (auto& [scope, key, rollback] : kRollback.all(state)) {
     const std::string former_name = std::exchange(rollback.step, scope);
-    for (std::string* path : {&rollback.failed, &rollback.restart}) {
+    for (std::string* path : {&rollback.failed, &rollback.restart, &rollback.question}) {
       if (*path == former_name) {
         *path = scope;
       }

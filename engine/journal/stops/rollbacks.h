@@ -14,9 +14,6 @@ namespace runbook {
 
 class Journal;
 
-/// The kind of the conflict and of the warning.
-inline constexpr const char* kRollbackKind = "rollback";
-
 struct Rollback {
   /// `dismissed`: an operator has answered that the change is still in place.
   enum class Status : std::uint8_t { found, asked, continued, dismissed };
@@ -31,6 +28,8 @@ struct Rollback {
   Sequence failure = 0;       ///< the journal's last event at the failure
   Status status = Status::found;
   std::string continued_at{};  ///< the step that ran without a question
+  /// The step whose --reuse says that nothing was rolled back; empty unless the next session stops.
+  std::string question{};
 
   /// Returns a sentence that names the commands.
   std::string text() const;

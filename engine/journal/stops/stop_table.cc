@@ -2,174 +2,216 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 
 namespace runbook {
 namespace {
 
 using When = StopRow::When;
 using Policy = StopRow::Policy;
+using Answer = StopAnswer::Type;
+using Answers = decltype(StopRow::answers);
+
+constexpr Answers kChangeAnswers{
+    {{Answer::reuse, "if it is still in place: skips the change, which the earlier attempt made"},
+     {Answer::repeat, "if it has been reverted or corrected since: makes the change again"},
+     {Answer::start_over}}};
+constexpr Answers kFileAnswers{{{Answer::other, "`--restore-files`"},
+                                {Answer::other, "`--rerun`"},
+                                {Answer::other, "`--accept-files`"}}};
 
 constexpr auto kStopTable = std::to_array<StopRow>({
-    {.kind = "repeated_change",
+    {.kind = StopKind::repeated_change,
+     .name = "repeated_change",
      .on_replay = Policy::decides,
      .condition = "An idempotent change would be repeated after later, finished work of its step",
-     .answers = "`--reuse`, `--repeat`, `--rerun`",
-     .reuse = "skips the change, which the earlier attempt made",
-     .repeat = "makes the change again",
-     .advice = "Choose reuse, unless the change has been reverted or corrected since."},
-    {.kind = "changed_read",
+     .answers = kChangeAnswers},
+    {.kind = StopKind::changed_read,
+     .name = "changed_read",
      .on_replay = Policy::decides,
      .condition = "A read has another result than the one on which its step has already acted",
-     .answers = "`--reuse`, `--repeat`, `--rerun`",
-     .reuse = "keeps the earlier result",
-     .repeat = "reads again",
-     .advice = "Choose reuse if the step needs the value from before its own changes, and repeat "
-               "if the read checks something that must hold now.",
+     .answers =
+         {{{Answer::reuse,
+            "if the step needs the value from before its own changes: keeps the earlier result"},
+           {Answer::repeat, "if the read checks something that must hold now: reads again"},
+           {Answer::start_over}}},
      .prevention = "move the read into its own step, whose result is always kept, or set on_replay "
                    "= 'reuse' or 'repeat' on this step"},
-    {.kind = "caught_failure",
+    {.kind = StopKind::caught_failure,
+     .name = "caught_failure",
      .on_replay = Policy::decides,
      .condition =
          "A call would be retried, although its step caught the error and made another change",
-     .answers = "`--reuse`, `--repeat`, `--rerun`",
-     .reuse = "keeps the earlier error, and takes the same branch",
-     .repeat = "tries the call again",
-     .advice = "Choose reuse if a later call took the place of the failed one, and repeat if the "
-               "step still needs it."},
-    {.kind = "overwritten_export",
+     .answers = {{{Answer::reuse,
+                   "if a later call took the place of the failed one: keeps the earlier error, and "
+                   "takes the same branch"},
+                  {Answer::repeat, "if the step still needs it: tries the call again"},
+                  {Answer::start_over}}}},
+    {.kind = StopKind::overwritten_export,
+     .name = "overwritten_export",
      .without_edition = When::always,
      .on_replay = Policy::decides,
      .condition = "A command would replace its `stdout_file` after later changes of its step. JSON "
                   "reports this as `repeated_change`",
-     .answers = "`--reuse`, `--repeat`, `--rerun`"},
-    {.kind = "changed_call",
+     .answers = kChangeAnswers},
+    {.kind = StopKind::changed_call,
+     .name = "changed_call",
      .code = Code::outcome_unknown,
      .without_edition = When::always,
      .condition = "A finished non-idempotent call now has other arguments",
-     .answers = "`--reuse`, `--new`, `--rerun`",
-     .reuse = "continues with the recorded call instead",
-     .advice = "Choose reuse, unless both calls must take effect.",
+     .answers =
+         {{{Answer::reuse,
+            "if only one of the calls may take effect: continues with the recorded call instead"},
+           {Answer::new_call, "if both must take effect: makes the new call as well"},
+           {Answer::start_over}}},
      .prevention = "read or compute the call's arguments in an earlier step, whose result is "
                    "always kept. Put a call that you add in a new step"},
-    {.kind = "deleted_job",
+    {.kind = StopKind::deleted_job,
+     .name = "deleted_job",
      .on_replay = Policy::decides,
      .condition = "A step would delete a running or completed Job that it has created",
-     .answers = "`--reuse`, `--repeat`, `--rerun`",
-     .reuse = "keeps the Job",
-     .repeat = "deletes the Job, so that it runs again",
-     .advice = "Choose reuse, unless the Job must run a second time.",
+     .answers = {{{Answer::reuse, "if the Job must run only once: keeps the Job"},
+                  {Answer::repeat,
+                   "if it must run a second time: deletes the Job, so that it runs again"},
+                  {Answer::start_over}}},
      .prevention = "start the Job with kubectl.run_job, which attaches to it on resume"},
-    {.kind = "repeated_work",
+    {.kind = StopKind::repeated_work,
+     .name = "repeated_work",
      .on_replay = Policy::decides,
      .condition = "Retrying a job would run its successful pods or allocations again",
-     .answers = "`--repeat`",
-     .repeat = "runs the whole job again, including its completed work",
+     .answers = {{{Answer::repeat,
+                   "if its tasks are safe to repeat: runs the whole job again, including its "
+                   "completed work"},
+                  {Answer::cancel}}},
      .prevention = "make the job's tasks idempotent, and set on_replay = 'repeat' on this step"},
-    {.kind = "partial_load",
+    {.kind = StopKind::partial_load,
+     .name = "partial_load",
      .on_replay = Policy::decides,
      .condition =
          "A failed command would load its `stdin_file` again, without `--single-transaction`",
-     .answers = "`--repeat`",
-     .repeat = "if nothing of the file is left applied: loads all of it",
+     .answers = {{{Answer::repeat, "if nothing of the file is left applied: loads all of it"},
+                  {Answer::cancel}}},
      .prevention = "load the file in one transaction, and set on_replay = 'repeat' on this step"},
-    {.kind = "rollback",
+    {.kind = StopKind::rollback,
+     .name = "rollback",
      .on_replay = Policy::waives,
      .condition = "A side effect after a failure may have rolled back a finished change",
-     .answers = "`--reuse`, `--rerun`, `rewind`",
-     .reuse = "if nothing was rolled back: continues without repeating the change",
-     .advice = "Choose reuse if those calls only reported the failure. After a rollback, cancel "
-               "the run, or start over from the first step that was rolled back.",
+     .answers = {{{Answer::cancel, "if the change was rolled back: "},
+                  {Answer::reuse,
+                   "if nothing was rolled back: continues without repeating the change"},
+                  {Answer::start_over, "to make the change again: "}}},
      .prevention = "end a rollback with fail { 'rolled back', final = true }. If the calls only "
                    "report the failure, write on_fail({ reverts = false }, fn), or set on_replay = "
                    "'reuse' or 'repeat'"},
-    {.kind = "module_rollback",
+    {.kind = StopKind::module_rollback,
+     .name = "module_rollback",
      .without_edition = When::always,
      .condition = "The run has rolled back its own deployment with a module's function. JSON "
                   "reports this as `rollback`",
-     .answers = "`--rerun`, `rewind`"},
-    {.kind = "reverted_deployment",
+     .answers = {{{Answer::cancel}, {Answer::start_over}}}},
+    {.kind = StopKind::reverted_deployment,
+     .name = "reverted_deployment",
      .on_replay = Policy::waives,
      .is_about_finished_work = true,
      .condition = "A Helm release, Nomad job or Kubernetes workload that the run has deployed is "
                   "gone, or is again as it was before",
-     .answers = "`--reuse`, `--rerun`, `rewind`",
-     .reuse = "continues without deploying it again",
-     .advice = "Start over to deploy it again. Choose reuse only if the remaining steps do not "
-               "need this deployment.",
+     .answers = {{{Answer::reuse,
+                   "if the remaining steps do not need it: continues without deploying it again"},
+                  {Answer::start_over, "to deploy it again: "}}},
      .prevention = "use the module's own function for a removal or rollback that is part of the "
                    "procedure, or set on_replay = 'reuse' on this step"},
-    {.kind = "failed_command",
+    {.kind = StopKind::failed_command,
+     .name = "failed_command",
      .code = Code::command_unconfirmed,
      .condition = "A failed non-idempotent command would run again without consent, or although "
                   "its step's probe reports that it is done",
-     .answers = "`resume`, `--repeat`, `mark call-done`, `mark not-done`"},
-    {.kind = "other_commit",
+     .answers = {{{Answer::other, "`resume`"},
+                  {Answer::other, "`--repeat`"},
+                  {Answer::other, "`mark call-done`"},
+                  {Answer::other, "`mark not-done`"}}}},
+    {.kind = StopKind::other_commit,
+     .name = "other_commit",
      .code = Code::run_outdated,
      .without_edition = When::never,
      .condition = "`run --continue` or `--once-for` would resume the run of another Git commit",
-     .answers = "`--accept-changes`"},
-    {.kind = "newer_run",
+     .answers = {{{Answer::cancel}, {Answer::other, "`--accept-changes`"}}}},
+    {.kind = StopKind::newer_run,
+     .name = "newer_run",
      .code = Code::run_outdated,
      .without_edition = When::at_terminal,
      .condition = "A later run of the recipe has succeeded",
-     .answers = "`--accept-changes`"},
-    {.kind = "other_clone",
+     .answers = {{{Answer::cancel}, {Answer::other, "`--accept-changes`"}}}},
+    {.kind = StopKind::other_clone,
+     .name = "other_clone",
      .code = Code::target_changed,
      .without_edition = When::never,
      .condition = "Another clone with this state directory has an unfinished run of the recipe. "
                   "`run --continue` always stops for this",
-     .answers = "`resume RUN`, `--fresh`"},
-    {.kind = "missing_file",
+     .answers = {{{Answer::other, "`resume RUN`"}, {Answer::other, "`--fresh`"}}}},
+    {.kind = StopKind::missing_file,
+     .name = "missing_file",
      .code = Code::files_differ,
      .without_edition = When::always,
      .condition = "In another working directory, a path that a finished call names is different",
-     .answers = "`--restore-files`, `--rerun`, `--accept-files`"},
-    {.kind = "missing_edit",
+     .answers = kFileAnswers},
+    {.kind = StopKind::missing_edit,
+     .name = "missing_edit",
      .code = Code::files_differ,
      .condition =
          "Another working directory lacks a commit, a tag or an edit of a tracked file that "
          "the run has made",
-     .answers = "`--restore-files`, `--rerun`, `--accept-files`"},
-    {.kind = "changed_input",
+     .answers = kFileAnswers},
+    {.kind = StopKind::changed_input,
+     .name = "changed_input",
      .on_replay = Policy::waives,
      .is_about_finished_work = true,
      .condition = "A project file has changed between sessions or at a prompt, after a finished "
                   "step or non-idempotent call used it",
-     .answers = "`rewind`, `--rerun`, `--reuse`",
-     .reuse = "keeps all work, results and approvals; only a later read gets the new content",
-     .advice = "Choose reuse only if the finished work does not need the change.",
+     .answers = {{{Answer::reuse,
+                   "if the finished work does not need the change: keeps all work, results and "
+                   "approvals; only a later read gets the new content"},
+                  {Answer::update_inputs},
+                  {Answer::cancel}}},
      .prevention =
          "set on_replay = 'reuse' on a step whose result stays valid when its files change"},
-    {.kind = "removed_item",
+    {.kind = StopKind::removed_item,
+     .name = "removed_item",
      .on_replay = Policy::waives_without_edition,
      .is_about_finished_work = true,
      .condition = "After a step has read its files again, a finished item has left a loop's list, "
                   "and another is about to start",
-     .answers = "`--reuse`, after a `skip` of any renamed item",
-     .reuse = "if no new item repeats that work: runs the remaining items",
-     .advice = "If an item has only a new key, restore the old key in the file, or first use skip "
-               "--allow-unknown-step for the new item.",
+     .answers =
+         {{{Answer::cancel},
+           {Answer::reuse,
+            "if no new item repeats that work: runs the remaining items. If an item has only a new "
+            "key, restore the old key, or first use skip --allow-unknown-step for the new item"}}},
      .prevention = "give the loop a key that a correction does not change"},
-    {.kind = "changed_variable",
+    {.kind = StopKind::changed_variable,
+     .name = "changed_variable",
      .code = Code::target_unconfirmed,
      .without_edition = When::at_terminal,
      .condition = "An environment variable that selects a system has changed",
-     .answers = "`--may-change VARIABLE`"},
-    {.kind = "other_state",
+     .answers = {{{Answer::other, "`--may-change VARIABLE`"}}}},
+    {.kind = StopKind::other_state,
+     .name = "other_state",
      .code = Code::target_unconfirmed,
      .without_edition = When::at_terminal,
      .condition = "A Terraform backend no longer has the state that the run has used",
-     .answers = "`--may-change TARGET`"},
-    {.kind = "ignored_setting",
+     .answers = {{{Answer::other, "`--may-change TARGET`"}}}},
+    {.kind = StopKind::ignored_setting,
+     .name = "ignored_setting",
      .code = Code::target_unconfirmed,
      .without_edition = When::at_terminal,
      .condition = "A tool's setting selects a target that the module would not use",
-     .answers = "The option that the error names"},
-    {.kind = "mistyped_limit",
+     .answers = {{{Answer::other, "The option that the error names"}}}},
+    {.kind = StopKind::mistyped_limit,
+     .name = "mistyped_limit",
      .code = Code::limit_unmatched,
      .condition = "An exclusion in `--limit` matches no item, but resembles one",
-     .answers = "A corrected `--limit`"},
+     .answers = {{{Answer::other, "A corrected `--limit`"}}}},
 });
+static_assert(std::ranges::is_sorted(kStopTable, {}, &StopRow::kind) &&
+              static_cast<std::size_t>(kStopTable.back().kind) + 1 == kStopTable.size());
 
 }  // namespace
 
@@ -177,12 +219,20 @@ std::span<const StopRow> stop_table() {
   return kStopTable;
 }
 
-const StopRow& stop_row(std::string_view kind) {
-  const auto* found = std::ranges::find(kStopTable, kind, &StopRow::kind);
-  return found == kStopTable.end() ? kStopTable.front() : *found;
+const StopRow& stop_row(StopKind kind) {
+  return kStopTable.at(static_cast<std::size_t>(kind));
 }
 
-bool must_stop(std::string_view kind, const StopContext& context, const StopCase& found) {
+std::string stop_name(StopKind kind) {
+  return std::string(stop_row(kind).name);
+}
+
+StopKind stored_stop_kind(std::string_view name) {
+  const auto* found = std::ranges::find(kStopTable, name, &StopRow::name);
+  return found == kStopTable.end() ? StopKind::repeated_change : found->kind;
+}
+
+bool must_stop(StopKind kind, const StopContext& context, const StopCase& found) {
   const StopRow& row = stop_row(kind);
   const bool is_waived = found.on_replay == OnReplay::reuse || found.on_replay == OnReplay::repeat;
   const bool can_waive = row.on_replay == Policy::waives_without_edition

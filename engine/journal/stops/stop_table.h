@@ -2,8 +2,10 @@
 // The checks that can stop a run for a decision, and the function that decides whether they do.
 // No other code stops a run because of attendance or the edition.
 
+#include <array>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "engine/base/error.h"
@@ -16,32 +18,78 @@ enum class OnReplay : std::uint8_t { unset, reuse, repeat, ask };
 /// Where an operator can answer a question.
 enum class Attendance : std::uint8_t { unattended, web, terminal };
 
+/// The rows of the table, in its order. Only their names are stored.
+enum class StopKind : std::uint8_t {
+  repeated_change,
+  changed_read,
+  caught_failure,
+  overwritten_export,
+  changed_call,
+  deleted_job,
+  repeated_work,
+  partial_load,
+  rollback,
+  module_rollback,
+  reverted_deployment,
+  failed_command,
+  other_commit,
+  newer_run,
+  other_clone,
+  missing_file,
+  missing_edit,
+  changed_input,
+  removed_item,
+  changed_variable,
+  other_state,
+  ignored_setting,
+  mistyped_limit
+};
+
+struct StopAnswer {
+  /// engine/advice builds the commands of a conflict from these. `start_over` is --rerun or
+  /// `rewind`, and `update_inputs` the same for all outdated steps. The error of a stop that is not
+  /// a conflict has its `other` answers.
+  enum class Type : std::uint8_t {
+    none,
+    reuse,
+    repeat,
+    new_call,
+    start_over,
+    update_inputs,
+    cancel,
+    other
+  };
+
+  Type type = Type::none;
+  /// The meaning of a flag, the condition for `start_over` and `cancel`, or the `other` command.
+  std::string_view text{};
+};
+
 struct StopRow {
   enum class When : std::uint8_t { always, attended, at_terminal, never };
   /// The role of `on_replay`. `waives`: 'reuse' and 'repeat' continue. `decides`: 'ask' also stops.
   enum class Policy : std::uint8_t { none, waives, decides, waives_without_edition };
 
-  std::string_view kind;  ///< stored, and printed in JSON
+  StopKind kind;
+  std::string_view name;  ///< stored, and printed in JSON
   Code code = Code::replay_conflict;
   When without_edition = When::attended;
   int edition = 2;  ///< from this edition on, the check stops every session
   Policy on_replay = Policy::none;
   bool is_about_finished_work = false;  ///< its question can name a step that has a result
   std::string_view condition{};         ///< for the reference
-  std::string_view answers{};           ///< for the reference
-
-  // The wording of a conflict.
-  std::string_view reuse{};   ///< the meaning of --reuse
-  std::string_view repeat{};  ///< the meaning of --repeat; empty if it is not an answer
-  std::string_view advice{};  ///< if the earlier result can be reused
+  std::array<StopAnswer, 4> answers{};  ///< in the order in which they are suggested
+  /// How to change the recipe so that the conflict does not occur again.
   std::string_view prevention =
       "move the call into its own step, whose result is always kept, or set on_replay = 'reuse' or "
       "'repeat' on this step";
 };
 
 std::span<const StopRow> stop_table();
-/// Returns the row of a repeated change for an unknown kind, which a later version may have stored.
-const StopRow& stop_row(std::string_view kind);
+const StopRow& stop_row(StopKind kind);
+std::string stop_name(StopKind kind);
+/// Returns a repeated change for an unknown name, which a later version may have stored.
+StopKind stored_stop_kind(std::string_view name);
 
 /// The facts that are the same for a whole session.
 struct StopContext {
@@ -57,6 +105,10 @@ struct StopCase {
 };
 
 /// Returns whether a finding that no flag has answered stops the session.
-bool must_stop(std::string_view kind, const StopContext& context, const StopCase& found = {});
+bool must_stop(StopKind kind, const StopContext& context, const StopCase& found = {});
+/// Returns whether the finding stops any later session of this edition, even an unattended one.
+inline bool will_stop(StopKind kind, const StopContext& context, OnReplay on_replay) {
+  return must_stop(kind, {.edition = context.edition}, {.on_replay = on_replay});
+}
 
 }  // namespace runbook

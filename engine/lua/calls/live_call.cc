@@ -143,7 +143,7 @@ DeploymentLog* LiveCall::deployments() {
 bool LiveCall::resolve_conflict(const ReplayConflict& conflict) {
   RB_CHECK(scope_ != nullptr);
   ReplayConflicts& conflicts = AttemptReplay::of(session_, *scope_->attempt).conflicts;
-  const std::string subject = conflict.kind + " " + fingerprint(Json(conflict.call));
+  const std::string subject = stop_name(conflict.kind) + " " + fingerprint(Json(conflict.call));
   return conflicts.resolve_external(conflict, subject);
 }
 

@@ -20,7 +20,7 @@ void check_partial_load(Session& session, const Scope& scope, const CallSpec& sp
     return;
   }
   const ReplayConflict conflict{
-      .kind = "partial_load",
+      .kind = StopKind::partial_load,
       .step = {},
       .call = spec.primitive,
       .text =
@@ -29,7 +29,8 @@ void check_partial_load(Session& session, const Scope& scope, const CallSpec& sp
           "applied a part of it. Undo that part first, or rewind to a step that resets the data",
       .details = {},
       .can_reuse = false};
-  AttemptReplay::of(session, *scope.attempt).conflicts.resolve_external(conflict, conflict.kind);
+  AttemptReplay::of(session, *scope.attempt)
+      .conflicts.resolve_external(conflict, stop_name(conflict.kind));
 }
 
 }  // namespace runbook::lua

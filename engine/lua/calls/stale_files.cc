@@ -146,9 +146,11 @@ void StaleFiles::report(const Primitive& primitive, const std::string& name, con
   const std::string remedy =
       fmt::format("that status means success, give the command expect = {{ 0, {} }}", status);
   if (is_read && host_.edition >= 2) {
-    refuse(Code::output_incomplete, problem,
-           fmt::format("if {}; otherwise fix its failure. Then: runbook resume --rerun {}", remedy,
-                       shell_word(step)));
+    throw Error(Code::output_incomplete, problem,
+                fmt::format("if {}; otherwise fix its failure. Then: runbook resume --rerun {}",
+                            remedy, shell_word(step)))
+        .with_effect(EffectDone::none)
+        .with_repair({.step = step, .meaning = "after that fix: writes the file again"});
   }
   if (host_.of_session<ReportedStaleFiles>().names.insert(name).second) {
     session_.record_warning(scope_.attempt->path, "stale file",

@@ -169,7 +169,7 @@ Task<void> confirm_other_state(Globals& globals, const Scope& scope, std::string
   const std::string message = fmt::format("{}: {}", name, difference);
   const bool is_excused = std::ranges::count(globals.hooks.excused_targets, name) > 0;
   if (is_excused || session.dry_run != nullptr ||
-      !must_stop("other_state", session.settings.stops)) {
+      !must_stop(StopKind::other_state, session.settings.stops)) {
     session.record_warning("", "other_state", message);
     co_return;
   }

@@ -152,10 +152,10 @@ std::vector<ContextDifference> establish_context(PreparedRun& run, const RunOpti
     name_run_with_kept_steps(run, differences);
   }
   // Any difference keeps an approval from continuing the run.
-  compare_kubeconfig_targets(
-      run.parts,
-      !options.follows_answer || must_stop("changed_variable", run.parts.session.settings.stops),
-      differences);
+  compare_kubeconfig_targets(run.parts,
+                             !options.follows_answer || must_stop(StopKind::changed_variable,
+                                                                  run.parts.session.settings.stops),
+                             differences);
   if (const auto change = commit_change_in_session(state)) {
     differences.push_back(*change);
   }

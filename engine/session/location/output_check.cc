@@ -18,9 +18,6 @@
 namespace runbook {
 namespace {
 
-constexpr const char* kMissingEdit = "missing_edit";
-constexpr const char* kMissingFile = "missing_file";
-
 /// After a cancel that continued with other files, that is not the latest directory.
 std::string origin_of_files(const RunState& state, bool has_moved) {
   const auto other = std::find_if(state.starts.rbegin(), state.starts.rend(),
@@ -189,9 +186,9 @@ bool OutputCheck::stops() const {
     return false;
   }
   const StopContext& context = run_.parts.session.settings.stops;
-  return (!found_.files.empty() && must_stop(kMissingFile, context)) ||
+  return (!found_.files.empty() && must_stop(StopKind::missing_file, context)) ||
          (std::ranges::any_of(found_.missing, &MissingWork::needs_decision) &&
-          must_stop(kMissingEdit, context));
+          must_stop(StopKind::missing_edit, context));
 }
 
 void OutputCheck::ask_to_restore() {
@@ -272,9 +269,10 @@ void OutputCheck::record() {
       continue;
     }
     const std::string subject = plain_text(run_.parts.redactor.redact(work.subject));
-    const records::Warning warning{.kind = work.needs_decision() ? kMissingEdit : "missing_path",
-                                   .call = {},
-                                   .text = "a later session's checkout lacked " + subject};
+    const records::Warning warning{
+        .kind = work.needs_decision() ? stop_name(StopKind::missing_edit) : "missing_path",
+        .call = {},
+        .text = "a later session's checkout lacked " + subject};
     // A step can have several of these warnings, and a --rerun of it removes them.
     journal.append(records::kReplayWarning.event(warning, warning.kind + " " + subject),
                    work.steps.empty() ? "" : work.steps.back());

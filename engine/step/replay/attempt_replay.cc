@@ -7,6 +7,8 @@
 
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/step/examination.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay/rollback_watch.h"
@@ -19,6 +21,30 @@ constexpr std::size_t kMostListedRepeats = 10;
 
 bool takes_details(const Error& error) {
   return error.detail.is_null() || error.detail.is_object();
+}
+
+/// Records the conflict at which the next attempt is certain to stop. A flag that answers it in
+/// advance also decides every other conflict of the attempt, so there must be no other: no earlier
+/// read, caught failure, nested step or probe.
+void predict_stop(const Session& session, const Attempt& attempt, const replay::Trace& trace,
+                  Error& error) {
+  const bool may_have_others =
+      std::ranges::any_of(trace.calls, [&](const replay::TracedCall& call) {
+        const bool has_failed = call.end.status == replay::CallStatus::failed;
+        return has_failed ? call.key != trace.calls.back().key
+                          : call.type == replay::CallClass::read;
+      });
+  const CallState* failed =
+      partly_done_call(session.state(), *session.state().find_step(attempt.path));
+  const bool repeats = error.detail.contains("repeats");
+  if (may_have_others || attempt.nested_steps > 0 || attempt.has_probe ||
+      repeats == (failed != nullptr && is_partial_load(*failed))) {
+    return;
+  }
+  const StopKind kind = repeats ? StopKind::repeated_change : StopKind::partial_load;
+  if (will_stop(kind, session.settings.stops, attempt.on_replay)) {
+    error.detail["next_stop"] = {{"kind", stop_name(kind)}, {"step", attempt.path}};
+  }
 }
 
 /// Returns whether an attempt before the last one has used an earlier result and then ended.
@@ -77,7 +103,7 @@ Task<void> AttemptReplay::begin(const Scope& scope) {
   } else if (!problem.empty()) {
     conflicts.load_answers(trace);
     is_trace_lost_ = true;  // a question must not replace a trace that another machine can read
-    conflicts.resolve({.kind = "changed_read",
+    conflicts.resolve({.kind = StopKind::changed_read,
                        .call = "all calls",
                        .text = "the record of the earlier attempt cannot be read, so the step may "
                                "revert or misread its own work: " +
@@ -190,6 +216,7 @@ void AttemptReplay::review_failure(Error& error) {
   }
   if (!conflicts.is_decided_by_recipe() && takes_details(error)) {
     list_repeated_changes(whole, error);
+    predict_stop(session, attempt, whole, error);
     if (conflicts.has_reused() && has_ended_after_reuse(whole)) {
       error.detail["reused_in"] = attempt.path;  // the same answer may never help
     }

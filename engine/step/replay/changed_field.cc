@@ -44,7 +44,7 @@ bool doubt_field(AttemptReplay& replay, const replay::TracedCall& call,
     return fmt::format("the field \"{}\" of {} was {} in the earlier attempt, and is {} now", field,
                        name, before.dump(), present.dump());
   };
-  const ReplayConflict conflict{.kind = "changed_read",
+  const ReplayConflict conflict{.kind = StopKind::changed_read,
                                 .call = call.name(),
                                 .text = sentence(call.name()),
                                 .headline = sentence(command_and_site(replay.session, call)),

@@ -8,13 +8,13 @@
 #include <sstream>
 #include <utility>
 
-#include "engine/advice/input_answers.h"
-#include "engine/base/command_text.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/git_refs.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
+#include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/step/replay/replay_conflicts.h"
 
@@ -79,10 +79,10 @@ void record_input_answers(Session& session) {
     if (std::ranges::none_of(session.settings.reuse, answers)) {
       continue;
     }
-    if (question.kind == kRemovedItem) {
+    if (question.row().kind == StopKind::removed_item) {
       session.journal.append(records::kRemovalAccepted.event(session.state().last),
                              std::string(parent_path(question.step)));
-    } else if (question.kind == kChangedInput) {
+    } else if (question.row().kind == StopKind::changed_input) {
       accept_call_inputs(session, question.step);
     }
   }
@@ -132,7 +132,8 @@ void warn_of_outdated_tags(Session& session) {
             "needs the change, repeat the whole step, and replace any pushed copy of the tag: "
             "git tag -d {} && {}",
             head, fmt::join(tags, ", "), fmt::join(tags, " "),
-            command_text("resume", {session.journal.run()}, "--rerun " + shell_word(step))));
+            command_with_repeats(session.state(), Suggestion{"resume", session.journal.run()}.with(
+                                                      "--rerun", step))));
   }
 }
 
@@ -146,7 +147,7 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
   record_input_answers(session);
   for (const auto& outdated : InputHistory(session.state()).outdated_steps()) {
     OutdatedWork finding;
-    finding.conflict.kind = kChangedInput;
+    finding.conflict.kind = StopKind::changed_input;
     finding.conflict.step = outdated.second.front()->path;
     finding.conflict.text = changed_input_text(outdated.first, outdated.second);
     finding.accept = [&session, file = outdated.first] { session.inputs.accept(file); };
@@ -176,7 +177,7 @@ void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const C
     return;
   }
   OutdatedWork finding;
-  finding.conflict.kind = kChangedInput;
+  finding.conflict.kind = StopKind::changed_input;
   finding.conflict.step = attempt.path;
   finding.conflict.text =
       fmt::format("{} has changed since the finished {} used it, and that call is not repeated",
@@ -206,16 +207,17 @@ Task<void> check_removed_items(Session& session, std::string loop, std::size_t s
     co_return;
   }
   ReplayConflict conflict;
-  conflict.kind = kRemovedItem;
+  conflict.kind = StopKind::removed_item;
   conflict.step = removed.front()->path;
   conflict.text = fmt::format(
-      "the list of {} no longer has {}, whose work is done. A new item may repeat that work under "
+      "the list of \"{}\" no longer has {}, whose work is done. A new item may repeat that work "
+      "under "
       "another key",
       loop, listed_steps(removed));
   const StopCase found{.on_replay = on_replay,
                        .is_open_question = !session.settings.open_questions.empty()};
-  if (!must_stop(kRemovedItem, session.settings.stops, found)) {
-    session.record_warning(conflict.step, conflict.kind, conflict.text);
+  if (!must_stop(StopKind::removed_item, session.settings.stops, found)) {
+    session.record_warning(conflict.step, stop_name(conflict.kind), conflict.text);
     co_return;
   }
   Error error(Code::replay_conflict, conflict.text, {}, conflict_fields_json(conflict));

@@ -16,12 +16,10 @@
 namespace runbook {
 namespace {
 
-constexpr const char* kFailedCommand = "failed_command";
-
 /// A probe that can lead only to a warning neither delays the run nor uses up a test's mocks.
 Task<Outcome::Kind> probe_failed_step(Session& session, const Scope& outer, const CallState& call,
                                       const StepSpec& spec) {
-  const bool can_stop = must_stop(kFailedCommand, session.settings.stops);
+  const bool can_stop = must_stop(StopKind::failed_command, session.settings.stops);
   if (!spec.options.probe || (!can_stop && session.settings.has_mocks)) {
     co_return Outcome::Kind::cannot_tell;
   }
@@ -47,16 +45,16 @@ bool asks_about_partial_load(const Session& session, const Scope& outer, const C
   const OnReplay policy =
       options.on_replay == OnReplay::unset ? outer.on_replay : options.on_replay;
   return is_partial_load(call) &&
-         must_stop("partial_load", session.settings.stops, {.on_replay = policy});
+         must_stop(StopKind::partial_load, session.settings.stops, {.on_replay = policy});
 }
 
 Task<void> report_failed_command(Session& session, const Scope& outer, const CallState& call,
                                  bool looks_done) {
   const char* evidence =
       looks_done ? "the step's probe reports that it is done" : "it may be partly done";
-  if (!must_stop(kFailedCommand, session.settings.stops)) {
+  if (!must_stop(StopKind::failed_command, session.settings.stops)) {
     session.record_warning(
-        call.step, kFailedCommand,
+        call.step, stop_name(StopKind::failed_command),
         fmt::format("the failed {} is repeated, although {}", call.primitive, evidence));
     co_return;
   }

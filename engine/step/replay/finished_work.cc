@@ -6,17 +6,21 @@
 #include <utility>
 
 #include "engine/base/path.h"
+#include "engine/journal/step_titles.h"
 #include "engine/step/replay/replay_conflicts.h"
 
 namespace runbook {
 namespace {
 
-/// A flag for an open question about the step's new attempt answers only that question.
+/// A flag for an open or predicted question about a new attempt answers only that question.
 bool is_kept_by_flag(const SessionSettings& settings, const std::string& step) {
   return std::ranges::any_of(settings.reuse, [&](const std::string& name) {
-    const auto question = std::ranges::find(settings.open_questions, name, &OpenConflict::step);
-    return is_under(step, name) && (question == settings.open_questions.end() ||
-                                    stop_row(question->kind).is_about_finished_work);
+    const auto is_named = [&name](const OpenConflict& one) { return is_under(one.step, name); };
+    const auto question = std::ranges::find_if(settings.open_questions, is_named);
+    return is_under(step, name) &&
+           (question == settings.open_questions.end()
+                ? std::ranges::none_of(settings.predicted_questions, is_named)
+                : question->row().is_about_finished_work);
   });
 }
 
@@ -27,17 +31,18 @@ bool resolve_finding(Session& session, const OutdatedWork& finding) {
   const bool is_waived = !must_stop(conflict.kind, {.edition = stop_row(conflict.kind).edition},
                                     {.on_replay = finding.on_replay});
   if (is_waived || is_kept_by_flag(settings, conflict.step)) {
-    session.notice("keeping " + conflict.step + ", although " + conflict.text);
+    session.notice("keeping " + shown_step(session.state(), conflict.step) + ", although " +
+                   conflict.text);
     finding.accept();
     return true;
   }
-  const bool is_open = std::ranges::find(settings.open_questions, conflict.kind,
+  const bool is_open = std::ranges::find(settings.open_questions, stop_name(conflict.kind),
                                          &OpenConflict::kind) != settings.open_questions.end();
   if (must_stop(conflict.kind, settings.stops,
                 {.on_replay = finding.on_replay, .is_open_question = is_open})) {
     return false;
   }
-  session.record_warning(conflict.step, conflict.kind, conflict.text);
+  session.record_warning(conflict.step, stop_name(conflict.kind), conflict.text);
   return true;
 }
 
@@ -66,7 +71,7 @@ void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings)
     }
   }
   for (const OpenConflict& answered : session.settings.open_questions) {
-    if (stop_row(answered.kind).is_about_finished_work) {  // it answers nothing in a new attempt
+    if (answered.row().is_about_finished_work) {  // it answers nothing in a new attempt
       std::erase(session.settings.reuse, answered.step);
     }
   }

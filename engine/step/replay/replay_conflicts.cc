@@ -7,7 +7,6 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/records/replay_warning.h"
-#include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/step/replay/rollback_watch.h"
 
@@ -40,8 +39,9 @@ std::size_t longest_name(const std::vector<std::string>& names, const std::strin
 }  // namespace
 
 Json conflict_fields_json(const ReplayConflict& conflict) {
-  Json fields{
-      {"conflict", conflict.kind}, {"call", conflict.call}, {"can_reuse", conflict.can_reuse}};
+  Json fields{{"conflict", stop_name(conflict.kind)},
+              {"call", conflict.call},
+              {"can_reuse", conflict.can_reuse}};
   if (conflict.prefers_repeat) {
     fields["prefers_repeat"] = true;
   }
@@ -108,7 +108,7 @@ void ReplayConflicts::reuse_by_default(const std::string& subject) {
 }
 
 OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse,
-                                     std::string_view kind) const {
+                                     StopKind kind) const {
   OnReplay policy = answer_for(subject);
   if (policy == OnReplay::unset) {
     policy = awaits_kept_call() ? OnReplay::reuse : attempt_.on_replay;
@@ -119,7 +119,7 @@ OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse,
   const StopCase found{.on_replay = policy,
                        .is_open_question = !session_.settings.open_questions.empty(),
                        .is_retry = attempt_.is_retry};
-  const std::string_view row = subject == kOverwrittenExport ? "overwritten_export" : kind;
+  const StopKind row = subject == kOverwrittenExport ? StopKind::overwritten_export : kind;
   if (must_stop(row, session_.settings.stops, found) || (policy == OnReplay::reuse && !can_reuse)) {
     return OnReplay::ask;
   }
@@ -149,13 +149,13 @@ bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subjec
     }
     throw SessionStop(RunPhase::unknown, ask(std::move(conflict), subject, Code::replay_conflict));
   }
-  const bool is_new = reported_.insert(conflict.kind + conflict.call).second;
+  const bool is_new = reported_.insert(stop_name(conflict.kind) + conflict.call).second;
   if (is_new && policy == OnReplay::reuse) {
     session_.notice(
         fmt::format("{}: reusing the earlier result of {}", attempt_.path, conflict.call));
   } else if (is_new && policy == OnReplay::unset) {
     record_replay_warning(session_.journal,
-                          {conflict.step, conflict.kind, conflict.call, conflict.text},
+                          {conflict.step, stop_name(conflict.kind), conflict.call, conflict.text},
                           attempt_.number);
     if (session_.warn_of_conflict) {
       conflict.details = details();
@@ -186,15 +186,15 @@ Error ReplayConflicts::ask_about_call(ReplayConflict conflict, const CallState& 
 }
 
 bool ReplayConflicts::denies_rollback() const {
-  const auto answer = answers_.by_subject.find(kRollbackKind);
+  const auto answer = answers_.by_subject.find(kRollbackSubject);
   return answer != answers_.by_subject.end() && answer->second == OnReplay::reuse;
 }
 
 void ReplayConflicts::ask_about_rollback(ReplayConflict conflict) {
   conflict.step = attempt_.path;
-  answers_.by_subject.erase(kRollbackKind);  // it was about another one
+  answers_.by_subject.erase(kRollbackSubject);  // it was about another one
   throw SessionStop(RunPhase::unknown,
-                    ask(std::move(conflict), kRollbackKind, Code::replay_conflict));
+                    ask(std::move(conflict), kRollbackSubject, Code::replay_conflict));
 }
 
 bool ReplayConflicts::is_decided_by_recipe() const {

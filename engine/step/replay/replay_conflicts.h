@@ -13,6 +13,7 @@ namespace runbook {
 // The subjects of answers, besides the keys of reads.
 inline constexpr const char* kAllConflicts = "all";
 inline constexpr const char* kAllChanges = "changes";
+inline constexpr const char* kRollbackSubject = "rollback";
 /// Covers all calls with `stdout_file`. Repeating one can lose data, so it is never the default.
 inline constexpr const char* kOverwrittenExport = "export";
 /// Followed by the key of a call that an edit has changed or inserted.
@@ -36,7 +37,7 @@ class ReplayConflicts {
   void reuse_by_default(const std::string& subject);
   /// Returns `reuse`, `repeat`, `ask`, or `unset` for a repeat with a warning.
   OnReplay policy_for(const std::string& subject, bool can_reuse,
-                      std::string_view kind = "repeated_change") const;
+                      StopKind kind = StopKind::repeated_change) const;
   /// Returns true to reuse the earlier result and false to repeat the call, or throws SessionStop.
   /// `details` is called only if the conflict is shown.
   bool resolve(ReplayConflict conflict, const std::string& subject,

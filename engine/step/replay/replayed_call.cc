@@ -92,7 +92,7 @@ std::optional<Json> ReplayedCall::replay() {
     return replay_for_undo();
   }
   if (earlier_ != nullptr && earlier_->caught != nullptr && !call_.reverts_nothing) {
-    if (resolve("caught_failure", kAllChanges, *earlier_->caught,
+    if (resolve(StopKind::caught_failure, kAllChanges, *earlier_->caught,
                 "{} is about to be retried, although the step caught its failure and continued "
                 "with other side effects",
                 true)) {
@@ -154,13 +154,13 @@ std::optional<Json> ReplayedCall::replay_change() {
   const replay::Verdict verdict = judge_change(*earlier, present);
   bool is_kept = verdict == replay::Verdict::keep;
   if (present.is_identical && overwrites_export(replay_.trace, finished, call_.arguments)) {
-    is_kept = resolve("repeated_change", kOverwrittenExport, finished,
+    is_kept = resolve(StopKind::repeated_change, kOverwrittenExport, finished,
                       "{} is about to overwrite its stdout_file, although the step has made other "
                       "changes since it was written",
                       true);
   } else if (verdict == replay::Verdict::changed_source) {
     call_.keeps_record = true;
-    is_kept = resolve("changed_read", call_.key, finished,
+    is_kept = resolve(StopKind::changed_read, call_.key, finished,
                       "{} is about to copy its source again, which the step may have changed since",
                       is_in_place(*earlier, present));
   } else if (verdict == replay::Verdict::repeated_change) {
@@ -205,8 +205,8 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
   }
   const bool may_be_inserted =
       !is_identical && call_.target.empty() && replay_.is_edited_since(finished.sequence);
-  if (!resolve("repeated_change", may_be_inserted ? kEditedCall + call_.key : kAllChanges, finished,
-               repeated_change_text(replay_.trace, earlier.follower, is_identical), true,
+  if (!resolve(StopKind::repeated_change, may_be_inserted ? kEditedCall + call_.key : kAllChanges,
+               finished, repeated_change_text(replay_.trace, earlier.follower, is_identical), true,
                earlier.follower)) {
     return std::nullopt;
   }
@@ -226,7 +226,7 @@ std::string ReplayedCall::earlier_directory() const {
   return call_.traits->is_temporary && replay_.session.dry_run == nullptr ? call_.target : "";
 }
 
-bool ReplayedCall::resolve(const char* kind, const std::string& subject, const TracedCall& earlier,
+bool ReplayedCall::resolve(StopKind kind, const std::string& subject, const TracedCall& earlier,
                            const std::string& problem, bool can_reuse, const TracedCall* follower) {
   const Session& session = replay_.session;
   const auto details = [&] {
@@ -248,14 +248,14 @@ bool ReplayedCall::resolve(const char* kind, const std::string& subject, const T
     conflict.earlier = short_result(session, earlier);
     conflict.present = short_result(session, call_);
     conflict.prefers_repeat = has_led_to_fail(replay_.trace, earlier);
-  } else if (conflict.kind == "repeated_change" && subject != kOverwrittenExport) {
+  } else if (conflict.kind == StopKind::repeated_change && subject != kOverwrittenExport) {
     conflict.prefers_repeat = precedes_only_reaction(replay_.trace, earlier);
   }
   if (earlier_ != nullptr && (call_.type == CallClass::read || &earlier == earlier_->caught)) {
     conflict.prefers_repeat |= has_failed_after_reuse(replay_.trace, earlier_->latest);
   }
   const bool is_reused = replay_.conflicts.resolve(conflict, subject, details);
-  if (!is_reused && conflict.kind == "changed_read") {
+  if (!is_reused && conflict.kind == StopKind::changed_read) {
     replay_.misread.insert(call_.source.empty() ? call_.target : call_.source);
   }
   return is_reused;

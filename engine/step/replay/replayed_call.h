@@ -65,7 +65,7 @@ class ReplayedCall {
   std::optional<Json> resolve_repeated_change(const replay::EarlierCall& earlier);
   void note_deployments(const Json& result);
   /// `problem` has `{}` for this call, and may have another for `follower`.
-  bool resolve(const char* kind, const std::string& subject, const replay::TracedCall& earlier,
+  bool resolve(StopKind kind, const std::string& subject, const replay::TracedCall& earlier,
                const std::string& problem, bool can_reuse,
                const replay::TracedCall* follower = nullptr);
   Json reuse(const replay::TracedCall& earlier);

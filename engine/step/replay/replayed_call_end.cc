@@ -76,7 +76,7 @@ const TracedCall* ReplayedCall::compare_read() {
   if (!replay_.conflicts.awaits_kept_call() || !can_reuse) {
     call_.keeps_record = depends_on_input(*earlier_, replay_.present(call_));
     if (!call_.keeps_record ||
-        !resolve("changed_read", call_.key, *earlier,
+        !resolve(StopKind::changed_read, call_.key, *earlier,
                  "{} gives a different result than in the earlier attempt, which had already acted "
                  "on that result",
                  can_reuse)) {

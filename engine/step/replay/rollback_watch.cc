@@ -1,5 +1,7 @@
 #include "engine/step/replay/rollback_watch.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -97,8 +99,7 @@ void RollbackWatch::resolve_skipped_change(Attempt& attempt, const replay::Trace
   }
   const Sequence failure = failed->end.sequence;
   const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, *failed);
-  add_inside_step(possible_rollback(attempt.path, failure, reaction.effects), attempt.path,
-                  failure);
+  add_inside_step(possible_rollback(attempt.path, failure, reaction.effects), attempt, failure);
   resolve(attempt);
 }
 
@@ -115,14 +116,18 @@ std::vector<Rollback> RollbackWatch::possible_rollback(
   return {*rollback};
 }
 
-void RollbackWatch::add_inside_step(std::vector<Rollback> found, const std::string& failed,
+void RollbackWatch::add_inside_step(std::vector<Rollback> found, const Attempt& attempt,
                                     Sequence failure) {
+  const std::string& failed = attempt.path;
   for (Rollback& rollback : found) {
     rollback.failed = failed;
     rollback.failure = failure;
     rollback.needs_rewind = !is_under(rollback.step, failed);
     if (!rollback.needs_rewind) {
       rollback.restart = failed;
+    }
+    if (will_stop(kind_of(rollback), session_.settings.stops, attempt.on_replay)) {
+      rollback.question = failed;
     }
     record_rollback(session_.journal, rollback);
     undecided_.push_back(std::move(rollback));
@@ -154,15 +159,21 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
       found = possible_rollback(attempt.path, (*cause)->end.sequence, reaction.effects);
     }
   }
-  add_inside_step(std::move(found), attempt.path, causes.back()->end.sequence);
+  add_inside_step(std::move(found), attempt, causes.back()->end.sequence);
+}
+
+void RollbackWatch::note_failed_step(const Attempt& attempt) {
+  if (!is_ending(attempt.path)) {
+    failed_policy_ = attempt.on_replay;
+  }
 }
 
 void RollbackWatch::note_failed_run(const Error& error) {
   const RunState& state = session_.state();
-  const std::string work = outermost_work(state, error.path, "");
+  failed_work_ = outermost_work(state, error.path, "");
   Sequence finished = 0;
   for (const StepState& step : state.steps) {
-    if (!work.empty() && is_under(step.path, work)) {
+    if (!failed_work_.empty() && is_under(step.path, failed_work_)) {
       finished = std::max(finished, step.finished);
       was_rethrown_ |= step.handled;
     }
@@ -182,8 +193,47 @@ void RollbackWatch::update_failed_run() {
   for (Rollback& rollback : found) {
     rollback.failure = *run_failure_;
     rollback.needs_rewind = was_rethrown_;
+    const OnReplay policy = failed_work_.empty() ? session_.root.on_replay : failed_policy_;
+    if (will_stop(kind_of(rollback), session_.settings.stops, policy)) {
+      rollback.question = failed_work_.empty() ? rollback.step : failed_work_;
+    }
     record_rollback(session_.journal, rollback);
   }
+}
+
+StopKind RollbackWatch::kind_of(const Rollback& rollback) const {
+  const bool is_by_module =
+      rollback.is_certain ||
+      !module_rollbacks(session_.state(), rollback.failed, rollback.failure).empty();
+  return is_by_module ? StopKind::module_rollback : StopKind::rollback;
+}
+
+void RollbackWatch::take_answers() {
+  SessionSettings& settings = session_.settings;
+  const std::vector<std::string> answers = settings.reuse;
+  const bool has_asked =
+      std::ranges::count(undecided_, Rollback::Status::asked, &Rollback::status) > 0;
+  std::erase_if(undecided_, [&](Rollback& rollback) {
+    const bool was_shown = !has_asked || rollback.status == Rollback::Status::asked;
+    if (rollback.is_certain || !was_shown || std::ranges::count(answers, rollback.question) == 0) {
+      return false;
+    }
+    if (!has_asked) {
+      session_.notice(fmt::format("--reuse says that the work of step \"{}\" was not rolled back",
+                                  rollback.step));
+    }
+    rollback.status = Rollback::Status::dismissed;
+    record_rollback(session_.journal, rollback);
+    // Without another question, the flag would answer all conflicts of the step's next attempt.
+    const auto is_other = [&rollback](const OpenConflict& one) {
+      return one.step == rollback.question && one.row().kind != StopKind::rollback;
+    };
+    if (std::ranges::count(settings.open_questions, rollback.question, &OpenConflict::step) == 0 &&
+        std::ranges::none_of(settings.predicted_questions, is_other)) {
+      std::erase(settings.reuse, rollback.question);
+    }
+    return true;
+  });
 }
 
 void RollbackWatch::resolve(Attempt& attempt) {
@@ -215,7 +265,7 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
       (has_failed || reaction.ends_with_effect)) {
     found = possible_rollback(attempt.path, failure, reaction.effects);
   }
-  add_inside_step(std::move(found), attempt.path, failure);
+  add_inside_step(std::move(found), attempt, failure);
   resolve(attempt);
 }
 
@@ -262,25 +312,31 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
     record(Status::dismissed);
     return;
   }
-  const bool is_by_module =
-      rollback.is_certain ||
-      !module_rollbacks(session_.state(), rollback.failed, rollback.failure).empty();
-  if (must_stop(is_by_module ? "module_rollback" : kRollbackKind, session_.settings.stops,
+  if (must_stop(kind_of(rollback), session_.settings.stops,
                 {.on_replay = attempt.on_replay, .is_open_question = is_open})) {
+    rollback.question = attempt.path;
     record(Status::asked);
     const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
-    conflicts.ask_about_rollback({.kind = kRollbackKind,
+    conflicts.ask_about_rollback({.kind = StopKind::rollback,
                                   .call = rollback.effects,
                                   .text = rollback.summary(),
                                   .can_reuse = !rollback.is_certain,
                                   .rewind_to = rewinds ? rollback.restart : "",
                                   .headline = rollback.text()});
   }
+  rollback.question.clear();
   rollback.continued_at = attempt.path;
   record(Status::continued);
-  record_replay_warning(session_.journal,
-                        {rollback.step, kRollbackKind, rollback.effects, rollback.summary()}, 0);
+  record_replay_warning(
+      session_.journal,
+      {rollback.step, stop_name(StopKind::rollback), rollback.effects, rollback.summary()}, 0);
   session_.warn("warning: " + rollback.text());
+}
+
+void take_rollback_answers(Session& session) {
+  if (!session.settings.reuse.empty()) {
+    RollbackWatch::of(session).take_answers();
+  }
 }
 
 }  // namespace runbook

@@ -38,9 +38,23 @@ void mark_shared_directory(const std::filesystem::path& folder) {
   if (!read_marker(folder).empty()) {
     return;
   }
-  create_store_folder(folder.parent_path().parent_path());
-  make_private_directory(folder);
+  const std::filesystem::path state = folder.parent_path().parent_path();
+  create_store_folder(state);
+  make_private_directory(folder.parent_path());
   const std::string marker = dump_json({{"seed", new_uuid()}});
+  // Other processes would take a directory without the marker for that of a local run.
+  std::error_code is_present;
+  if (!std::filesystem::exists(folder, is_present)) {
+    const std::filesystem::path staged = state / (new_uuid() + ".tmp");
+    make_private_directory(staged);
+    write_new_file(staged / kSharedMarker, marker);
+    std::filesystem::rename(staged, folder, is_present);
+    if (!is_present) {
+      return;
+    }
+    std::filesystem::remove_all(staged, is_present);
+  }
+  make_private_directory(folder);
   if (!write_new_file(folder / kSharedMarker, marker) && read_marker(folder).empty()) {
     write_file_atomically(folder / kSharedMarker, marker);
   }

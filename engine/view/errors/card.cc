@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/text_width.h"
 
@@ -13,19 +15,6 @@ namespace {
 
 constexpr std::size_t kNameColumns = 8;
 constexpr std::size_t kTextColumn = 2 + kNameColumns + 1;
-
-struct Longest {
-  std::size_t command = 0, meaning = 0;
-};
-
-Longest longest_of(const std::vector<NextStep>& steps) {
-  Longest longest;
-  for (const NextStep& step : steps) {
-    longest.command = std::max(longest.command, text_columns(step.command));
-    longest.meaning = std::max(longest.meaning, text_columns(step.meaning));
-  }
-  return longest;
-}
 
 }  // namespace
 
@@ -85,10 +74,13 @@ void Card::quote(const std::vector<std::string>& lines) {
   }
 }
 
-void Card::advice(const Error& error) {
+void Card::advice(const Error& error, const std::vector<std::string>& repeats) {
   const std::string_view hint = error.hint.empty() ? code_info(error.code).hint : error.hint;
   if (!hint.empty()) {
     block("hint", state_option_.put_into(hint));
+  }
+  for (const std::string& sentence : repeats) {
+    block("warning", sentence);
   }
   exact("more", "runbook explain " + code_text(error.code));
 }
@@ -108,38 +100,53 @@ void Card::say(std::string_view sentence) {
   }
 }
 
-void Card::next(std::vector<NextStep> steps) {
+void Card::next(const Suggestions& steps, const StepTitles& titles) {
   close();
-  const std::size_t all = steps.size();
-  steps = printed_steps(std::move(steps));
-  if (steps.empty()) {
-    return;
+  std::vector<std::pair<std::string, std::string>> rows;
+  std::size_t command_columns = 0;
+  std::size_t meaning_columns = 0;
+  for (const Suggestion& step : printed_steps(steps)) {
+    const auto& [command, meaning] = rows.emplace_back(
+        state_option_.render(step, titles), titled_message(titles, step.shown_meaning()));
+    command_columns = std::max(command_columns, text_columns(command));
+    meaning_columns = std::max(meaning_columns, text_columns(meaning));
   }
-  for (NextStep& step : steps) {
-    step.command = state_option_.put_into(step.command);
+  if (must_choose(steps)) {
+    say(kMustChoose);
   }
   constexpr std::size_t kLead = 7;
   constexpr std::size_t kBetween = 4;
-  const Longest longest = longest_of(steps);
   const bool is_beside =
-      style_.width == 0 || kLead + longest.command + kBetween + longest.meaning < style_.width;
+      style_.width == 0 || kLead + command_columns + kBetween + meaning_columns < style_.width;
   std::string_view lead = "Next:";
-  for (const NextStep& step : steps) {
+  for (const auto& [command, meaning] : rows) {
     if (is_beside) {
-      text_ += fmt::format("{:<{}}{:<{}}  {}\n", lead, kLead, step.command, longest.command,
-                           paint("# " + step.meaning, Color::dim, style_));
+      text_ += fmt::format("{:<{}}{:<{}}  {}\n", lead, kLead, command, command_columns,
+                           paint("# " + meaning, Color::dim, style_));
     } else {
       text_ += lead.empty() ? "" : std::string(lead) + "\n";
-      for (const std::string& line : wrapped(step.meaning, room_beside(4))) {
+      for (const std::string& line : wrapped(meaning, room_beside(4))) {
         text_ += "  " + paint("# " + line, Color::dim, style_) + "\n";
       }
-      text_ += "  " + step.command + "\n";
+      text_ += "  " + command + "\n";
     }
     lead = {};
   }
-  if (all > steps.size()) {
+  if (!rows.empty() && steps.size() > rows.size()) {
     say("The status command lists more choices.");
   }
+}
+
+std::string next_lines(const Suggestions& steps, const RunState& state,
+                       const StateOption& state_option) {
+  const StepTitles titles(state);
+  if (steps.size() == 1) {
+    return fmt::format("Next:  {}\n", state_option.render(steps.front(), titles));
+  }
+  const Style plain;
+  Card card(plain, state_option);
+  card.next(steps, titles);
+  return plain_text(card.take());
 }
 
 std::string kept_sentence(const RunState& state) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/advice/next_commands.h"
-#include "engine/advice/state_option.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/view/style.h"
 
@@ -28,12 +28,13 @@ class Card {
   void exact(std::string_view name, std::string_view text);
   /// Adds what a program has printed, as it is. REQUIRES: lines without control characters.
   void quote(const std::vector<std::string>& lines);
-  /// Adds the hint of an error, and where to read more.
-  void advice(const Error& error);
+  /// Adds the hint of an error, the finished calls that its commands repeat, and where to read
+  /// more.
+  void advice(const Error& error, const std::vector<std::string>& repeats);
   /// Adds a sentence below all that.
   void say(std::string_view sentence);
   /// Adds the printed_steps() among these.
-  void next(std::vector<NextStep> steps);
+  void next(const Suggestions& steps, const StepTitles& titles);
 
   /// Returns the card, behind an empty line, once.
   std::string take() {
@@ -52,6 +53,9 @@ class Card {
   bool open_ = false;  ///< blocks may follow
 };
 
+/// Returns "Next:" and the commands, without a card. A single command has no comment.
+std::string next_lines(const Suggestions& steps, const RunState& state,
+                       const StateOption& state_option);
 /// Returns "3 steps are done and kept. State saved.", or that none is done yet.
 std::string kept_sentence(const RunState& state);
 

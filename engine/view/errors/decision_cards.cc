@@ -2,19 +2,22 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/command_text.h"
+#include <algorithm>
+#include <span>
+
+#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/text/value_outline.h"
 #include "engine/journal/loops/loop_progress.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/stops/rollbacks.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/journal/waits/earlier_decisions.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/diff_colors.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
-
 namespace {
 
 constexpr std::size_t kLongestValue = 600;
@@ -155,20 +158,6 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
 }
 
-/// The first command looks like the default, and no mark is safe without a check.
-std::vector<NextStep> steps_with_check_first(const CardFacts& facts, const StepState* step) {
-  std::vector<NextStep> steps = next_steps(facts.state, facts.run, facts.phase, facts.now);
-  const std::vector<NextStep> printed = printed_steps(steps);
-  if (step != nullptr && !printed.empty() &&
-      printed.front().command.find(" call-done") != std::string::npos) {
-    const char* command = log_of(facts, step).empty() ? "show" : "logs";
-    steps.insert(steps.begin(),
-                 {command_text(command, {facts.run, step->path}),
-                  "check this and the affected system first: no mark is a safe default"});
-  }
-  return steps;
-}
-
 }  // namespace
 
 std::string unknown_card(const CardFacts& facts, const Style& style) {
@@ -199,7 +188,14 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   card.say(kept_sentence(facts.state) +
            (facts.state.cancel ? " The run will end once the call can no longer take effect."
                                : " Check whether the call took effect, then record the outcome."));
-  card.next(titled_commands(facts.titles, steps_with_check_first(facts, step)));
+  Suggestions steps = next_steps(facts.state, facts.run, facts.phase, facts.now);
+  // The first command looks like a default, and no mark is safe without a check.
+  if (step != nullptr && must_choose(steps) && steps.front().command == "mark") {
+    const char* meaning = "check this and the affected system first: no mark is a safe default";
+    steps.insert(steps.begin(),
+                 {log_of(facts, step).empty() ? "show" : "logs", facts.run, meaning, step->path});
+  }
+  card.next(steps, facts.titles);
   return card.take();
 }
 
@@ -228,6 +224,47 @@ std::string waiting_card(const CardFacts& facts, const Style& style) {
           ? "The run is saved. Nothing checks the condition until you resume it."
           : "The run is saved, so you can close this terminal and answer later from any terminal.");
   add_next_steps(card, facts);
+  return card.take();
+}
+
+std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
+                          const Style& style) {
+  Card card(style, facts.state_option);
+  const char* title = "";
+  if (facts.error.code == Code::outcome_unknown) {
+    title = "a call differs from the one that the step has already made";
+  } else if (conflicts.front().row().is_about_finished_work) {
+    title = "finished work is no longer current";
+  }
+  card.head(facts.error.code, Color::wait, title);
+  for (const OpenConflict& conflict :
+       std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts))) {
+    card.exact("step", facts.titles.shown(conflict.step));
+    card.block("why", titled_message(facts.titles, conflict.shown_text()));
+    if (!conflict.details.empty()) {
+      card.block("details", conflict.details);
+    }
+  }
+  if (conflicts.size() > kShownConflicts) {
+    card.block("also", fmt::format("{} more, which the next session shows",
+                                   conflicts.size() - kShownConflicts));
+  }
+  add_open_calls(card, facts, {});
+  if (conflicts.front().row().is_about_finished_work) {  // the answers also decide these
+    for (const Rollback& rollback : open_rollbacks(facts.state)) {
+      card.block("note", rollback.text());
+    }
+  }
+  card.block("hint", fmt::format("to fix the recipe, {}", conflicts.front().row().prevention));
+  add_site(card, facts, facts.state.find_step(conflicts.front().step));
+  card.exact("more", "runbook explain " + code_text(facts.error.code));
+  card.say(kept_sentence(facts.state) +
+           (conflicts.size() == 1 ? "" : " You can give each step another option."));
+  if (unanswered_conflicts(facts.state).empty()) {  // the run was cancelled or marked meanwhile
+    add_next_steps(card, facts);
+  } else {
+    card.next(steps_for_conflicts(facts.state, facts.run, conflicts), facts.titles);
+  }
   return card.take();
 }
 

@@ -1,9 +1,11 @@
 #pragma once
-// What is printed when a session stops because a person has to decide: whether something happened,
-// or what a gate or a question asks.
+// The reports of a session that stops for a decision: an unknown outcome, a replay conflict, a gate
+// or a question.
 
 #include <string>
+#include <vector>
 
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/view/errors/failure_card.h"
 
 namespace runbook {
@@ -14,5 +16,9 @@ std::string unknown_card(const CardFacts& facts, const Style& style);
 /// Returns the card for open questions: what is asked, of whom, until when, and how to answer from
 /// anywhere.
 std::string waiting_card(const CardFacts& facts, const Style& style);
+
+/// REQUIRES: `conflicts` is not empty.
+std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
+                          const Style& style);
 
 }  // namespace runbook

@@ -7,8 +7,10 @@
 #include <filesystem>
 #include <set>
 
-#include "engine/advice/loop_commands.h"
+#include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
+#include "engine/advice/repeating_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
 #include "engine/base/text/first_line.h"
@@ -18,7 +20,6 @@
 #include "engine/journal/open_call.h"
 #include "engine/view/errors/excerpt.h"
 #include "engine/view/resume_table.h"
-#include "engine/view/titled_text.h"
 
 namespace runbook {
 
@@ -219,6 +220,10 @@ void add_step(Card& card, const CardFacts& facts, const StepState* step) {
     card.exact("step",
                fmt::format("{}    attempt {}", facts.titles.shown(step->path), step->attempts));
   }
+  add_site(card, facts, step);
+}
+
+void add_site(Card& card, const CardFacts& facts, const StepState* step) {
   if (const std::string site = site_of(facts.error.detail, step); !site.empty()) {
     const std::string stored(string_field(facts.error.detail, "stored_line"));
     card.exact("at", stored.empty() ? place(site, facts.state.created.root)
@@ -235,7 +240,7 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
     if (call.step != except && ++count <= kOpenCalls) {
-      card.block(count == 1 ? "unknown" : "", titled_message(facts.titles, open_call_text(call)));
+      card.block(count == 1 ? "unknown" : "", open_call_text(call, facts.titles));
     }
   }
   if (count > kOpenCalls) {
@@ -244,8 +249,7 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
 }
 
 void add_next_steps(Card& card, const CardFacts& facts) {
-  card.next(
-      titled_commands(facts.titles, next_steps(facts.state, facts.run, facts.phase, facts.now)));
+  card.next(next_steps(facts.state, facts.run, facts.phase, facts.now), facts.titles);
 }
 
 void add_next_session(Card& card, const CardFacts& facts) {
@@ -295,10 +299,11 @@ std::string failure_card(const CardFacts& facts, const Style& style) {
   if (has_redundant_hint(error)) {
     card.exact("more", "runbook explain " + code_text(error.code));
   } else {
-    card.advice(error);
+    card.advice(error,
+                repeats_in_hint(facts.state, facts.run, Error::from_json(facts.state.error).hint));
   }
-  for (const std::string& command : look_commands(facts.state, facts.run, facts.phase)) {
-    card.exact("", facts.state_option.put_into(titled_commands(facts.titles, command)));
+  for (const Suggestion& command : look_commands(facts.state, facts.run, facts.phase)) {
+    card.exact("", facts.state_option.render(command, facts.titles));
   }
   if (!is_ended_next(facts.state, error.to_json())) {
     card.say(kept_sentence(facts.state));

@@ -35,6 +35,8 @@ std::string site_of(const Json& detail, const StepState* step);
 /// Adds to the card which step it is, and which line of the recipe. If `step` is null, it adds only
 /// the line, where the error says one.
 void add_step(Card& card, const CardFacts& facts, const StepState* step);
+/// Adds only that line.
+void add_site(Card& card, const CardFacts& facts, const StepState* step);
 /// Adds to the card the calls without an end, but for those of the step `except`.
 void add_open_calls(Card& card, const CardFacts& facts, std::string_view except);
 /// Returns the path of the step's log; empty if it has none, or if `step` is null.

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "engine/advice/after_failure.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
@@ -14,7 +15,6 @@
 #include "engine/store/driver_text.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/job_status.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/error.h"
 #include "engine/journal/stops/other_commit.h"
@@ -12,7 +13,6 @@
 #include "engine/view/formats/github_summary.h"
 #include "engine/view/formats/plain.h"
 #include "engine/view/github_command.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

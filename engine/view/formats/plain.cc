@@ -4,8 +4,8 @@
 
 #include <utility>
 
+#include "engine/advice/titled_text.h"
 #include "engine/view/resume_table.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

@@ -1,9 +1,9 @@
 #include "engine/view/formats/quiet.h"
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/ending.h"
 #include "engine/view/prompt_line.h"
-#include "engine/view/titled_text.h"
 
 namespace runbook {
 

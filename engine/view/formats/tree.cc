@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/io/terminal/terminal_mode.h"
 #include "engine/view/diff_colors.h"
@@ -14,7 +15,6 @@
 #include "engine/view/progress_meter.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/text_width.h"
-#include "engine/view/titled_text.h"
 #include "engine/view/transitions.h"
 
 namespace runbook {

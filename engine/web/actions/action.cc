@@ -215,16 +215,13 @@ class RunActionReader {
       if (!form_.has(field)) {
         continue;
       }
-      const std::vector<ConflictAnswer> answers = conflict_answers(run_.state, conflict);
-      const auto answer = std::ranges::find(answers, form_.text(field), &ConflictAnswer::name);
-      if (answer == answers.end() || !answer->is_selectable()) {
+      const Suggestions answers = conflict_answers(run_.state, run_.id, conflict);
+      const auto answer = std::ranges::find(answers, form_.text(field), answer_name);
+      if (answer == answers.end() || answer_options(run_.state, conflict, *answer).empty()) {
         reject(400, "the conflict has no such answer");
       }
-      if (answer->reruns.empty()) {
-        command().add_option(answer->name, conflict.step, run_.text.line(conflict.step));
-      }
-      for (const std::string& step : answer->reruns) {
-        command().add_option("--rerun", step, run_.text.line(step));
+      for (const Suggestion::Option& option : answer_options(run_.state, conflict, *answer)) {
+        command().add_option(option.flag, option.step, run_.text.line(option.step));
       }
     }
   }

@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "engine/advice/kept_options.h"
 #include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -36,9 +35,8 @@ void remove_repaired_errors(RunView& run) {
   }
   if (removed > 0 && report.errors.empty() && report.state != "waiting") {
     report.headline = "Waiting for a resume";
-    const std::string command =
-        with_kept_options(run.state, run.id, continue_command(run.state, run.id));
-    report.next = {{run.text.line(run.facts.state_option.put_into(command)), "continues the run"}};
+    set_next_commands(report, steps_after_repair(run.state, run.id), run.facts, run.titles,
+                      run.text);
   }
 }
 

@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/first_event.h"
@@ -19,7 +20,6 @@
 #include "engine/session/opened_run.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/job_status.h"
-#include "engine/view/titled_text.h"
 #include "engine/web/http/message.h"
 #include "engine/web/model/run_inputs.h"
 

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <string>
 
+#include "engine/advice/titled_text.h"
 #include "engine/base/error.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
@@ -12,7 +13,6 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/operator/typed_answer.h"
-#include "engine/view/titled_text.h"
 #include "engine/web/actions/action.h"
 #include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/form_fields.h"
@@ -208,8 +208,7 @@ Html open_calls_html(const RunView& run, const StepState& step) {
     uncertain.push_back(failed);
   }
   for (const CallState* call : uncertain) {
-    calls += html("<pre>{}</pre>",
-                  {run.text.line(titled_message(run.titles, open_call_text(*call)), 1000)});
+    calls += html("<pre>{}</pre>", {run.text.line(open_call_text(*call, run.titles), 1000)});
   }
   return html_if("<p>This call may or may not have taken effect:</p>{}", calls);
 }

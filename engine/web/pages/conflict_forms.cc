@@ -5,13 +5,15 @@
 #include <vector>
 
 #include "engine/advice/conflict_answers.h"
+#include "engine/advice/next_commands.h"
+#include "engine/advice/titled_text.h"
 
 namespace runbook::web {
 namespace {
 
 /// Returns "Reuse" for --reuse.
-std::string conflict_answer_label(const ConflictAnswer& answer) {
-  std::string label = answer.name.substr(answer.is_flag() ? 2 : 0);
+std::string conflict_answer_label(const Suggestion& answer) {
+  std::string label = answer_name(answer).substr(answer.command == "resume" ? 2 : 0);
   label.front() = static_cast<char>(std::toupper(label.front()));
   return label;
 }
@@ -20,13 +22,14 @@ std::string conflict_answer_label(const ConflictAnswer& answer) {
 
 Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict) {
   Html buttons;
-  for (const ConflictAnswer& answer : conflict_answers(run.state, conflict)) {
-    if (!answer.is_selectable()) {
+  for (const Suggestion& answer : conflict_answers(run.state, run.id, conflict)) {
+    if (answer_options(run.state, conflict, answer).empty()) {
       continue;
     }
-    const std::string form = page_link({}, {{"run", run.id},
-                                            {"action", "resume"},
-                                            {"c." + std::to_string(step.index + 1), answer.name}});
+    const std::string form =
+        page_link({}, {{"run", run.id},
+                       {"action", "resume"},
+                       {"c." + std::to_string(step.index + 1), answer_name(answer)}});
     buttons += html(R"(<button type="button" class="{}" data-form="{}">{}…</button>)",
                     {answer.is_recommended ? "primary" : "", form, conflict_answer_label(answer)});
   }
@@ -40,23 +43,27 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
   for (const OpenConflict& conflict : conflicts) {
     const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
     Html choices;
-    for (const ConflictAnswer& answer : conflict_answers(run.state, conflict)) {
-      if (!answer.is_selectable()) {
+    const Suggestions answers = conflict_answers(run.state, run.id, conflict);
+    for (const Suggestion& answer : answers) {
+      const std::string meaning =
+          run.text.line(titled_message(run.titles, answer.shown_meaning()), 2000);
+      if (answer_options(run.state, conflict, answer).empty()) {
         choices += html("<p><code>{}</code> {}.</p>",
-                        {run.text.line(conflict_command(conflict, answer, run.id)),
-                         run.text.line(answer.meaning)});
+                        {run.text.line(site.state_option.render(answer, run.titles)), meaning});
         continue;
       }
       choices += html(
           R"(<label class="choice"><input type="radio" name="{}" value="{}" {}><span><b>{}</b> {}.</span></label>)",
-          {name, answer.name, query.text(name) == answer.name ? "checked" : "",
-           conflict_answer_label(answer), run.text.line(answer.shown_meaning(), 2000)});
+          {name, answer_name(answer), query.text(name) == answer_name(answer) ? "checked" : "",
+           conflict_answer_label(answer), meaning});
     }
     fields += html(
-        R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}<p>{}</p>{}<p class="muted">To fix the recipe, {}.</p></fieldset>)",
-        {run.title(conflict.step), run.text.block(conflict.shown_text()),
-         html_if("<pre>{}</pre>", run.text.block(conflict.details)), conflict_advice(conflict),
-         choices, conflict_prevention(conflict.kind)});
+        R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}{}{}<p class="muted">To fix the recipe, {}.</p></fieldset>)",
+        {run.title(conflict.step),
+         run.text.block(titled_message(run.titles, conflict.shown_text())),
+         html_if("<pre>{}</pre>", run.text.block(conflict.details)),
+         html_if("<p>{}</p>", must_choose(answers) ? kMustChoose : ""), choices,
+         std::string(conflict.row().prevention)});
   }
   return fields;
 }

@@ -8,7 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "engine/base/path.h"
+#include "engine/advice/conflict_answers.h"
+#include "engine/advice/decision_commands.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/next_session.h"
@@ -32,14 +34,17 @@ runbook::Action action_on_resume(const RunState& state, const StepState& step) {
   return next_action(state, {.resumed = true}, {.path = step.path, .kind = step.kind});
 }
 
-bool is_in_tolerated_item(const RunState& state, std::string_view path) {
-  for (; !path.empty(); path = parent_path(path)) {
-    if (const StepState* step = state.find_step(path);
-        step != nullptr && is_tolerated(state, *step)) {
-      return true;
+/// Returns the steps that an answer in the dialog would run again.
+std::set<std::string> steps_of_answers(const RunView& run) {
+  std::set<std::string> steps;
+  for (const OpenConflict& conflict : unanswered_conflicts(run.state)) {
+    for (const Suggestion& answer : conflict_answers(run.state, run.id, conflict)) {
+      const std::vector<std::string> restarted =
+          restarted_steps(run.state, {.options = answer_options(run.state, conflict, answer)});
+      steps.insert(restarted.begin(), restarted.end());
     }
   }
-  return false;
+  return steps;
 }
 
 Html preview_row(const char* style, const char* verdict, const Html& steps, const Html& why) {
@@ -50,6 +55,9 @@ Html preview_row(const char* style, const char* verdict, const Html& steps, cons
 
 Html unfinished_row(const RunView& run, const StepState& step, const std::set<std::string>& held) {
   const std::string path = run.title(step.path);
+  if (has_result(step.state)) {
+    return preview_row("unknown", "decide", path, "Runs again only if your answer says so.");
+  }
   if (is_tolerated(run.state, step)) {
     return preview_row("tolerated", "failed", path,
                        "Runs again only if you retry the tolerated failures.");
@@ -101,8 +109,10 @@ Html resume_preview(const RunView& run) {
   std::size_t others = 0;
   const NextSession next = next_session(run.state);
   std::vector<const StepState*> unfinished = next.unfinished;
+  const std::set<std::string> undecided = steps_of_answers(run);
   for (const StepState* step : next.kept) {
-    if (is_tolerated(run.state, *step)) {
+    if (is_tolerated(run.state, *step) ||
+        (has_result(step->state) && undecided.contains(step->path))) {
       unfinished.push_back(step);
     } else if (!is_in_tolerated_item(run.state, step->path) && ++kept <= kListedKeptSteps) {
       names += (kept > 1 ? ", " : "") + run.title(step->path) +

@@ -123,8 +123,11 @@ Html error_alert(const RunView& run, const User& user, const ReportError& error)
     body += html("<p><code>{}:{}</code></p>",
                  {run.text.value(detail["file"]), run.text.value(detail["line"])});
   }
+  const bool is_conflict =
+      error.state == "unknown" && error.code == code_text(Code::replay_conflict);
   return alert_box(error.state,
-                   html(R"({} <span class="muted">{} {}</span>)", {title, error.state, error.code}),
+                   html(R"({} <span class="muted">{} {}</span>)",
+                        {title, is_conflict ? "needs a decision" : error.state, error.code}),
                    body);
 }
 
@@ -258,13 +261,15 @@ Html next_steps_html(const RunView& run) {
   for (const auto& [command, meaning] : run.report.next) {
     items += html(R"(<li><div class="muted">{}</div>{}</li>)", {meaning, command_line(command)});
   }
-  return box("Next steps on the command line", html_if(R"(<ul class="next">{}</ul>)", items));
+  Html content = html_if("<p>{}</p>", run.report.next_note);
+  content += html_if(R"(<ul class="next">{}</ul>)", items);
+  return box("Next steps on the command line", content);
 }
 
 Html attention(const Site& site, Store& store, const RunView& run, const User& user,
                const std::string& refusal) {
-  Html alerts = error_alerts(run, user);
-  alerts += question_alerts(site, store, run, user, refusal);
+  Html alerts = question_alerts(site, store, run, user, refusal);  // on a phone, only these fit
+  alerts += error_alerts(run, user);
   alerts += wait_alerts(run, user);
   alerts += repair_alerts(run, refusal);
   Html notices;

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -79,7 +79,7 @@ Html resume_request_html(const Site& site, const RunView& run) {
   }
   return html("<p>{}</p>{}{}",
               {run.text.line(resume_request(run.state)),
-               command_line(site.state_option.put_into(continue_command(run.state, run.id))),
+               command_line(site.state_option.render(continuation(run.state, run.id))),
                html_if("<p>Job to re-run: {}</p>", ci_job_link(run))});
 }
 

@@ -59,7 +59,7 @@ test('a question names the commands, lists a settled call as finished, and says 
   const project = await failed(t, { body, exit: 11 }, 'ask');
   await project.runbook('mark', '@last', 's', 'call-done', '--reason', 'seen');
   const question = await asks(project, 'repeated_change');
-  for (const part of [/why +`ln -sfn v2 current`/, /finished: .*restarts/, /Choose reuse/, /--rerun s .*repeat.*restarts/]) {
+  for (const part of [/why +`ln -sfn v2 current`/, /finished: .*restarts/, /You must choose/, /--rerun s .*repeat.*restarts/]) {
     assert.match(question.report, part);
   }
   assert.match((await project.runbook('runs', '--failed')).stdout, /blocked by a replay conflict/);

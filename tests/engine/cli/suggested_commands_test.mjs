@@ -6,11 +6,11 @@ import { Project, runbook } from '../../support/project.mjs';
 test("a plan keeps a recipe's advice, and suggests no resume", async (t) => {
   const project = new Project(t);
   const unchanged = ['run kubectl rollout resume, or wait', 'it is paused and resumed', 'then runbook resume 7f3a',
-    'run pause-ingest.sh and resume-ingest.sh', 'run pause.sh, then resume.sh', 'call pause_all and resume_all'];
+    'run pause-ingest.sh and resume-ingest.sh', 'run pause.sh, then resume.sh', 'call pause_all and resume_all',
+    'connect to the VPN (wg-quick up ops), then resume', 'read the team runbook status page'];
   const hints = [
-    ['connect to the VPN (wg-quick up ops), then resume', 'connect to the VPN (wg-quick up ops), then plan again'],
-    ['log in; then runbook resume. See the wiki', 'log in; then plan again. See the wiki'],
-    ['runbook resume -p zone=ZONE', 'runbook plan --state other r.lua -p zone=ZONE'],
+    ['log in; then runbook resume. See the wiki', 'log in; then repeat the command. See the wiki'],
+    ['runbook resume -p zone=ZONE', 'repeat the command with -p zone=ZONE'],
     ...unchanged.map((hint) => [hint, hint.replace('runbook resume', '$& --state other')]),
   ];
   project.write('r.lua', `step('s', function() fail { 'no', hint = [[${hints.map(([hint]) => hint).join('\n')}]] } end)`);

@@ -117,7 +117,7 @@ TEST_CASE("a recipe that fails before it has begun is started again, not resumed
   INFO(failed.err);
   CHECK(failed.exit == 3);
   CHECK_THAT(failed.err,
-             ContainsSubstring("then start it again") && !ContainsSubstring("runbook resume"));
+             ContainsSubstring("then repeat the command") && !ContainsSubstring("runbook resume"));
 }
 
 TEST_CASE("a rerun says that the steps behind it keep their results, and which used the former one",

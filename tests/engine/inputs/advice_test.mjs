@@ -13,7 +13,7 @@ test('a failed command has three choices, which include call-done, and status ha
   const commands = advice(await project.exits(1, 'run', 'r.lua'));
   assert.deepEqual(commands.map((line) => line.split(' ')[1]), ['resume', 'mark', 'undo']);
   const { run, next } = await status(project);
-  assert.deepEqual(next.map((line) => line.split(' ')[1]), ['resume', 'rewind', 'mark', 'skip', 'undo', 'mark']);
+  assert.deepEqual(next.map((line) => line.split(' ')[1]), ['resume', 'mark', 'undo', 'skip', 'rewind', 'mark']);
   assert.match(await project.exits(0, 'status'), /runbook skip .*# skips/);
   const page = await (await serve(project)).shows(run, /call-done/);
   assert.equal(/<ul class="next">.*?<\/ul>/s.exec(page)[0].match(/<li>/g).length, 3);

@@ -18,7 +18,7 @@ const corrected = (t, steps, header) => new InputProject(t, steps, undefined, he
 
 test('a resume names the file and its steps, and the recommended rewind updates every host', async (t) => {
   const project = await corrected(t, CONFIGURE);
-  const finding = /conf has changed since configure\/a, configure\/b used it/;
+  const finding = /conf has changed since "configure\/a", "configure\/b" used it/;
   assert.match(await project.exits(0, 'resume', '--dry-run'), finding);
   await project.exits(11, 'resume');
   const report = await project.exits(11, 'resume');
@@ -41,7 +41,7 @@ test('--reuse holds until the file changes again, and restoring the file also an
 
 test('a rerun of one step leaves the question about the others', async (t) => {
   const project = await corrected(t, CONFIGURE);
-  assert.match(await project.exits(11, 'resume', '--rerun', 'configure/a'), /since configure\/b used it/);
+  assert.match(await project.exits(11, 'resume', '--rerun', 'configure/a'), /since "configure\/b" used it/);
   await project.exits(0, 'resume', '--reuse', 'configure/b');
   assert.deepEqual(hosts(project), ['new', 'old', 'new']);
 });
@@ -83,7 +83,7 @@ for (const [header, code] of [['edition = 2', 11], ['', 1]]) {
   test(`a corrected list is read again, and nobody is paid twice: { ${header} }`, async (t) => {
     const project = await new InputProject(t, fund(), LIST, header).failAndCorrect({ list: '0xab\n0xcd\n' });
     const commands = advice(await project.exits(code, 'resume'));
-    assert.match(commands[0], /--rerun read .*keeps fund\/0xab/);
+    assert.match(commands[0], /--rerun read .*keeps "fund\/0xab"/);
     assert.doesNotMatch(commands.join(), /rewind/);
     await project.follow(0, commands[0]);
     assert.deepEqual(project.lines('paid'), ['0xab', '0xcd']);
@@ -92,7 +92,7 @@ for (const [header, code] of [['edition = 2', 11], ['', 1]]) {
 
 test('a paid item whose key was corrected is not paid again unasked', async (t) => {
   const project = await new InputProject(t, fund(), LIST).failAndCorrect({ list: '0xAB\n0xcd\n' });
-  assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has fund\/0xab,/);
+  assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "fund\/0xab",/);
   await project.exits(11, 'resume');
   await project.exits(0, 'skip', '@last', 'fund/0xAB', '--reason', 'paid', '--allow-unknown-step');
   await project.exits(0, 'resume', '--reuse', 'fund/0xab');
@@ -177,8 +177,8 @@ async function killedAfter(t, script, header) {
 test('a correction after a kill during a command stops the resume', async (t) => {
   const project = await killedAfter(t, 'printf new >prepared');
   await project.sh('mv prepared conf');
-  assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since read used it. This plan/);
-  assert.match(await project.exits(11, 'resume'), /conf has changed since read used it/);
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since "read" used it. This plan/);
+  assert.match(await project.exits(11, 'resume'), /conf has changed since "read" used it/);
   await project.follow(0, 'runbook rewind @last --to read --yes');
   assert.equal(project.read('used'), 'new');
 });
@@ -228,7 +228,7 @@ test('templates, manifest directories and the inputs of a library are compared',
   esac`);
   await project.failAndCorrect({ conf: 'new', book: 'new', 'manifests/b.yaml': 'kind: B' });
   const report = await project.exits(11, 'resume');
-  assert.match(report, /book has changed since put[^]*conf has changed since render[^]*manifests has changed since diff/);
+  assert.match(report, /book has changed since "put"[^]*conf has changed since "render"[^]*manifests has changed since "diff"/);
   await project.follow(0, advice(report)[0]);
 });
 

@@ -80,7 +80,7 @@ async function correctAndFollow(t, { steps, correction, approvals }) {
   if (ended.code === 10) ended = await project.runbook('resume', ...approvals);
   for (const content of Object.values(outputs(project))) assert.doesNotMatch(content, /paid[^]*paid/);
   if (ended.code === 11 && correction.list?.startsWith('A')) {
-    assert.match(ended.output, /no longer has s\d\/a/);
+    assert.match(ended.output, /no longer has "s\d\/a"/);
     return 'stopped for a changed key';
   }
   assert.equal(ended.code, 0, ended.output);

@@ -9,7 +9,7 @@ const PLAN = "local text = step('plan', function() return fs.read 'conf' end)";
 const GATE = "gate('go', { show = { plan = text } })";
 const COPY = "fs.copy('conf', 'live')";
 const DEPLOY = `step('deploy', function() ${COPY} end)`;
-const CHANGED = /conf has changed since plan used it/;
+const CHANGED = /conf has changed since "plan" used it/;
 
 async function editAtPrompt(project, key, args = ['run', 'r.lua']) {
   const terminal = new TerminalRun(project, args);

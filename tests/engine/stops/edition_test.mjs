@@ -54,8 +54,8 @@ test('run --may-change accepts a variable in advance', async (t) => {
   await project.exits(0, 'resume');
 });
 
-test('a changed variable blocks the next value without cancelling the run, and stops a cancel', async (t) => {
-  const project = new StopProject(t);
+test('a changed variable blocks the next value without cancelling the run, and stops a cancel that runs a handler', async (t) => {
+  const project = new StopProject(t, 'recipe { edition = 2 } finally(function() end)');
   await cases.changed_variable.prepare(project, true);
   assert.match(await project.exits(12, 'run', 'r.lua', '--continue', '--once-for', 'tuesday'), /new run was not started/);
   const [, answer] = /runbook (cancel .*)/.exec(await project.exits(12, 'cancel', '@last'));

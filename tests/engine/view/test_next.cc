@@ -1,9 +1,27 @@
 #include "engine/advice/next_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "tests/engine/view/script.h"
 #include "tests/support/catch.h"
 
 using namespace runbook;
+
+namespace {
+
+std::vector<std::string> rendered(const Suggestions& steps) {
+  std::vector<std::string> commands;
+  for (const Suggestion& step : steps) {
+    commands.push_back(render_command(step));
+  }
+  return commands;
+}
+
+std::vector<std::string> next_commands(const RunState& state, const std::string& run,
+                                       RunPhase phase, Timestamp now) {
+  return rendered(safe_steps(next_steps(state, run, phase, now)));
+}
+
+}  // namespace
 
 TEST_CASE("a session without an end that nobody drives is interrupted", "[view]") {
   Script script;
@@ -44,22 +62,21 @@ TEST_CASE("a failed run names the step, the reason and how to go on", "[view]") 
   CHECK(commands == std::vector<std::string>{"runbook resume 7f3a",
                                              "runbook mark 7f3a 'roll out' done --reason '...'",
                                              "runbook skip 7f3a 'roll out' --reason '...'"});
-  CHECK(look_commands(state, "7f3a", RunPhase::failed) ==
+  CHECK(rendered(look_commands(state, "7f3a", RunPhase::failed)) ==
         std::vector<std::string>{"runbook logs 7f3a 'roll out'", "runbook show 7f3a 'roll out'"});
 }
 
-TEST_CASE("a failed run whose steps can be undone says so at last", "[view]") {
+TEST_CASE("a failed run whose steps can be undone suggests that before a skip", "[view]") {
   Script script;
   event::StepStarted started{Kind::step, 0, "recipes/deploy.lua:3"};
   started.has_undo = true;
   script.session().add(started, "switch", 1).ok("switch").begin("look");
   const Error error = command_failure("look");
   script.fail("look", error).end(RunPhase::failed, 1, error.to_json());
-  const std::vector<NextStep> steps =
-      next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
+  const Suggestions steps = next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
   REQUIRE(steps.size() == 4);
-  CHECK(steps.back().command == "runbook undo 7f3a");
-  CHECK(steps.back().meaning == "rolls back switch");
+  CHECK(render_command(steps[2]) == "runbook undo 7f3a");
+  CHECK(steps[2].meaning == "rolls back switch");
 }
 
 /// A recipe that caught the failure of "look" and gave up by itself.
@@ -116,8 +133,7 @@ TEST_CASE("of several items that failed the first one is where it goes on", "[vi
   Error several(Code::process_failed, "3 failed");
   several.path = "copy";
   script.end(RunPhase::failed, 1, several.to_json());
-  const std::vector<NextStep> steps =
-      next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
+  const Suggestions steps = next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
   REQUIRE(steps.size() == 3);
   CHECK(steps.front().meaning == "continues at copy/one");
 }

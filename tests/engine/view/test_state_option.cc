@@ -1,13 +1,16 @@
-#include "engine/advice/state_option.h"
+#include <random>
+
+#include "engine/advice/suggested_commands.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 
 TEST_CASE("the state folder is put into commands that take it, wherever they stand", "[view]") {
   const StateOption option("/srv/the state", {"resume", "runs"});
   CHECK(option.put_into("runbook resume 7f3a") == "runbook resume --state '/srv/the state' 7f3a");
-  CHECK(option.put_into("runbook runs lists them; then runbook resume") ==
-        "runbook runs --state '/srv/the state' lists them; then runbook resume --state '/srv/the "
+  CHECK(option.put_into("see runbook runs; then runbook resume") ==
+        "see runbook runs --state '/srv/the state'; then runbook resume --state '/srv/the "
         "state'");
 }
 
@@ -34,4 +37,40 @@ TEST_CASE("what takes no state folder, or is no command, stays as it is", "[view
   }
   CHECK(option.put_into("runbook runs") == "runbook runs");
   CHECK(StateOption().put_into("runbook resume 7f3a") == "runbook resume 7f3a");
+}
+
+TEST_CASE("Prose that resembles a command stays as it is", "[view]") {
+  const StateOption option = StateOption("s", {"status", "check", "resume"}).for_run("7f3a");
+  for (const char* text : {"read the team runbook status page", "see the runbook check list",
+                           "myrunbook status", "fix it, then resume", "runbook status.lua"}) {
+    CHECK(option.put_into(text) == text);
+  }
+  CHECK(option.put_into("run 'runbook resume', or runbook resume deploy") ==
+        "run 'runbook resume --state s 7f3a', or runbook resume --state s deploy");
+  CHECK(commands_in(R"(runbook resume --rerun 'a/b' --rerun "c d".)").at(0).options ==
+        std::vector<Suggestion::Option>{{"--rerun", "a/b"}, {"--rerun", "c d"}});
+  CHECK(option.put_into("runbook resume --state t") == "runbook resume 7f3a --state t");
+  CHECK(option.put_into("runbook resume --rerun $STEP, or --rerun <step>.") ==
+        "runbook resume --state s 7f3a --rerun $STEP, or --rerun <step>.");
+}
+
+TEST_CASE("Without a context, rendering changes no text", "[view]") {
+  const std::vector<std::string> pieces = {
+      "runbook", "runbook",    "resume",   "mark",  "store",  "logs", "7f3a-x",
+      "@last",   "--rerun",    "--answer", "a.b=c", "--yes",  "--",   "-p",
+      "'a b'",   "'it'\\''s'", "'",        "$X",    "\"$q\"", "to",   "page",
+      "x,",      "y.",         "`",        "(",     "\n",     "",     "--to=a"};
+  std::mt19937 random(test::seed());
+  for (int round = 0; round < 20'000; ++round) {
+    std::string text;
+    for (auto count = random() % 9; count > 0; --count) {
+      text += pieces[random() % pieces.size()] + " ";
+    }
+    if (render_suggestions(text, {}) != text) {
+      CHECK(render_suggestions(text, {}) == text);
+    }
+  }
+  CHECK(parse_options("--approve 'a b' --limit x,y --timeout 5m --answer q.f=1") ==
+        std::vector<Suggestion::Option>{
+            {"--approve", "a b"}, {"--limit x,y"}, {"--timeout 5m"}, {"--answer", "q", ".f=1"}});
 }

@@ -137,3 +137,21 @@ local infra = require('terraform').workspace { cwd = 'infra', workspace = 'stagi
 step('a', function() infra:apply() end)`);
   assert.match(await dryRun(project, 5, 'plan', 'r.lua'), /workspace "staging" does not exist yet/);
 });
+
+test('the first suggestion after a stale plan makes a new one', async (t) => {
+  const configuration = 'variable "servers" {}\nresource "terraform_data" "hosts" { input = var.servers }\noutput "servers" { value = var.servers }';
+  const project = projectWith(t, configuration, `local terraform = require 'terraform'
+    recipe { edition = 2 }
+    local infra = terraform.workspace { cwd = 'infra', create = true, vars = { servers = 1 } }
+    local plan = step('plan', function() return infra:plan() end)
+    gate 'review'
+    step('apply', function() infra:apply(plan) end)`);
+  await project.exits(10, 'run', 'r.lua');
+  await project.sh('terraform -chdir=infra apply -auto-approve -var servers=2');
+  const failure = await project.exits(1, 'resume', '--approve', 'review');
+  const [, first] = /Next: +runbook (rewind \S+ --to plan --yes) /.exec(failure) ?? assert.fail(failure);
+  await project.exits(0, ...first.split(' '));
+  await project.exits(10, 'resume');
+  await project.exits(0, 'resume', '--approve', 'review');
+  assert.equal(await project.sh('terraform -chdir=infra output -raw servers'), '1');
+});

@@ -8,8 +8,7 @@
 namespace runbook {
 
 struct ReplayConflict {
-  /// One of the kinds in engine/journal/stops/stop_table.cc, such as "changed_read".
-  std::string kind;
+  StopKind kind = StopKind::repeated_change;
   std::string step;
   std::string call;  ///< "fs.read at deploy.lua:12"
   std::string text;  ///< one sentence that names the call, without arguments or results

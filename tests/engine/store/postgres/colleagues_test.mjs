@@ -342,3 +342,11 @@ test('a lock that reaches the project through a symbolic link excludes a colleag
   await bob.exits(12, 'run', 'load.lua', '-p', `file=${links.path('current/rows.csv')}`);
   await bob.exits(10, 'run', 'load.lua', '-p', `file=${links.path('current/other.csv')}`);
 });
+
+test('concurrent first runs in a checkout do not take each other for runs of a lost local store', async (t) => {
+  for (let round = 0; round < 3; round += 1) {
+    const [alice] = team(t, 'alice');
+    const outputs = await Promise.all(Array.from({ length: 8 }, () => alice.exits(0, 'run', 'hello.lua', '--fresh')));
+    for (const output of outputs) assert.doesNotMatch(output, /state\.db/);
+  }
+});

@@ -4,11 +4,7 @@
 
 namespace runbook::campaign {
 
-namespace {
-
-constexpr int kUnknown = 11;
-
-}  // namespace
+namespace {}  // namespace
 
 Person::Person(PayingProject& project, const Witness& witness, Story& story, Wishes& wishes,
                const std::vector<Payment>& payments, std::uint64_t seed)

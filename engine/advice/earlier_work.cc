@@ -1,0 +1,249 @@
+#include "engine/advice/earlier_work.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <filesystem>
+#include <string_view>
+#include <utility>
+
+#include "engine/advice/after_failure.h"
+#include "engine/advice/input_answers.h"
+#include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
+#include "engine/base/error.h"
+#include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/journal/locations/working_directories.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/records/input_records.h"
+#include "engine/journal/step_titles.h"
+
+namespace runbook {
+namespace {
+
+/// Returns up to `limit` finished steps or loops before the failed step, the nearest first.
+std::vector<std::string> preceding_work(const RunState& state, const StepState& failed,
+                                        std::size_t limit) {
+  std::vector<std::string> paths;
+  for (std::size_t index = failed.index; index > 0 && paths.size() < limit; --index) {
+    const StepState& step = state.steps[index - 1];
+    const bool acts = step.kind == Kind::step || step.kind == Kind::item;
+    const StepState* outer = enclosing_step(state, step);
+    if (!acts || step.state != State::ok || step.is_moved || is_ending(step.path) ||
+        (outer != nullptr && !is_under(failed.path, outer->path))) {
+      continue;
+    }
+    const std::string_view path =
+        step.kind == Kind::item ? parent_path(step.path) : std::string_view(step.path);
+    if (!is_under(failed.path, path) && std::ranges::find(paths, path) == paths.end()) {
+      paths.emplace_back(path);
+    }
+  }
+  return paths;
+}
+
+/// Returns the condition under which a finished step inside a failed one has to run again.
+std::string reason_to_start_over(const RunState& state, const StepState& kept) {
+  for (const StepState& step : state.steps) {
+    if (step.kind != Kind::step || step.state != State::ok || step.index > kept.index ||
+        step.started < kept.finished) {
+      continue;
+    }
+    const StepState* outer = enclosing_step(state, step);
+    if (outer == nullptr || is_under(kept.path, outer->path)) {
+      return "if the kept work needs the new result of " + shown_step(state, step.path);
+    }
+  }
+  return "if the kept work is outdated or was reverted";
+}
+
+bool reports_missing_file(const Error& error) {
+  constexpr std::array<std::string_view, 3> kPhrases{"o such file", "ENOENT", "does not exist"};
+  const std::string lines = error.detail.contains("lines") ? dump_json(error.detail["lines"]) : "";
+  const std::string text = error.message + lines;
+  return error.code == Code::file_not_found ||
+         std::ranges::any_of(kPhrases, [&text](std::string_view phrase) {
+           return text.find(phrase) != std::string::npos;
+         });
+}
+
+bool is_nil_result(const RawJson& result) {
+  return result.empty() || result.text() == "null";
+}
+
+/// A file that is named after the failed item, such as req/api.cnf for sign/api, does not concern
+/// the other items. Returns the item of `user` if it has that key too, and otherwise null.
+const StepState* item_with_own_file(const RunState& state, const StepState& user,
+                                    const std::filesystem::path& file) {
+  const StepState* item = item_around(state, &user);
+  const StepState* failed = item_around(state, failed_step(state));
+  if (item == nullptr || failed == nullptr ||
+      last_segment(item->path) != last_segment(failed->path)) {
+    return nullptr;
+  }
+  const std::filesystem::path key = last_segment(item->path);
+  const bool has_item_between = std::ranges::any_of(state.steps, [&](const StepState& step) {
+    return step.index > item->index && step.index < failed->index && key == last_segment(step.path);
+  });
+  const bool has_key = file.stem() == key || std::find(file.begin(), file.end(), key) != file.end();
+  return has_key && !has_item_between ? item : nullptr;
+}
+
+Suggestions steps_for_changed_argument(const RunState& state, const std::string& run) {
+  const StepState* first = nullptr;
+  std::string file;
+  const auto changes = records::kChangedArgument.all(state);
+  for (const auto& entry : changes) {
+    const StepState* step = state.find_step(entry.scope);
+    if (step != nullptr && (first == nullptr || step->index < first->index)) {
+      first = step;
+      file = entry.value == "." ? "the project directory" : one_line(entry.value);
+    }
+  }
+  if (first == nullptr || !state.open_calls.empty()) {
+    return {};
+  }
+  if (const StepState* item = item_with_own_file(state, *first, file);
+      item != nullptr && changes.size() == 1) {
+    return {rerun_suggestion(state, run, {item->path},
+                             fmt::format("if {} reads {}, which has changed; keeps all other steps",
+                                         shown_step(state, item->path), file))};
+  }
+  // The other items of a loop have probably named the same file.
+  std::string target = first->path;
+  for (const StepState* step = first; step != nullptr; step = enclosing_step(state, *step)) {
+    if (step->kind == Kind::item) {
+      target = parent_path(step->path);
+    }
+  }
+  return {rewind_suggestion(state, run, target,
+                            fmt::format("if {} reads {}, which has changed; then resume",
+                                        shown_step(state, target), file))};
+}
+
+}  // namespace
+
+const StepState* item_around(const RunState& state, const StepState* step) {
+  while (step != nullptr && step->kind != Kind::item) {
+    step = enclosing_step(state, *step);
+  }
+  return step;
+}
+
+Error error_of_step(const StepState& step) {
+  return Error::from_json(step.value.empty() ? Json() : step.value.parse());
+}
+
+bool is_stuck(const RunState& state, const StepState& failed) {
+  const bool was_resumed = !state.starts.empty() && failed.first_started < state.starts.back();
+  return was_resumed || error_of_step(failed).detail.contains("needs_rewind");
+}
+
+Suggestions ways_back(const RunState& state, const std::string& run, const StepState& failed) {
+  Suggestions steps;
+  if (!state.open_calls.empty()) {
+    return steps;  // rewind rejects an unknown outcome
+  }
+  const bool needs_rewind = error_of_step(failed).detail.contains("needs_rewind");
+  if (is_stuck(state, failed) || partly_done_call(state, failed) != nullptr) {
+    for (const std::string& path : preceding_work(state, failed, is_stuck(state, failed) ? 3 : 1)) {
+      steps.push_back(rewind_suggestion(
+          state, run, path, "if " + shown_step(state, path) + " must run again; then resume"));
+      steps.back().rank = needs_rewind ? Suggestion::Rank::main : Suggestion::Rank::unlisted;
+    }
+  }
+  const NextSession next = next_session(state);
+  for (const StepState* kept : next.nested) {
+    if (const std::string& outer = enclosing_step(state, *kept)->path;
+        is_under(failed.path, outer)) {
+      steps.push_back(rewind_suggestion(
+          state, run, outer,
+          reason_to_start_over(state, *kept) + ": starts " + shown_step(state, outer) + " over"));
+      steps.back().rank = Suggestion::Rank::alternative;
+      break;
+    }
+  }
+  return steps;
+}
+
+Suggestions reruns_for_missing_file(const RunState& state, const std::string& run,
+                                    const StepState& failed, const Error& error) {
+  constexpr std::size_t kMostReruns = 3;
+  Suggestions steps;
+  if (!reports_missing_file(error)) {
+    return steps;
+  }
+  bool is_incomplete = false;
+  for (const std::string& path : preceding_work(state, failed, state.steps.size())) {
+    const StepState* step = state.find_step(path);
+    if (step == nullptr || !was_elsewhere(state, step->started)) {
+      continue;
+    }
+    Suggestion rerun = rerun_suggestion(
+        state, run, {path}, "if " + shown_step(state, path) + " created the missing file");
+    if (rerun.repeats_calls || steps.size() == kMostReruns) {
+      is_incomplete = true;
+    } else {
+      steps.push_back(std::move(rerun));
+    }
+  }
+  if (is_incomplete) {
+    steps.push_back(
+        continuation(state, run, "runs only the step that created the missing file again")
+            .with("--rerun STEP"));
+  }
+  return steps;
+}
+
+Suggestions marks_with_result(const RunState& state, const std::string& run) {
+  Suggestions steps;
+  const Error error = Error::from_json(state.error);
+  if (error.code != Code::option_missing && error.message.find("nil") == std::string::npos) {
+    return steps;
+  }
+  const auto call =
+      std::find_if(state.calls.rbegin(), state.calls.rend(), [](const CallState& one) {
+        return !one.forgotten && one.said_done.value_or(false) && is_nil_result(one.result);
+      });
+  const StepState* caller = call == state.calls.rend() ? nullptr : state.find_step(call->step);
+  if (caller != nullptr && !has_result(caller->state)) {
+    steps.push_back(mark_suggestion(run, caller->path, "call-done",
+                                    "supplies the result of " + call_command(*call) +
+                                        ", which is nil ('{}' if no field matters); then resume"));
+  }
+  for (std::size_t index = state.steps.size(); index-- > 0;) {
+    const StepState& step = state.steps[index];
+    const bool was_marked = step.marked || &step == caller;
+    if (was_marked && has_result(step.state) && is_nil_result(step.value)) {
+      steps.push_back(mark_suggestion(run, step.path, "done",
+                                      "supplies the result of " + shown_step(state, step.path) +
+                                          ", which is nil; then resume"));
+      break;
+    }
+  }
+  for (Suggestion& mark : steps) {
+    mark.options.insert(mark.options.begin(), {"--result JSON"});
+  }
+  return steps;
+}
+
+void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
+                                 const std::string& run) {
+  const auto outdated = InputHistory(state).outdated_steps();
+  if (outdated.empty()) {
+    append(steps, steps_for_changed_argument(state, run));
+    return;
+  }
+  Suggestion answer = answers_for_changed_inputs(state, run).front();
+  const auto position = answer.is_recommended ? steps.begin() : steps.end();
+  // This session has only warned, so the next one would not stop for a renamed item either.
+  answer.is_recommended = answer.is_recommended && answer.command == "rewind";
+  answer.meaning += fmt::format(" ({} has changed)", one_line(outdated.begin()->first));
+  steps.insert(position, answer);
+}
+
+}  // namespace runbook

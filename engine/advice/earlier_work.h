@@ -1,0 +1,35 @@
+#pragma once
+// Suggestions after a failure whose fix may belong to an earlier step: one that must run again, has
+// read a corrected file, has left a file in another directory, or was marked without a result.
+
+#include <string>
+
+#include "engine/advice/suggestion.h"
+#include "engine/base/error.h"
+#include "engine/journal/run_state.h"
+
+namespace runbook {
+
+/// Returns the innermost item that is or contains the step; null if there is none.
+const StepState* item_around(const RunState& state, const StepState* step);
+Error error_of_step(const StepState& step);
+/// Returns whether a plain resume has not helped, or cannot help.
+bool is_stuck(const RunState& state, const StepState& failed);
+/// A step's position is no evidence, so a stop prints a rewind to a preceding step only if the
+/// error says that one is needed.
+Suggestions ways_back(const RunState& state, const std::string& run, const StepState& failed);
+
+/// Returns commands that run only one earlier step again, because a rewind would also repeat the
+/// work after it. Empty if the failure is of another kind, or the run has not changed directories.
+Suggestions reruns_for_missing_file(const RunState& state, const std::string& run,
+                                    const StepState& failed, const Error& error);
+
+/// Returns the commands that repeat the latest marks with --result. Empty unless the run has failed
+/// on a nil value.
+Suggestions marks_with_result(const RunState& state, const std::string& run);
+
+/// Adds the command that runs the steps with changed inputs again, if the session has only warned
+/// of them. Otherwise adds a rewind to the first step whose command names a changed file.
+void add_steps_for_changed_files(Suggestions& steps, const RunState& state, const std::string& run);
+
+}  // namespace runbook

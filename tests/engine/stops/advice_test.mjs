@@ -1,0 +1,216 @@
+// The advice after a failure or a stop: its order, its conditions, and the work that it repeats.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { TerminalRun } from '../../support/terminal_run.mjs';
+import { serve } from '../web/server.mjs';
+import { StopProject } from './cases.mjs';
+
+const RUN_ID = /\b[0-9a-z]{4}-[a-z]+-[a-z]+\b/g;
+const commandsOf = (text) => text.replace(RUN_ID, 'RUN').match(/(?<=runbook )(resume|mark|rewind|cancel|skip) [^#\n]*[^#\n ]/g);
+const next = (output) => commandsOf(output.slice(output.lastIndexOf('Next:')));
+
+function project(t, steps, header) {
+  const created = new StopProject(t, header);
+  created.recipe(steps);
+  return created;
+}
+
+const ROLLBACK = `step('deploy', function() process.sh 'echo v2 >version' end)
+  on_fail(function() process.sh 'echo v1 >version' end)
+  step('check', verify)`;
+
+test('a failure that is followed by a rollback has the answers of the stop that a resume would reach', async (t) => {
+  const p = project(t, ROLLBACK);
+  const failure = await p.exits(1, 'run', 'r.lua');
+  assert.match(failure, /You must choose[^\n]*\nNext:/);
+  p.write('online', '');
+  assert.deepEqual(next(failure), ['cancel RUN', 'resume RUN --reuse check', 'rewind RUN --to deploy']);
+  assert.deepEqual(next(await p.exits(11, 'resume')), next(failure));
+});
+
+test('only the printed flag answers a rollback in advance', async (t) => {
+  const other = project(t, ROLLBACK);
+  await other.exits(11, ...await other.fails(ROLLBACK), '--reuse', 'deploy');
+  const printed = project(t, ROLLBACK);
+  assert.doesNotMatch(await printed.exits(0, ...await printed.fails(ROLLBACK), '--reuse', 'check'), /warning/);
+});
+
+test('a resume stays first if the rollback will not stop it, and is a choice unless the recipe has chosen', async (t) => {
+  for (const header of ['', "recipe { edition = 2, on_replay = 'reuse' }"]) {
+    const p = project(t, ROLLBACK, header);
+    const failure = await p.exits(1, 'run', 'r.lua');
+    assert.equal(next(failure)[0], 'resume RUN');
+    assert.equal(/must choose[^]*# if nothing was rolled back: continues/.test(failure), header === '', failure);
+    p.write('online', '');
+    await p.exits(0, 'resume');
+  }
+});
+
+test('a rollback of the last change can be answered without repeating an earlier payment', async (t) => {
+  const p = project(t, `step('pay', function() effect 'paid' end) ${ROLLBACK}`);
+  const answers = ['cancel RUN', 'resume RUN --reuse check', 'rewind RUN --to pay'];
+  assert.deepEqual(next(await p.exits(1, 'run', 'r.lua')), answers);
+  p.write('online', '');
+  assert.deepEqual(next(await p.exits(11, 'resume')), answers);
+  assert.match(await p.exits(0, 'status'), /--to pay .*repeats.*echo paid.*\n.*--to deploy +# if only deploy was rolled back/);
+  await p.exits(0, 'rewind', '@last', '--to', 'deploy', '--yes');
+  await p.exits(0, 'resume');
+  assert.deepEqual([p.lines('effects'), p.lines('version')], [['paid'], ['v2']]);
+});
+
+test('after a mark, the next command still answers the rollback', async (t) => {
+  const p = project(t, '');
+  await p.fails(`${ROLLBACK} step('announce', function() effect 'announced' end)`);
+  assert.ok(next(await p.exits(0, 'mark', '@last', 'check', 'done', '--reason', 'checked')).includes('resume RUN --reuse check'));
+  await p.exits(0, 'resume', '--reuse', 'check');
+});
+
+test('the answer to a changed input also passes a rollback', async (t) => {
+  const p = project(t, '');
+  p.write('app.conf', 'one');
+  await p.fails(`step('read', function() return fs.read 'app.conf' end) ${ROLLBACK}`);
+  p.write('app.conf', 'two');
+  const stop = await p.exits(11, 'resume');
+  assert.deepEqual(next(stop).slice(0, 2), ['cancel RUN', 'resume RUN --reuse read --reuse check']);
+  assert.match(stop, /only if nothing was rolled back/);
+  await p.exits(0, 'resume', '--reuse', 'read', '--reuse', 'check');
+});
+
+test('an answer in advance does not accept a corrected input', async (t) => {
+  const p = project(t, '');
+  p.write('m.sql', 'wrong');
+  await p.fails(`step('load', function()
+    process.sh { 'touch paused', idempotent = true }
+    process.run { 'tee', 'loaded', stdin_file = 'm.sql' }
+    verify()
+  end)`);
+  assert.deepEqual((await p.json('status')).next.slice(0, 2).flatMap(commandsOf), ['resume RUN --reuse load', 'resume RUN --repeat load']);
+  p.write('m.sql', 'right');
+  assert.match(await p.exits(11, 'resume', '--reuse', 'load'), /m\.sql has changed/);
+});
+
+test('a failure outside steps has the answers too', async (t) => {
+  const p = project(t, `step('deploy', function() process.sh 'echo v2 >version' end)
+    on_fail(function() process.sh 'echo v1 >version' end)
+    error 'a mistake' step('announce', function() end)`);
+  assert.ok(next(await p.exits(1, 'run', 'r.lua')).includes('resume RUN --reuse deploy'));
+  p.write('r.lua', p.read('r.lua').replace("error 'a mistake'", ''));
+  await p.exits(0, 'resume', '--reuse', 'deploy');
+});
+
+async function changedReads(t, items) {
+  const p = project(t, '');
+  for (const item of items) p.write(`balance-${item}`, '');
+  await p.fails(`each('fund', { '${items.join("', '")}' }, { jobs = 4, keep_going = true }, function(x)
+    local balance = process.sh { 'cat balance-' .. x, reads = true }.stdout
+    if balance == '' then process.sh('echo full >balance-' .. x) end
+    verify()
+  end)`);
+  return p;
+}
+
+test('a changed read is a choice in every view, with a condition for each answer', async (t) => {
+  const p = await changedReads(t, ['a']);
+  const stop = await p.exits(11, 'resume');
+  const status = await p.json('status');
+  assert.equal(status.must_choose, true);
+  const { html } = await (await serve(p)).get('page', { run: status.run });
+  for (const text of [stop, await p.exits(0, 'status'), await p.exits(0, 'report', status.run, '--format', 'markdown'), html]) {
+    assert.match(text, /You must choose[^]*if the step needs the value from before its own changes[^]*if the read checks something/);
+    assert.doesNotMatch(text, /recommended:/);
+  }
+  assert.match(stop, /set on_replay = 'reuse' or 'repeat' on this step\n +at +r\.lua:\d+ +each\('fund'/);
+
+  const terminal = new TerminalRun(p, ['resume']);
+  await terminal.expect('You must choose');
+  await terminal.answer(/your choice:/, 'x');
+  await terminal.exits(11);
+});
+
+test('one answer names the loop if several items have a changed read', async (t) => {
+  const p = await changedReads(t, [...'abcdefg']);
+  const [reuse, repeat] = next(await p.exits(11, 'resume'));
+  assert.deepEqual([reuse, repeat], ['resume RUN --reuse fund', 'resume RUN --repeat fund']);
+  await p.exits(0, 'resume', '--repeat', 'fund');
+});
+
+test("a recipe's hint is unchanged outside runbook's commands, and its repeated calls are named", async (t) => {
+  const hint = 'wallet send --to fund, then resume; read the team runbook status page';
+  const p = project(t, `step('fund', function() effect 'paid' end)
+    step('check', function() fail { 'no', hint = '${hint}; or runbook resume --rerun fund' } end)`);
+  p.write('titles.yaml', 'fund: fund transmitters\n');
+  const output = (await p.exits(1, 'run', 'r.lua', '--state', 'st')).replace(RUN_ID, 'RUN');
+  assert.ok(output.includes(`${hint}; or runbook resume --state st --rerun 'fund transmitters'\n`), output);
+  assert.match(output, /warning +the hint's --rerun repeats `[^`]*echo paid/);
+});
+
+test('a changed input names its steps by their titles, in quotes', async (t) => {
+  const p = project(t, '');
+  p.write('titles.yaml', 'see what was asked: validate inputs\nuse it: configure\n');
+  p.write('app.conf', 'one');
+  await p.fails(`for _, name in ipairs { 'see what was asked', 'use it' } do step(name, function() return fs.read 'app.conf' end) end
+    step('check', verify)`);
+  p.write('app.conf', 'two');
+  const stop = await p.exits(11, 'resume');
+  assert.match(stop, /app\.conf has changed since "validate inputs", "configure" used it/);
+  assert.match(stop, /lets a resume run "validate inputs", "configure" again/);
+  assert.doesNotMatch(stop.replace(/.*r\.lua:\d+ .*/, ''), /see what was asked|use it/);
+
+  const server = await serve(p);
+  const { run } = await p.json('status');
+  const { html: page } = await server.get('page', { run });
+  assert.match(page, /Stopped at outdated work[^]*needs a decision/);
+  assert.doesNotMatch(page, /replay conflict/);
+  const { html: dialog } = await server.form(run, 'resume');
+  assert.match(dialog, /validate inputs<div class="muted">Runs again only if your answer says so/);
+  assert.doesNotMatch(dialog, /will not run again/);
+});
+
+test('the web UI shows an open gate above a failure', async (t) => {
+  const p = project(t, "each('hosts', { 'a', 'b' }, { max_failures = 1 }, function(x) if x == 'b' then verify() end end) gate 'go'");
+  await p.exits(10, 'run', 'r.lua');
+  const { html } = await (await serve(p)).get('page', { run: (await p.json('status')).run });
+  assert.match(html, /class="alert waiting"[^]*class="alert tolerated"/);
+});
+
+test('for another commit, starting again comes first and the override last', async (t) => {
+  const p = project(t, "step('bill', function() effect 'billed' end) step('upload', verify)");
+  await p.commit();
+  await p.exits(1, 'run', 'r.lua', '--continue');
+  await p.commit();
+  const stop = await p.exits(12, 'run', 'r.lua', '--continue');
+  assert.deepEqual(commandsOf(stop), ['cancel RUN', 'resume RUN --accept-changes']);
+  assert.match(stop, /a new run repeats `[^`]*echo billed/);
+});
+
+test('--fresh is suggested with the calls that it repeats', async (t) => {
+  const p = project(t, "step('bill', function() effect 'billed' end) step('upload', verify)");
+  const night = ['run', 'r.lua', '--cancel-on-failure', '--once-for', '04', '--continue'];
+  await p.exits(1, ...night);
+  assert.match(await p.exits(12, ...night), /RB0123[^]*--fresh.*a new run repeats `[^`]*echo billed/);
+  await p.exits(1, 'run', 'r.lua');
+  assert.match(await p.exits(12, 'run', 'r.lua'), /RB0106[^]*--fresh[^]*a new run repeats `[^`]*echo billed/);
+});
+
+test('a changed variable stops a run without finished steps, and the hint says so', async (t) => {
+  const p = project(t, '');
+  await p.fails("step('a', verify)");
+  p.env.AWS_PROFILE = 'dev';
+  assert.match(await p.exits(12, 'resume'), /RB1233[^]*set the value with which the run started/);
+});
+
+test('cancel checks variables only if it has a handler to run', async (t) => {
+  for (const [handler, code] of [['', 0], ["finally(function() effect 'cleaned' end)", 12]]) {
+    const p = project(t, '');
+    await p.fails(`${handler} step('a', function() end) step('b', verify)`);
+    p.env.DOCKER_HOST = 'unix:///other.sock';
+    await p.exits(code, 'cancel', '@last');
+    assert.equal((await p.json('status')).state, code === 0 ? 'cancelled' : 'failed');
+    if (code !== 0) {
+      assert.deepEqual(p.lines('effects'), []);
+      await p.exits(0, 'cancel', '@last', '--may-change', 'DOCKER_HOST');
+      assert.deepEqual(p.lines('effects'), ['cleaned']);
+    }
+  }
+});
