@@ -166,7 +166,8 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
 
 Analyser::Analyser() : L_(luaL_newstate()) {
   luaL_openlibs(L_);
-  lua_gc(L_, LUA_GCSTOP, 0);  // one recipe is checked before collecting its garbage pays
+  lua_gc(L_, LUA_GCSTOP, 0);        // one recipe is checked before collecting its garbage pays
+  lua_gc(L_, LUA_GCSETPAUSE, 400);  // each collection marks the syntax trees of all libraries
   preload(L_, "check.", check_files());
   preload(L_, "", check_parser_files());
 }

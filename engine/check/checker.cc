@@ -130,7 +130,6 @@ std::vector<std::filesystem::path> lua_files_in(const std::filesystem::path& fol
   return files;
 }
 
-/// In small letters, with one space between words.
 /// Appends the text in lower case, with single spaces between words. `prose` must not be empty.
 void add_prose(std::string_view text, std::string& prose) {
   prose.resize(prose.size() + text.size());

@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <stdexcept>
-#include <thread>
 
 #include "tests/support/program.h"
 
@@ -62,13 +61,8 @@ std::string Tmux::shown(bool escapes) const {
 }
 
 bool Tmux::shows(const std::string& text, int seconds) const {
-  for (int tries = 0; tries < seconds * 50; ++tries) {
-    if (shown().find(text) != std::string::npos) {
-      return true;
-    }
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  }
-  return false;
+  return runbook::test::eventually([&] { return shown().find(text) != std::string::npos; },
+                                   std::chrono::seconds(seconds));
 }
 
 void Tmux::press(const std::string& keys) const {

@@ -10,7 +10,7 @@ import { describeProcesses } from './processes.mjs';
  *
  * @param {object} [options]
  * @param {number} [options.seconds] the timeout
- * @param {number} [options.every] the seconds between two polls
+ * @param {number} [options.every] the least seconds between two polls. A slow poll, such as a command, gets a longer pause
  * @param {object} [options.process] the result of `start` that must fulfil the condition. The wait fails as soon as it has ended
  * @param {Function} [options.retryOn] a class of errors that count as a false condition. A timeout shows the last one
  * @param {Function} [options.describe] returns more text for the failure message
@@ -24,6 +24,7 @@ export async function waitUntil(condition, options = {}) {
     const isLate = performance.now() >= deadline;
     const hasEnded = process?.hasEnded;
     if (hasEnded) await process.endsWithin(1); // its last output may still be in the pipe
+    const start = performance.now();
     let lastError;
     try {
       const value = await condition();
@@ -37,7 +38,7 @@ export async function waitUntil(condition, options = {}) {
       const lines = [`${cause} while waiting for: ${condition}`, lastError?.message, await describe?.(), process ?? describeProcesses()];
       assert.fail(lines.filter(Boolean).join('\n'));
     }
-    await sleep(every * 1000);
+    await sleep(Math.max(every * 1000, Math.min(3 * (performance.now() - start), 200)));
   }
 }
 

@@ -334,12 +334,7 @@ Json SecretVault::from_references(Json value) const {
 std::string SecretVault::fingerprint(std::string_view value) const {
   // The journal holds this, and the run id with it: repetition makes guessing weak values slow.
   constexpr int kRounds = 2000;  // half a millisecond
-  std::string digest = fmt::format("value:{}", value);
-  for (int round = 0; round < kRounds; ++round) {
-    const Digest next = hmac_sha256(run_id_, digest);
-    digest.assign(next.begin(), next.end());
-  }
-  return to_hex(digest).substr(0, kDigits);
+  return to_hex(hmac_sha256(run_id_, fmt::format("value:{}", value), kRounds)).substr(0, kDigits);
 }
 
 }  // namespace runbook

@@ -117,6 +117,8 @@ TEST_CASE("A fingerprint tells two values apart, and two runs", "[secret]") {
   CHECK(vault.fingerprint("hunter22") == vault.fingerprint("hunter22"));
   CHECK(vault.fingerprint("hunter22") != vault.fingerprint("hunter23"));
   CHECK(vault.fingerprint("hunter22").size() == 16);
+  // Journals store it. Python's hmac module gives this value.
+  CHECK(SecretVault("other", redactor).fingerprint("hunter22") == "e0698954bb8a9056");
   CHECK(SecretVault("other", redactor).fingerprint("hunter22") != vault.fingerprint("hunter22"));
 }
 
