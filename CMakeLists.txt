@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.22)
 # Lines and functions for a backtrace; -g would add variables and a quarter to the time of a build.
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1 -DNDEBUG" CACHE STRING "of a RelWithDebInfo build")
-project(runbook VERSION 0.4.0 LANGUAGES C CXX)
+project(runbook VERSION 0.4.0 LANGUAGES CXX)
 
 # One configuration, no feature switches: every build of a version has the same features.
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
@@ -24,6 +24,11 @@ find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # Without these settings ccache does not cache sources that use a precompiled header.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 ${CCACHE})
+endif()
+
+# The quick start's build omits line tables, and leaves the compile-time check of format strings to g++ and the sanitizer builds.
+if(RUNBOOK_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND NOT RUNBOOK_SANITIZE)
+  add_compile_options(-g0 -DFMT_CONSTEVAL=)
 endif()
 
 if(RUNBOOK_SANITIZE)

@@ -23,15 +23,27 @@ endfunction()
 # In the default build type only HOT libraries get -O2. Other build types, and custom flags, apply to all code.
 set(RUNBOOK_COLD_OPTIONS "")
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND CMAKE_CXX_FLAGS_RELWITHDEBINFO MATCHES "-O2")
-  # Little is inlined at -Og, so a backtrace is accurate without debug information.
-  # At -Og, g++ reports initialised values in std::optional and std::variant as uninitialised. The other two options
-  # keep static initialisers together, as -O2 does, so that a start reads fewer pages.
-  set(RUNBOOK_COLD_OPTIONS -Og -g0 "$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized;-fipa-profile;-freorder-functions>")
+  # Little is inlined in cold code, so a backtrace is accurate without debug information.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    set(RUNBOOK_COLD_OPTIONS -O0)
+  else()
+    # g++ is no faster at -O0. At -Og, it reports initialised values in std::optional and std::variant as uninitialised.
+    # The other two options keep static initialisers together, as -O2 does, so that a start reads fewer pages.
+    set(RUNBOOK_COLD_OPTIONS -Og -g0 -Wno-maybe-uninitialized -fipa-profile -freorder-functions)
+  endif()
 endif()
 
 # g++ collects garbage only once a unit has allocated 1 GB.
 if(RUNBOOK_UNITY)
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=524288>)
+endif()
+
+# Clang compiles the inline functions and templates of a precompiled header once, instead of in every unit.
+set(RUNBOOK_SHARES_TEMPLATES OFF)
+if(RUNBOOK_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT RUNBOOK_SANITIZE)
+  set(RUNBOOK_SHARES_TEMPLATES ON)
+  add_compile_definitions(RUNBOOK_SHARES_TEMPLATES)
+  add_link_options(LINKER:--gc-sections)  # those functions refer to libraries that a program may not link
 endif()
 
 # runbook_profile(<profile> <header> <options>…): a set of compiler options, and a header precompiled with them.
@@ -40,23 +52,57 @@ function(runbook_profile profile header)
   target_include_directories(profile_${profile} INTERFACE ${CMAKE_SOURCE_DIR})
   target_compile_options(profile_${profile} INTERFACE ${ARGN})
   target_link_libraries(profile_${profile} INTERFACE dependency_boost dependency_fmt dependency_json)
-  if(RUNBOOK_UNITY)
-    file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cc CONTENT "")
-    add_library(precompiled_${profile} OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
-    target_link_libraries(precompiled_${profile} PRIVATE profile_${profile})
-    target_precompile_headers(precompiled_${profile} PRIVATE ${CMAKE_SOURCE_DIR}/${header})
-    runbook_warnings(precompiled_${profile})
+  if(NOT RUNBOOK_UNITY)
+    return()
+  endif()
+  set(target precompiled_${profile})
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cc CONTENT "")
+  add_library(${target} OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
+  target_link_libraries(${target} PRIVATE profile_${profile})
+  target_precompile_headers(${target} PRIVATE ${CMAKE_SOURCE_DIR}/${header})
+  runbook_warnings(${target})
+  # ccache cannot reuse a precompiled header that contains timestamps.
+  target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
+  # Optimising all those functions takes longer than hot units would save.
+  if(RUNBOOK_SHARES_TEMPLATES AND NOT profile STREQUAL "hot")
+    target_compile_options(${target} PRIVATE -fpch-codegen)
+    add_library(templates_${profile} STATIC ${CMAKE_BINARY_DIR}/empty.cc)
+    target_link_libraries(templates_${profile} PRIVATE profile_${profile})
+    target_precompile_headers(templates_${profile} REUSE_FROM ${target})
+    target_compile_options(templates_${profile} PRIVATE "SHELL:-Xclang -building-pch-with-obj")
   endif()
 endfunction()
 
 runbook_profile(hot engine/precompiled.h)
-runbook_profile(cold engine/precompiled.h ${RUNBOOK_COLD_OPTIONS})
+runbook_profile(cold engine/precompiled_cold.h ${RUNBOOK_COLD_OPTIONS})
+
+# Declares in the target only the error codes that it names, so that a new code does not recompile everything.
+function(runbook_select_codes target)
+  set(script ${CMAKE_SOURCE_DIR}/engine/base/used_codes.cmake)
+  set(directory ${CMAKE_CURRENT_BINARY_DIR}/codes/${target})
+  set(sources "$<FILTER:$<TARGET_PROPERTY:${target},SOURCES>,INCLUDE,\\.cc$>")
+  add_custom_command(OUTPUT ${directory}/used_codes.h
+    COMMAND ${CMAKE_COMMAND} -DTOP=${CMAKE_SOURCE_DIR} -DOUTPUT=${directory}/used_codes.h
+      "-DSOURCES=$<JOIN:${sources},$<COMMA>>" -P ${script}
+    DEPENDS ${script} ${sources} DEPFILE ${directory}/used_codes.h.d
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} COMMENT "Selecting the error codes of ${target}" VERBATIM)
+  # As a source of the target, the file would wait for all the target's libraries.
+  add_custom_target(codes_${target} DEPENDS ${directory}/used_codes.h)
+  add_dependencies(${target} codes_${target})
+  target_compile_options(${target} PRIVATE "SHELL:-Xclang -include -Xclang \"${directory}/used_codes.h\"")
+endfunction()
 
 # runbook_compile(<target> <profile>): compiles the target with the profile and the project's warnings.
 function(runbook_compile target profile)
   target_link_libraries(${target} PRIVATE profile_${profile})
   if(RUNBOOK_UNITY)
     target_precompile_headers(${target} REUSE_FROM precompiled_${profile})
+  endif()
+  if(RUNBOOK_SHARES_TEMPLATES)
+    runbook_select_codes(${target})
+  endif()
+  if(TARGET templates_${profile})
+    target_link_libraries(${target} PRIVATE templates_${profile})
   endif()
   runbook_warnings(${target})
 endfunction()

@@ -9,6 +9,6 @@ runbook_unit(chains module_eth module_hardhat)
 runbook_unit(kubernetes module_kubectl module_helm module_devspace)
 runbook_unit(infrastructure module_nomad module_terraform module_chainlink)
 # The small modules form three units, because several define the same local names, such as `decode`.
-runbook_unit(files runbook_service module_tool module_fs module_process module_template)
+runbook_unit(files runbook_service module_tool module_fs module_template)
 runbook_unit(http module_http module_yaml module_crypto module_time)
 runbook_unit(rpc module_jsonrpc module_service module_state module_json)

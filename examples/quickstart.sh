@@ -2,19 +2,13 @@
 # Installs missing packages, builds runbook, and runs `runbook demo`. Arguments are passed to `runbook demo`.
 set -eu
 
-# An existing build directory keeps its settings, because changing them compiles everything again.
-configure() {
-  [ -f build/CMakeCache.txt ] || set -- -G Ninja -DCMAKE_BUILD_TYPE=RelWithDebInfo -DRUNBOOK_UNITY=ON
-  cmake -S . -B build "$@"
-}
-
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
 cd "$top"
 sh examples/setup.sh build node
 
-echo 'quickstart: building build/runbook (the first build takes about 8 minutes on two cores)' >&2
+echo 'quickstart: building build/runbook (the first build takes about 6 minutes on two cores)' >&2
 mkdir -p build
-configure >build/configure.log 2>&1 || {
+sh examples/configure.sh build >build/configure.log 2>&1 || {
   cat build/configure.log >&2
   exit 1
 }

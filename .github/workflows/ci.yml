@@ -109,10 +109,7 @@ jobs:
         with:
           persist-credentials: false
       - name: Build the program
-        run: |
-          sh examples/setup.sh build packages
-          cmake -S . -B build -G Ninja -DRUNBOOK_UNITY=ON
-          cmake --build build --target runbook
+        run: sh engine/packages/build.sh
       - name: Build the packages
         run: sh engine/packages/release.sh package "$GITHUB_REF_NAME" packages
       - uses: actions/upload-artifact@v4

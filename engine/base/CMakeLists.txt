@@ -12,12 +12,13 @@ endforeach()
 runbook_embed(error_page_source error_page_files ${CMAKE_CURRENT_SOURCE_DIR}/errors ${pages})
 
 runbook_library(runbook_base HOT
-  SOURCES numbers/bigint.cc clock.cc duration.cc numbers/eip55.cc error.cc fs/file.cc fs/file_replacement.cc numbers/hash.cc id.cc json.cc numbers/keccak.cc text/normal_form.cc
+  SOURCES numbers/bigint.cc clock.cc duration.cc numbers/eip55.cc error.cc fs/file.cc numbers/hash.cc id.cc json.cc numbers/keccak.cc text/normal_form.cc
     path.cc session_masking.cc numbers/sha256_stream.cc text/shown_text.cc text/utf8.cc text/valid_text.cc ${error_page_source} secrets/form_index.cc
-    secrets/form_search.cc secrets/pattern_set.cc secrets/redactor.cc secrets/secret.cc secrets/credential_masker.cc
-    secrets/secret_forms.cc secrets/secret_name.cc secrets/unescaped_text.cc secrets/credential_fields.cc secrets/mask.cc
+    secrets/form_search.cc secrets/pattern_set.cc secrets/redactor.cc secrets/secret.cc
+    secrets/secret_forms.cc secrets/unescaped_text.cc secrets/mask.cc
     secrets/protected_values.cc json_exchange.cc
-  COLD_SOURCES tick_key.cc command_text.cc error_pages.cc fs/file_lock.cc ci_job.cc text/first_line.cc numbers/git_blob.cc identity.cc
+  COLD_SOURCES secrets/credential_masker.cc secrets/credential_fields.cc secrets/secret_name.cc fs/file_replacement.cc
+    tick_key.cc command_text.cc error_pages.cc fs/file_lock.cc ci_job.cc text/first_line.cc numbers/git_blob.cc identity.cc
     fs/installed.cc library_error.cc log.cc fs/memory_file.cc fs/network_filesystem.cc shared_lease.cc
     state_keys.cc text/suggestion.cc fs/temporary_directory.cc fs/text_file.cc url.cc text/value_outline.cc version_range.cc formats/csv.cc
     formats/hcl_text.cc formats/toml.cc formats/yaml_question_marks.cc formats/yaml_quote.cc

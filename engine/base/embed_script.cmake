@@ -1,5 +1,5 @@
 # The build-time half of embed.cmake: FUNCTION, BASE, LIST (a file naming the files, one a line), OUTPUT.
-# Bytes are written as character literals: string literals have a length limit, and assembler includes defeat ccache.
+# Bytes are written as a string literal, which compiles much faster than a list. Assembler includes would defeat ccache.
 file(STRINGS ${LIST} files)
 set(arrays "")
 set(rows "")
@@ -12,10 +12,13 @@ foreach(file ${files})
   file(READ ${file} bytes HEX)
   string(LENGTH "${bytes}" digits)
   math(EXPR size "${digits} / 2")
-  string(REGEX REPLACE "(................................)" "\\1\n" bytes "${bytes}")
-  string(REGEX REPLACE "([0-9a-f][0-9a-f])" "'\\\\x\\1'," bytes "${bytes}")
-  # The final zero keeps an empty file from being an array of no elements.
-  string(APPEND arrays "constexpr char kFile${index}[] = {\n${bytes}'\\0'};\n")
+  # One match for eight bytes, and then for the rest, because each match is slow.
+  math(EXPR whole "${digits} / 16 * 16")
+  string(SUBSTRING "${bytes}" ${whole} -1 rest)
+  string(SUBSTRING "${bytes}" 0 ${whole} bytes)
+  string(REGEX REPLACE "(..)(..)(..)(..)(..)(..)(..)(..)" "\\\\x\\1\\\\x\\2\\\\x\\3\\\\x\\4\\\\x\\5\\\\x\\6\\\\x\\7\\\\x\\8" bytes "${bytes}")
+  string(REGEX REPLACE "(..)" "\\\\x\\1" rest "${rest}")
+  string(APPEND arrays "constexpr char kFile${index}[] = \"${bytes}${rest}\";\n")
   string(APPEND rows "    {\"${name}\", {kFile${index}, ${size}}},\n")
   math(EXPR index "${index} + 1")
 endforeach()

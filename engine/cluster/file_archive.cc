@@ -85,7 +85,9 @@ FileArchive unpack_archive(std::string_view packed) {
   }
   FileArchive files;
   try {
-    for (const Json& entry : Json::from_cbor(plain.get(), plain.get() + size)) {
+    // The parser for a string is shared with optimised code, and that for pointers is not.
+    const std::string bytes(reinterpret_cast<const char*>(plain.get()), size);
+    for (const Json& entry : Json::from_cbor(bytes)) {
       files[from_binary(entry.at(0))] = {entry.at(1).get<ArchivedFile::Type>(),
                                          from_binary(entry.at(2))};
     }

@@ -9,7 +9,7 @@ if [ "$(id -u)" = 0 ]; then place=/usr/local; else place=${HOME:?}/.local; fi
 place=${1:-$place}
 [ $# = 0 ] || shift
 sh "$top/examples/setup.sh" build
-cmake -S "$top" -B "$top/build" -G Ninja -DCMAKE_BUILD_TYPE=RelWithDebInfo -DRUNBOOK_UNITY=ON "$@" >/dev/null
+sh "$top/examples/configure.sh" "$top/build" "$@" >/dev/null
 cmake --build "$top/build" --target runbook
 cmake --install "$top/build" --strip --prefix "$place" >/dev/null
 "$place/bin/runbook" version

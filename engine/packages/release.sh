@@ -6,7 +6,7 @@
 set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
-build=$here/../../build
+build=$here/../../build/gcc
 oldest_glibc=2.34
 
 fail() {
@@ -32,6 +32,7 @@ EOF
 }
 
 package() {
+  [ -x "$build/runbook" ] || fail "build the program first: sh $here/build.sh"
   built=$("$build/runbook" version 2>/dev/null)
   [ "$built" = "runbook $version" ] || fail "the tag is $tag, but the program is $built"
   scratch=$(mktemp -d)

@@ -20,9 +20,10 @@ list(TRANSFORM other_sql PREPEND postgres/sql/)
 runbook_embed(postgres_schema_source postgres_schema_files ${CMAKE_CURRENT_SOURCE_DIR}/postgres/sql ${first_sql} ${other_sql})
 
 runbook_library(runbook_store HOT
-  SOURCES store.cc sqlite_shared.cc sqlite_store.cc store_files.cc memory_store.cc run_cursor.cc run_owner.cc encrypted_event.cc
+  SOURCES store.cc sqlite_shared.cc sqlite_store.cc store_files.cc run_cursor.cc run_owner.cc encrypted_event.cc
     ${new_store_source} ${postgres_schema_source}
-  COLD_SOURCES pruner.cc sqlite_pruner.cc saved_files.cc run_conflicts.cc lost_events.cc sqlite_move_source.cc
+  COLD_SOURCES memory_store.cc
+    pruner.cc sqlite_pruner.cc saved_files.cc run_conflicts.cc lost_events.cc sqlite_move_source.cc
     postgres/changes.cc postgres/event_batch.cc postgres/connection.cc postgres/file_listing.cc postgres/libpq.cc
     postgres/open_project.cc postgres/postgres_store.cc postgres/run_directory.cc postgres/run_files.cc postgres/run_lease.cc
     postgres/run_logs.cc postgres/schema.cc postgres/shared_tables.cc postgres/signed_transactions.cc postgres/values.cc

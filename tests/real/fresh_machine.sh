@@ -93,7 +93,7 @@ run_command() {
   wait
   rm "$root.pipe"
   read_cpu_time
-  if grep -aE '^([^ ]+:[0-9]+|<command-line>|cc1|cc1plus|c\+\+|mold|[^ ]*/ld): warning: ' "$log"; then
+  if grep -aE '^([^ ]+:[0-9]+|<command-line>|cc1|cc1plus|c\+\+|clang[^ ]*|mold|[^ ]*/ld): warning: ' "$log"; then
     problems="$problems, compiler warnings"
   fi
   if tail -n 1 "$log" | grep -aq flaky; then problems="$problems, flaky tests"; fi

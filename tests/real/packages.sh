@@ -18,7 +18,8 @@ cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 page=$top/docs/getting-started.md
 packages=$work/packages
 projects=$work/projects  # every root has it, at the same place
-tag=v$("$top/build/runbook" version 2>/dev/null | cut -d ' ' -f 2)
+sh "$top/engine/packages/build.sh" >&2
+tag=v$("$top/build/gcc/runbook" version 2>/dev/null | cut -d ' ' -f 2)
 mkdir "$projects"
 [ $# -gt 0 ] || set -- deb tarball glibc git container
 

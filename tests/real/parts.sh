@@ -92,6 +92,9 @@ prove_everyday_kills() {
     build/runbook test --plan tests/recipes/children/*_test.lua
 }
 prove_default_tests() { sh examples/setup.sh tests hardhat && run_suite build -j6; }
+prove_gcc() {
+  sh examples/setup.sh tests hardhat && CXX=g++ CI=true sh tests/support/build.sh build/gcc && run_suite build/gcc -j6
+}
 prove_extended() { sh examples/setup.sh hardhat && run_suite build -j6 -C slow -L extended; }
 prove_crash_points() { run_suite build -j4 -C slow -L slow; }
 # replay_cases COUNT: the differential test of resumed steps.

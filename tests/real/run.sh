@@ -43,7 +43,7 @@ selected_parts() {
 }
 
 # shellcheck disable=SC2329  # step calls it
-build() { sh examples/setup.sh build node && sh tests/support/build.sh build; }
+build() { sh examples/setup.sh build gcc node && sh tests/support/build.sh build; }
 
 if malformed_rows >&2; then
   echo 'These lines do not have the format that the file describes.' >&2

@@ -2,13 +2,11 @@
 # Sourced by parts.sh: the parts that need a build with sanitizers.
 
 # configure DIRECTORY OPTION…: without optimisation, which would double the time of the build.
-# ccache cannot reuse a precompiled header that contains timestamps.
 configure() {
   directory=$1
   shift
   cmake -S . -B "$directory" -G Ninja -DCMAKE_BUILD_TYPE=RelWithDebInfo -DRUNBOOK_UNITY=ON -DRUNBOOK_WERROR=ON \
-    -DCMAKE_CXX_COMPILER=clang++-14 -DCMAKE_C_COMPILER=clang-14 -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O0 -g1' \
-    -DCMAKE_CXX_FLAGS='-Xclang -fno-pch-timestamp' "$@" >/dev/null
+    -DCMAKE_CXX_COMPILER=clang++-14 -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O0 -g1' "$@" >/dev/null
 }
 
 # One build serves the tests and the fuzzers.

@@ -7,5 +7,5 @@ set -eu
 directory=$1
 set -- -DCMAKE_BUILD_TYPE=RelWithDebInfo -DRUNBOOK_UNITY=ON
 if [ -n "${CI:-}" ] || [ ! -f "$directory/CMakeCache.txt" ]; then set -- "$@" -DRUNBOOK_WERROR=ON; fi
-cmake -S . -B "$directory" -G Ninja "$@"
+sh examples/configure.sh "$directory" "$@"
 cmake --build "$directory"

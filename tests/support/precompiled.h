@@ -1,5 +1,5 @@
 #pragma once
 // The headers that a unity build precompiles for the tests.
 
-#include "engine/precompiled.h"
+#include "engine/precompiled_cold.h"
 #include "tests/support/catch.h"

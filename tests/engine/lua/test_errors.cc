@@ -27,7 +27,7 @@ ScriptDriver& failing_driver() {
 }  // namespace
 
 TEST_CASE("An error of a primitive is a table a recipe can look into", "[lua]") {
-  const Result result = failing_driver().run(R"(
+  const lua::Result result = failing_driver().run(R"(
     local ok, e = pcall(run)
     return { ok, e.code, e.message, e.hint, e.detail.exit, e.path, tostring(e), 'because ' .. e })");
   CHECK(result.message() == "no error");
@@ -45,7 +45,7 @@ TEST_CASE("A caught error raised again is the same error", "[lua]") {
   for (const char* source :
        {"run()", "local ok, e = pcall(run) error(e)", "local co = coroutine.wrap(run) co()"}) {
     CAPTURE(source);
-    const Result result = failing_driver().run(source);
+    const lua::Result result = failing_driver().run(source);
     REQUIRE(result.error);
     CHECK(result.error->code == Code::process_failed);
     CHECK(result.error->message == "process exited with 1");
@@ -61,7 +61,7 @@ TEST_CASE("A recipe sees whether an error may pass by itself, and may decide it"
   ScriptDriver& driver = failing_driver();
   CHECK(driver.run("local ok, e = pcall(run) return e.transient").value == true);
   CHECK(driver.run("local ok, e = pcall(bug) return e.transient == nil").value == true);
-  const Result decided = driver.run("local ok, e = pcall(run) e.transient = nil error(e)");
+  const lua::Result decided = driver.run("local ok, e = pcall(run) e.transient = nil error(e)");
   REQUIRE(decided.error);
   CHECK_FALSE(decided.error->transient);
   CHECK(decided.error->effect == EffectDone::done);
@@ -117,15 +117,15 @@ TEST_CASE("A first line for the shell is no Lua, and the lines keep their number
 }
 
 TEST_CASE("An exception that is not ours becomes an internal error", "[lua]") {
-  const Result result = failing_driver().run("bug()");
+  const lua::Result result = failing_driver().run("bug()");
   REQUIRE(result.error);
   CHECK(result.error->code == Code::internal);
   CHECK(result.error->message == "not ours");
 }
 
 TEST_CASE("Setup that fails throws what it raised", "[lua]") {
-  const State state_owner;
-  State state;
+  const lua::State state_owner;
+  lua::State state;
   lua_State* L = state.main();
   state.compile(L, "return ...", "=setup");
   lua_pushinteger(L, 5);

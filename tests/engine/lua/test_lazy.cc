@@ -7,7 +7,7 @@ using namespace runbook::lua;
 namespace {
 
 /// What `source` returns when the global `r` is the recorded result `text`.
-Result with_result(const std::string& text, const std::string& source) {
+lua::Result with_result(const std::string& text, const std::string& source) {
   ScriptDriver driver;
   push_lazy(driver.state.main(), RawJson(text));
   driver.state.set_global("r");
@@ -51,13 +51,13 @@ TEST_CASE("Scalars, lists and tags are there at once", "[lua]") {
   CHECK(with_result("false", "return r").value == false);
   CHECK(with_result(R"({"$bigint":"12"})", "return tostring(r)").value == "12");
   CHECK(with_result(" { } ", "return next(r) == nil").value == true);
-  const State state;
+  const lua::State state;
   push_lazy(state.main(), RawJson("null"));
   CHECK(lua_isnil(state.main(), -1));
 }
 
 TEST_CASE("A damaged record is an error each time it is used", "[lua]") {
-  const Result result = with_result(R"({"a":1,)", R"(
+  const lua::Result result = with_result(R"({"a":1,)", R"(
     local ok, first = pcall(function() return r.name end)
     local again, second = pcall(next, r)
     return { ok, again, first.code, second.code })");

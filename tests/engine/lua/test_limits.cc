@@ -41,7 +41,7 @@ TEST_CASE("Loops that never wait are stopped with their line", "[lua]") {
        }) {
     CAPTURE(loop);
     ScriptDriver driver(kShort);
-    const Result result = driver.run(loop);
+    const lua::Result result = driver.run(loop);
     REQUIRE(result.error);
     CHECK(result.error->code == Code::runaway);
     CHECK_THAT(result.message(), ContainsSubstring("recipes/test.lua:"));
@@ -60,7 +60,7 @@ TEST_CASE("Time spent waiting does not count", "[lua]") {
   ScriptDriver driver(kShort);
   driver.define("await", await_value);
   // Each stretch is well below the limit, all together are far above it.
-  const Result result = driver.run(R"(
+  const lua::Result result = driver.run(R"(
     local n = 0
     for _ = 1, 60 do
       for _ = 1, 200000 do n = n + 1 end
@@ -113,7 +113,7 @@ TEST_CASE("Too much memory is RB0305, and the state goes on", "[lua]") {
                           "local t = {}\nwhile true do t[#t + 1] = coroutine.create(print) end"}) {
     CAPTURE(hog);
     ScriptDriver driver({.memory = std::size_t{32} << 20});
-    const Result result = driver.run(hog);
+    const lua::Result result = driver.run(hog);
     REQUIRE(result.error);
     CHECK(result.error->code == Code::out_of_memory);
     CHECK_THAT(result.message(), ContainsSubstring("more than 32 MB"));
@@ -124,7 +124,7 @@ TEST_CASE("Too much memory is RB0305, and the state goes on", "[lua]") {
 
 TEST_CASE("Memory that runs out in a coroutine or a library is placed in the recipe", "[lua]") {
   ScriptDriver driver({.memory = std::size_t{32} << 20});
-  const Result result = driver.run(R"(
+  const lua::Result result = driver.run(R"(
     local hog = coroutine.wrap(function()
       local t = {}
       while true do t[#t + 1] = {} end
@@ -146,7 +146,7 @@ TEST_CASE("Garbage does not count as use", "[lua]") {
 
 TEST_CASE("Garbage is collected before it fills what live data leaves free", "[lua]") {
   ScriptDriver driver({.memory = std::size_t{32} << 20});
-  const Result result = driver.run(R"(
+  const lua::Result result = driver.run(R"(
     local keep = {}
     for i = 1, 20 do keep[i] = ('x'):rep(1000000) .. i end
     for i = 1, 2000 do local garbage = ('y'):rep(100000) .. i end

@@ -121,7 +121,7 @@ TEST_CASE("An await passes through a coroutine of the recipe", "[lua]") {
   ScriptDriver driver;
   driver.define("await", await_value);
   driver.answer = "answered";
-  const Result result = driver.run(R"(
+  const lua::Result result = driver.run(R"(
     local co = coroutine.wrap(function(first)
       local got = await('question')
       local second = coroutine.yield(first .. got)
@@ -137,7 +137,7 @@ TEST_CASE("An await passes through pcall and two coroutines", "[lua]") {
   ScriptDriver driver;
   driver.define("await", await_value);
   driver.answer = 7;
-  const Result result = driver.run(R"(
+  const lua::Result result = driver.run(R"(
     local inner = coroutine.create(function() return await('deep') end)
     local outer = coroutine.create(function() return select(2, coroutine.resume(inner)) end)
     local ok, resumed, value = pcall(coroutine.resume, outer)
@@ -149,7 +149,7 @@ TEST_CASE("xpcall gives the error to its handler, which may wait", "[lua]") {
   ScriptDriver driver;
   driver.define("await", await_value);
   driver.answer = "handled";
-  const Result result = driver.run(R"(
+  const lua::Result result = driver.run(R"(
     local ok, value = xpcall(function(a) error(a, 0) end, function(e) return e .. await() end, 'x-')
     local good, one, two = xpcall(function(...) return ... end, print, 1, 2)
     return { ok, value, good, one, two })");
@@ -167,7 +167,7 @@ TEST_CASE("Waiting inside table.sort or a gsub callback is RB1204 with its line"
                              "local s = 'x'\nreturn (s:gsub('.', function() await() end))"}) {
     ScriptDriver driver;
     driver.define("await", await_value);
-    const Result result = driver.run(source);
+    const lua::Result result = driver.run(source);
     REQUIRE(result.error);
     CHECK(result.error->code == Code::cannot_wait_here);
     CHECK_THAT(result.message(), ContainsSubstring("recipes/test.lua:2"));

@@ -8,13 +8,13 @@ namespace {
 
 /// A value through Lua and back, in its stored form.
 Json round_trip(const Json& value, Form form = Form::stored) {
-  const State state;
+  const lua::State state;
   push(state.main(), value, form);
   return to_json(state.main(), -1, "result", form);
 }
 
 Json round_trip_text(const std::string& text, Form form = Form::stored) {
-  const State state;
+  const lua::State state;
   push_text(state.main(), text, form);
   return to_json(state.main(), -1, "result", form);
 }
@@ -57,7 +57,7 @@ TEST_CASE("An empty table is an object, an empty list from JSON stays a list", "
 
 TEST_CASE("nil and null are null", "[lua]") {
   CHECK(value_of("return nil") == nullptr);
-  const State state;
+  const lua::State state;
   push(state.main(), Json{{"a", nullptr}});
   lua_getfield(state.main(), -1, "a");
   CHECK(is_null(state.main(), -1));
@@ -135,7 +135,7 @@ TEST_CASE("Cycles and deep nesting are refused, a table used twice is not", "[lu
 TEST_CASE("Keys of the recipe that begin with $ are stored with another", "[lua]") {
   CHECK(value_of("return { ['$ref'] = 1, ['$$x'] = 2, ['$bigint'] = '3' }") ==
         Json{{"$$ref", 1}, {"$$$x", 2}, {"$$bigint", "3"}});
-  const State state;
+  const lua::State state;
   push(state.main(), Json{{"$$ref", 1}});
   lua_getfield(state.main(), -1, "$ref");
   CHECK(lua_tointeger(state.main(), -1) == 1);
@@ -144,14 +144,14 @@ TEST_CASE("Keys of the recipe that begin with $ are stored with another", "[lua]
 }
 
 TEST_CASE("A stored secret comes back as its placeholder", "[lua]") {
-  const State state(
+  const lua::State state(
       {}, {.secret = [](std::string_view name) { return "rbsecret-" + std::string(name); }});
   push_text(state.main(), R"({"token":{"$secret":"key"}})");
   CHECK(to_json(state.main(), -1, "result") == Json{{"token", "rbsecret-key"}});
 }
 
 TEST_CASE("Text that is not JSON leaves nothing on the stack", "[lua]") {
-  const State state;
+  const lua::State state;
   for (const char* text : {"", "{", "[1,", "{\"a\":}", "{\"$bigint\":3}", "nul"}) {
     CAPTURE(text);
     CHECK_THROWS_AS(push_text(state.main(), text), Error);
@@ -173,7 +173,7 @@ TEST_CASE("A read-only view reads, walks and converts, but refuses assignment", 
 }
 
 TEST_CASE("Every conversion leaves the stack as it was, but for its result", "[lua]") {
-  const State state;
+  const lua::State state;
   lua_State* L = state.main();
   push(L, Json{{"a", {1, {{"b", nullptr}}}}});
   CHECK(lua_gettop(L) == 1);

@@ -1,0 +1,37 @@
+# Selects the error codes that a target uses: cmake -DTOP=DIRECTORY -DOUTPUT=FILE -DSOURCES=FILE,… -P used_codes.cmake
+# Writes a header with the codes that the sources or their headers name, and a depfile. An unchanged OUTPUT keeps its
+# time, so a new code recompiles only the targets that use it.
+cmake_minimum_required(VERSION 3.22)
+
+string(REPLACE "," ";" pending "${SOURCES}")
+set(table ${TOP}/engine/base/error_codes.def)
+set(files ${table})
+while(pending)
+  list(POP_BACK pending file)
+  get_filename_component(file "${file}" ABSOLUTE)
+  list(APPEND files "${file}")
+  file(STRINGS "${file}" lines REGEX "^#include \"|Code::")
+  string(REGEX MATCHALL "#include \"[^\"]+/[^\"]+\\.h|Code::[a-z0-9_]+" uses "${lines}")
+  foreach(use IN LISTS uses)
+    if(NOT DEFINED "has_${use}" AND use MATCHES "^#include \"(.*)")
+      list(APPEND pending "${TOP}/${CMAKE_MATCH_1}")
+    endif()
+    set("has_${use}" TRUE)
+  endforeach()
+endwhile()
+
+file(READ ${table} text)
+string(REGEX MATCHALL "\nRB_ERROR\\([0-9]+, *[a-z0-9_]+" rows "${text}")
+set(enumerators "")
+foreach(row IN LISTS rows)
+  string(REGEX MATCH "([0-9]+), *(.*)" row "${row}")
+  if(DEFINED "has_Code::${CMAKE_MATCH_2}")
+    string(APPEND enumerators "${CMAKE_MATCH_2} = ${CMAKE_MATCH_1},\n")
+  endif()
+endforeach()
+file(CONFIGURE OUTPUT ${OUTPUT} CONTENT "namespace runbook {\nenum class Code : int {\n${enumerators}};\n}\n" @ONLY)
+
+list(TRANSFORM files REPLACE " " "\\\\ ")
+list(JOIN files " " files)
+string(REPLACE " " "\\ " target "${OUTPUT}")
+file(WRITE ${OUTPUT}.d "${target}: ${files}\n")
