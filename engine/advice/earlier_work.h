@@ -15,8 +15,8 @@ const StepState* item_around(const RunState& state, const StepState* step);
 Error error_of_step(const StepState& step);
 /// Returns whether a plain resume has not helped, or cannot help.
 bool is_stuck(const RunState& state, const StepState& failed);
-/// A step's position is no evidence, so a stop prints a rewind to a preceding step only if the
-/// error says that one is needed.
+/// Returns rewinds to earlier steps. A preceding step may be unrelated to the failure, so its
+/// rewind is printed only if the error requires one.
 Suggestions ways_back(const RunState& state, const std::string& run, const StepState& failed);
 
 /// Returns commands that run only one earlier step again, because a rewind would also repeat the

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the program of the packages in build/gcc. g++ takes longer than the quick start's Clang, but optimises all code.
+# Builds the program of the packages in build/gcc. g++ takes longer than the quick start's Clang, but also optimises cold code.
 set -eu
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)

@@ -221,7 +221,7 @@ Task<void> RunningSession::cancel_run() {
   const RunState& state = parts_.journal.state();
   const bool has_run_on_fail = state.phase == RunPhase::failed;
   const std::optional<Error> last_error = last_recipe_error(state);
-  // Only a replay shows whether there is a handler, and a rejected cancel must leave no trace.
+  // Only a replay shows whether there is a handler, and a rejected cancel must begin no session.
   const bool replays_first = !targets_->changed_variables(differences_, options_).empty();
   if (replays_first) {
     co_await replay_for_cancel(*run_, last_error);

@@ -211,8 +211,7 @@ Task<void> check_removed_items(Session& session, std::string loop, std::size_t s
   conflict.step = removed.front()->path;
   conflict.text = fmt::format(
       "the list of \"{}\" no longer has {}, whose work is done. A new item may repeat that work "
-      "under "
-      "another key",
+      "under another key",
       loop, listed_steps(removed));
   const StopCase found{.on_replay = on_replay,
                        .is_open_question = !session.settings.open_questions.empty()};
