@@ -5,7 +5,7 @@
 
 namespace runbook {
 
-inline constexpr int kLatestEdition = 2;
+inline constexpr int kLatestEdition = 3;
 
 /// The edition of the main recipe in that session. It decides which checks stop the session.
 inline constexpr const char* kSessionEdition = "edition";

@@ -16,6 +16,14 @@ constexpr Answers kChangeAnswers{
     {{Answer::reuse, "if it is still in place: skips the change, which the earlier attempt made"},
      {Answer::repeat, "if it has been reverted or corrected since: makes the change again"},
      {Answer::start_over}}};
+constexpr Answers kInputAnswers{
+    {{Answer::reuse,
+      "if the finished work does not need the change: keeps all work, results and approvals; only "
+      "a later read gets the new content"},
+     {Answer::update_inputs},
+     {Answer::cancel}}};
+constexpr std::string_view kInputPrevention =
+    "set on_replay = 'reuse' on a step whose result stays valid when its files change";
 constexpr Answers kFileAnswers{{{Answer::other, "`--restore-files`"},
                                 {Answer::other, "`--rerun`"},
                                 {Answer::other, "`--accept-files`"}}};
@@ -53,6 +61,14 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .on_replay = Policy::decides,
      .condition = "A command would replace its `stdout_file` after later changes of its step. JSON "
                   "reports this as `repeated_change`",
+     .answers = kChangeAnswers},
+    {.kind = StopKind::overwritten_edit,
+     .name = "overwritten_edit",
+     .without_edition = When::never,
+     .edition = 3,
+     .on_replay = Policy::decides,
+     .condition = "A repeated `fs.write` or `fs.copy` would overwrite an edit from outside its "
+                  "step. JSON reports this as `repeated_change`",
      .answers = kChangeAnswers},
     {.kind = StopKind::changed_call,
      .name = "changed_call",
@@ -102,7 +118,7 @@ constexpr auto kStopTable = std::to_array<StopRow>({
                   {Answer::start_over, "to make the change again: "}}},
      .prevention = "end a rollback with fail { 'rolled back', final = true }. If the calls only "
                    "report the failure, write on_fail({ reverts = false }, fn), or set on_replay = "
-                   "'reuse' or 'repeat'"},
+                   "'reuse'"},
     {.kind = StopKind::module_rollback,
      .name = "module_rollback",
      .without_edition = When::always,
@@ -167,13 +183,18 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .is_about_finished_work = true,
      .condition = "A project file has changed between sessions or at a prompt, after a finished "
                   "step or non-idempotent call used it",
-     .answers = {{{Answer::reuse,
-                   "if the finished work does not need the change: keeps all work, results and "
-                   "approvals; only a later read gets the new content"},
-                  {Answer::update_inputs},
-                  {Answer::cancel}}},
-     .prevention =
-         "set on_replay = 'reuse' on a step whose result stays valid when its files change"},
+     .answers = kInputAnswers,
+     .prevention = kInputPrevention},
+    {.kind = StopKind::changed_command_input,
+     .name = "changed_command_input",
+     .without_edition = When::never,
+     .edition = 3,
+     .on_replay = Policy::waives,
+     .is_about_finished_work = true,
+     .condition = "A tracked file that a finished step's command has read, or that step's code, "
+                  "has changed between sessions or at a prompt",
+     .answers = kInputAnswers,
+     .prevention = kInputPrevention},
     {.kind = StopKind::removed_item,
      .name = "removed_item",
      .on_replay = Policy::waives_without_edition,
@@ -213,6 +234,21 @@ constexpr auto kStopTable = std::to_array<StopRow>({
 static_assert(std::ranges::is_sorted(kStopTable, {}, &StopRow::kind) &&
               static_cast<std::size_t>(kStopTable.back().kind) + 1 == kStopTable.size());
 
+bool is_waived_by_recipe(const StopRow& row, const StopContext& context, OnReplay on_replay) {
+  const bool is_decided = on_replay == OnReplay::reuse || on_replay == OnReplay::repeat;
+  switch (row.on_replay) {
+    case Policy::waives:
+      return waives_checks(on_replay, context);
+    case Policy::decides:
+      return is_decided;
+    case Policy::waives_without_edition:
+      return is_decided && context.edition < row.edition;
+    case Policy::none:
+      break;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::span<const StopRow> stop_table() {
@@ -234,15 +270,12 @@ StopKind stored_stop_kind(std::string_view name) {
 
 bool must_stop(StopKind kind, const StopContext& context, const StopCase& found) {
   const StopRow& row = stop_row(kind);
-  const bool is_waived = found.on_replay == OnReplay::reuse || found.on_replay == OnReplay::repeat;
-  const bool can_waive = row.on_replay == Policy::waives_without_edition
-                             ? context.edition < row.edition
-                             : row.on_replay != Policy::none;
-  if (is_waived && can_waive) {
+  if (is_waived_by_recipe(row, context, found.on_replay)) {
     return false;
   }
-  if (context.edition >= row.edition ||
-      (found.on_replay == OnReplay::ask && row.on_replay == Policy::decides)) {
+  const bool is_requested = found.on_replay == OnReplay::ask && row.on_replay == Policy::decides &&
+                            row.without_edition != When::never;
+  if (context.edition >= row.edition || is_requested) {
     return true;
   }
   switch (row.without_edition) {

@@ -24,6 +24,7 @@ enum class StopKind : std::uint8_t {
   changed_read,
   caught_failure,
   overwritten_export,
+  overwritten_edit,
   changed_call,
   deleted_job,
   repeated_work,
@@ -38,6 +39,7 @@ enum class StopKind : std::uint8_t {
   missing_file,
   missing_edit,
   changed_input,
+  changed_command_input,
   removed_item,
   changed_variable,
   other_state,
@@ -67,7 +69,8 @@ struct StopAnswer {
 
 struct StopRow {
   enum class When : std::uint8_t { always, attended, at_terminal, never };
-  /// The role of `on_replay`. `waives`: 'reuse' and 'repeat' continue. `decides`: 'ask' also stops.
+  /// The role of `on_replay`. `waives`: see waives_checks(). `decides`: 'reuse' and 'repeat'
+  /// continue, and 'ask' stops.
   enum class Policy : std::uint8_t { none, waives, decides, waives_without_edition };
 
   StopKind kind;
@@ -103,6 +106,12 @@ struct StopCase {
   bool is_open_question = false;  ///< an operator was asked, and has not answered
   bool is_retry = false;          ///< the recipe's `retry` has started this attempt
 };
+
+/// Returns whether this `on_replay` turns off the checks for changed inputs, rollbacks and reverted
+/// deployments. From edition 3, 'repeat' decides only the conflicts within a step.
+inline bool waives_checks(OnReplay on_replay, const StopContext& context) {
+  return on_replay == OnReplay::reuse || (on_replay == OnReplay::repeat && context.edition < 3);
+}
 
 /// Returns whether a finding that no flag has answered stops the session.
 bool must_stop(StopKind kind, const StopContext& context, const StopCase& found = {});
