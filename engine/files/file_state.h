@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "engine/base/json.h"
 
@@ -26,6 +27,14 @@ struct FileState {
 
 /// Throws no Error: what cannot be read has a digest of its own.
 FileState read_file_state(const std::filesystem::path& path);
+
+/// Like read_file_state(), but resolves the links in `path`, which may also be a pattern.
+/// `DIR/*.{a,b}` covers the files in DIR that have one of these extensions, including hidden files
+/// and links to files. With `**` between DIR and the name, it also covers those in subdirectories.
+/// A pattern has the type "directory", or "absent" if DIR is not one.
+FileState read_input_state(const std::filesystem::path& path);
+/// Returns the directory of such a pattern, and any other name unchanged.
+std::string input_path(std::string_view name);
 
 /// Returns the state as the journal has it. With a vault the hash is SecretVault::fingerprint() of
 /// the digest, so that the file is no easier to guess than a secret in it.
