@@ -107,11 +107,10 @@ bool uses_kustomize(Call& call) {
          });
 }
 
-std::vector<std::filesystem::path> manifest_inputs(const std::filesystem::path& /*root*/,
-                                                   const std::filesystem::path& path) {
+std::vector<std::filesystem::path> kustomize_inputs(const std::filesystem::path& path) {
   std::set<std::filesystem::path> files;
   add_kustomize_files(path, files);
-  if (files.size() <= 1) {  // also a kustomization that only kubectl can parse
+  if (files.size() == 1) {  // a kustomization that only kubectl can parse
     return {path};
   }
   return {files.begin(), files.end()};

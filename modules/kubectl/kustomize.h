@@ -15,10 +15,8 @@ bool is_kustomization(const std::filesystem::path& file);
 /// Returns whether the option `file` names a directory with a kustomization.
 bool uses_kustomize(Call& call);
 
-/// An InputExpansion. Replaces a kustomize directory with the local files that it and its bases
-/// name.
-std::vector<std::filesystem::path> manifest_inputs(const std::filesystem::path& root,
-                                                   const std::filesystem::path& path);
+/// Returns the local files that a kustomize directory and its bases name; none for any other path.
+std::vector<std::filesystem::path> kustomize_inputs(const std::filesystem::path& path);
 
 /// Returns the manifests that `kubectl apply --kustomize` would send. Throws as run() does, and
 /// Error(tool_output) above 64 MiB. REQUIRES: uses_kustomize().

@@ -1,9 +1,11 @@
 #include "modules/kubectl/manifests.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
+#include <string_view>
 
 #include "engine/base/fs/text_file.h"
 #include "engine/base/secrets/credential_fields.h"
@@ -21,6 +23,22 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::array<const char*, 4> kSources{"file", "url", "text", "objects"};
+/// Of the files that kubectl reads in a directory.
+constexpr std::array<std::string_view, 3> kManifestExtensions{"json", "yaml", "yml"};
+
+/// An InputExpansion. It cannot see the option `recursive`, so subdirectories always count.
+std::vector<fs::path> manifest_inputs(const fs::path& root, const fs::path& path) {
+  if (std::vector<fs::path> files = kustomize_inputs(path); !files.empty()) {
+    return files;
+  }
+  std::error_code absent;
+  const bool is_root = fs::equivalent(path, root, absent);  // which is never an input
+  if (is_root || !fs::is_directory(path, absent)) {
+    return {path};
+  }
+  const std::string pattern = fmt::format("*.{{{}}}", fmt::join(kManifestExtensions, ","));
+  return {path / "**" / pattern};
+}
 
 const Option kFileOption = as_input(
     positional({"file", Type::string, Required::no,
@@ -45,7 +63,7 @@ std::vector<fs::path> files_at(const fs::path& path, bool is_recursive) {
   for (fs::recursive_directory_iterator next(path, failed), end; !failed && next != end;
        next.increment(failed)) {
     const std::string ending = next->path().extension();
-    if (ending == ".yaml" || ending == ".yml" || ending == ".json") {
+    if (!ending.empty() && std::ranges::count(kManifestExtensions, ending.substr(1)) > 0) {
       files.push_back(next->path());
     }
     if (!is_recursive) {
@@ -106,7 +124,7 @@ void check_input(Call& call, const std::string& input) {
   }
   if (contains_mask(input) && uses_kustomize(call)) {
     const fs::path& root = call.host().root;
-    reject_file_masks(call, masked_files(manifest_inputs(root, root / call.text("file"))),
+    reject_file_masks(call, masked_files(kustomize_inputs(root / call.text("file"))),
                       [&] { reject_masked_manifest(call, input, call.text("file")); });
     return;
   }
