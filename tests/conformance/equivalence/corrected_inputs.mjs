@@ -1,4 +1,6 @@
 // The files that helm, kustomize and Nomad read besides the one that a call names.
+import { symlinkSync } from 'node:fs';
+
 import { sessions } from '../sessions.mjs';
 
 const COMMIT = 'git init -q; git add app base; git -c user.name=test -c user.email=test@example.com commit -qm first';
@@ -23,6 +25,20 @@ function chart(directory, name = 'values.yaml', expression = '.Values.value') {
     const call = `upgrade { 'app', '${directory}' }`;
     return onCluster(project, 'helm', { source: `${directory}/${name}`, call, command: `helm install app ${directory}` });
   };
+}
+
+function linkedSubchart(project, value) {
+  project.write('app/Chart.yaml', 'apiVersion: v2\nname: app\nversion: 1.0.0\n');
+  project.write('app/charts/.keep', '');
+  project.write('base/Chart.yaml', 'apiVersion: v2\nname: base\nversion: 1.0.0\n');
+  project.write('base/templates/map.yaml', configMap(value));
+  symlinkSync('../../base', project.path('app/charts/base'));
+  return onCluster(project, 'helm', { source: 'base/templates/map.yaml', call: `upgrade { 'app', './app' }`, command: 'helm install app ./app' });
+}
+
+function manifests(project, value) {
+  project.write('app/map.yaml', configMap(value));
+  return onCluster(project, 'kubectl', { source: 'app/map.yaml', call: `apply 'app'`, command: 'kubectl apply -f app' });
 }
 
 function overlay(project, value) {
@@ -65,10 +81,10 @@ function corrected(write) {
   };
 }
 
-function unusedFile(write) {
+function unusedFile(write, file = 'app/production.yaml') {
   return (project) => {
     const tool = write(project, 'old');
-    const launcher = sessions('exits 10 run recipe.lua; echo "a: 1" >app/production.yaml; exits 0 resume --approve go');
+    const launcher = sessions(`exits 10 run recipe.lua; echo "a: 1" >${file}; exits 0 resume --approve go`);
     return { state: tool.state, recipe: `${recipeOf(tool)} gate 'go'`, direct: tool.command, launcher };
   };
 }
@@ -95,6 +111,9 @@ export const kubernetes = {
   'inputs: a chart in the project root': corrected(chart('.')),
   'inputs: a file that a template reads': corrected(chart('./app', 'conf', '.Files.Get "conf"')),
   'inputs: the values of another environment': unusedFile(chart('./app')),
+  'inputs: a linked subchart': corrected(linkedSubchart),
+  'inputs: a manifest in a directory': corrected(manifests),
+  'inputs: a swap file among manifests': unusedFile(manifests, 'app/.map.yaml.swp'),
   'inputs: the base of an overlay': corrected(overlay),
   'inputs: a file that an overlay does not name': unusedFile(overlay),
   'inputs: a committed mask in a base': committedMask(overlay),
