@@ -12,11 +12,12 @@ namespace runbook::records {
 struct ContentChange {
   std::string name{}, system{}, primitive{};
   Json options = Json::object();
-  std::set<std::string> before{};  ///< the contents that the step's calls have replaced
+  /// The contents that the step's calls have replaced; empty if they left the deployment unchanged.
+  std::set<std::string> before{};
   std::string after{};
   bool is_once = true;
   bool is_partial = false;
-  bool is_waived = false;  ///< the step has on_replay = 'reuse' or 'repeat'
+  bool is_waived = false;  ///< see waives_checks()
   Sequence sequence = 0;   ///< the journal's last event when the change finished
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ContentChange, name, system, primitive, options, before, after,
@@ -25,8 +26,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ContentChange, name, system, primitive, optio
 /// The facts that stay true when a step starts over.
 struct DeploymentStatus {
   std::set<std::string> owners{};
-  Sequence first = 0, last = 0;  ///< of the changes that are checked; 0 if none is
-  std::string open_step{};       ///< has begun `open_change`; empty if no change is open
+  /// Of the changes that are checked; 0 if none is. Patches without effect may follow `last`.
+  Sequence first = 0, last = 0;
+  std::string open_step{};  ///< has begun `open_change`; empty if no change is open
   ContentChange open_change{};
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DeploymentStatus, owners, first, last, open_step, open_change)

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/deployments.h"
 
@@ -51,16 +53,11 @@ class JournalDeploymentLog final : public DeploymentLog {
     ContentChange change = std::exchange(status.open_change, {});
     change.after = content;
     change.before.erase(content);
+    change.sequence = session_.state().last;
     if (!change.before.empty()) {
-      change.sequence = session_.state().last;
-      status.first = status.first == 0 ? change.sequence : status.first;
-      status.last = change.sequence;
-      auto earlier = kContentChange.find(session_.state(), step, key);
-      if (earlier && earlier->sequence >= status.first) {
-        change.before.merge(earlier->before);
-        change.is_partial = change.is_partial && earlier->is_partial;
-      }
-      session_.journal.append(kContentChange.event(change, key), step);
+      record_change(step, key, std::move(change), status);
+    } else if (!content.empty()) {
+      record_unchanged(step, key, std::move(change), status);
     }
     session_.journal.append(kDeploymentStatus.event(status, key));
   }
@@ -91,7 +88,6 @@ class JournalDeploymentLog final : public DeploymentLog {
   }
 
   ContentChange stored_change(const DeploymentChange& change) const {
-    const OnReplay policy = attempt_->on_replay;
     return {.name = session_.redactor.redact(change.name),
             .system = key_of(change.system),
             .primitive = change.primitive,
@@ -99,7 +95,52 @@ class JournalDeploymentLog final : public DeploymentLog {
             .before = {change.before},
             .is_once = change.is_once,
             .is_partial = change.is_partial,
-            .is_waived = policy == OnReplay::reuse || policy == OnReplay::repeat};
+            .is_waived = waives_checks(attempt_->on_replay, session_.settings.stops)};
+  }
+
+  std::optional<ContentChange> checked_change(const std::string& step, const std::string& key,
+                                              const DeploymentStatus& status) const {
+    std::optional<ContentChange> change = kContentChange.find(session_.state(), step, key);
+    if (change && change->sequence < status.first) {
+      change.reset();
+    }
+    return change;
+  }
+
+  /// Returns nullopt if there is none, or if its step has started over.
+  std::optional<ContentChange> last_change(const std::string& key,
+                                           const DeploymentStatus& status) const {
+    for (const auto& entry : kContentChange.all(session_.state())) {
+      if (entry.key == key && entry.value.sequence == status.last) {
+        return entry.value;
+      }
+    }
+    return std::nullopt;
+  }
+
+  void record_change(const std::string& step, const std::string& key, ContentChange change,
+                     DeploymentStatus& status) {
+    status.first = status.first == 0 ? change.sequence : status.first;
+    status.last = change.sequence;
+    if (std::optional<ContentChange> earlier = checked_change(step, key, status)) {
+      change.before.merge(earlier->before);
+      change.is_partial = change.is_partial && earlier->is_partial;
+    }
+    session_.journal.append(kContentChange.event(change, key), step);
+  }
+
+  /// An earlier record continues to decide the check. A patch is added after it, because it must
+  /// be repeated if that step deploys again.
+  void record_unchanged(const std::string& step, const std::string& key, ContentChange change,
+                        DeploymentStatus& status) {
+    change.is_once = change.is_once && !change.is_partial;  // the patch may have been rejected
+    const std::optional<ContentChange> last = last_change(key, status);
+    if (!last) {
+      record_change(step, key, std::move(change), status);
+    } else if (change.is_partial && change.after == last->after &&
+               change.is_waived == last->is_waived && !checked_change(step, key, status)) {
+      session_.journal.append(kContentChange.event(change, key), step);
+    }
   }
 
   void withdraw_owned(const std::set<std::string>& owners) {
@@ -115,14 +156,20 @@ class JournalDeploymentLog final : public DeploymentLog {
   const Attempt* attempt_;
 };
 
+bool is_change_kept(const RunState& state, const records::ContentChangeEntry& change) {
+  return !is_ending(change.scope) &&
+         (change.value.is_once || is_in_finished_step(state, change.scope));
+}
+
 bool is_deployment_kept(const RunState& state, const DeploymentHistory& history,
                         const DeploymentStatus& status) {
-  const auto& last = history.back();
-  const bool is_changed_again =
-      last.value.sequence != status.last ||  // by a step that starts over
-      (!status.open_step.empty() && !is_in_finished_step(state, status.open_step));
-  return !is_changed_again && !is_ending(last.scope) &&
-         (last.value.is_once || is_in_finished_step(state, last.scope));
+  if (!status.open_step.empty() && !is_in_finished_step(state, status.open_step)) {
+    return false;
+  }
+  // The last change is missing if its step starts over.
+  return std::ranges::any_of(history, [&](const records::ContentChangeEntry& change) {
+    return change.value.sequence == status.last && is_change_kept(state, change);
+  });
 }
 
 }  // namespace
@@ -135,7 +182,9 @@ std::vector<DeploymentHistory> kept_deployments(const RunState& state) {
   std::map<std::string, DeploymentStatus> statuses = kDeploymentStatus.all(state);
   std::map<std::string, DeploymentHistory> histories;
   for (const auto& change : kContentChange.all(state)) {
-    if (change.value.sequence >= statuses[change.key].first) {
+    const DeploymentStatus& status = statuses[change.key];
+    if (change.value.sequence >= status.first &&
+        (change.value.sequence <= status.last || is_change_kept(state, change))) {
       histories[change.key].push_back(change);
     }
   }

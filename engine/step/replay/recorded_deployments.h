@@ -14,7 +14,8 @@ namespace runbook {
 /// `attempt` is null in a probe. Both must outlive the log.
 std::unique_ptr<DeploymentLog> make_deployment_log(Session& session, const Attempt* attempt);
 
-/// The run's changes of one deployment, one for each step, oldest first. It is never empty.
+/// The run's changes of one deployment, one for each step, oldest first. It is never empty. It may
+/// include calls that left the deployment unchanged.
 using DeploymentHistory = std::vector<records::ContentChangeEntry>;
 
 /// Returns the deployments whose last change a resume keeps, in the order of those changes.

@@ -66,6 +66,9 @@ const HELM = {
   'helm: a fix is a note': { meanwhile: 'helm upgrade web ./chart --set tag=v3', prints: NOTE },
   'helm: rolled back and forward': { meanwhile: `${ROLLBACK}; ${ROLLBACK} 2` },
   'helm: an upgrade without a change': { steps: step('deploy', upgrade('v1')), meanwhile: ROLLBACK },
+  'helm: an upgrade without a change, uninstalled': {
+    steps: step('deploy', upgrade('v1')), meanwhile: 'helm uninstall web', answer: '--rerun', prints: REMOVED, ends: 'v1',
+  },
   'helm: patched and uninstalled by the run': { steps: UPGRADE + PATCH + step('remove', `h():uninstall 'web'`) },
   'helm: rolled back by the run': { steps: UPGRADE + step('back', `h():rollback 'web'`) },
 };
@@ -76,6 +79,9 @@ const KUBECTL = {
     steps: step('remove', `k():delete 'deployment/web'`) +
       step('deploy', `require('kubectl').apply { 'v2.json', all_namespaces = true, server_side = true, context = 'admin' }`),
     meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED,
+  },
+  'kubectl: an apply without a change, deleted': {
+    steps: step('deploy', `k():apply 'v1.json'`), meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
   'kubectl: undo of an apply and a patch': { steps: APPLY + PATCH, meanwhile: UNDO, answer: 'rewind' },
   'kubectl: on_replay only warns': { header: `edition = 2, on_replay = 'reuse'`, meanwhile: UNDO, prints: /warning:.* was reverted/ },

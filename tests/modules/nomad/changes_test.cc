@@ -49,6 +49,23 @@ output { text = text, changed = changed, again = again }
   CHECK(project.cluster.versions("web").size() == 2);
 }
 
+TEST_CASE("A resume stops if a job that was already up to date is gone", "[nomad][cluster]") {
+  const NomadProject project(R"lua(
+step('deploy', function() assert(not cluster:run_job('web.json').changed) end)
+step('verify', function() assert(require('fs').exists 'online', 'offline') end)
+)lua");
+  project.folder.write("r.lua", "recipe { edition = 2 }\n" + project.folder.read("r.lua"));
+  project.cluster.register_job(web_job(1));
+  project.write("web.json", web_job(1));
+  REQUIRE_THAT(project.type({"run", "r.lua"}).err, ContainsSubstring("offline"));
+  CHECK(project.type({"resume"}).exit == 1);
+  project.cluster.purge("web");
+  project.folder.write("online", "");
+  const Ran ran = project.type({"resume"});
+  CHECK(ran.exit == 11);
+  CHECK_THAT(ran.err, ContainsSubstring("was removed after step"));
+}
+
 TEST_CASE("A token that may plan but not read a job still learns of an unlisted change",
           "[nomad]") {
   const NomadProject project(
