@@ -74,20 +74,23 @@ std::string stop_text(const StopRow& row) {
   constexpr std::array<std::string_view, 4> kWhen{"Stops", "Asks at a terminal and in the web UI",
                                                   "Asks at a terminal", "Warns"};
   constexpr std::array<std::string_view, 4> kPolicy{
-      "Ignored", "'reuse' and 'repeat' continue", "Decides",
+      "Ignored", "'reuse' continues, and so does 'repeat' before edition 3", "Decides",
       "Without an edition, 'reuse' and 'repeat' continue"};
+  const std::string later_edition =
+      row.edition > 2 ? fmt::format("; stops only from edition {}", row.edition) : "";
   return fmt::format(
-      "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Without an edition: {}\n  "
+      "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Without an edition: {}{}\n  "
       "on_replay: {}\n",
       row.name, code_text(row.code), code_info(row.code).exit, row.condition, answers_text(row),
-      kWhen.at(static_cast<std::size_t>(row.without_edition)),
+      kWhen.at(static_cast<std::size_t>(row.without_edition)), later_edition,
       kPolicy.at(static_cast<std::size_t>(row.on_replay)));
 }
 
 std::string stops_page() {
   std::string text =
-      "With recipe { edition = 2 }, each of these checks stops a run, at a terminal and in CI "
+      "With recipe { edition = 3 }, each of these checks stops a run, at a terminal and in CI "
       "alike.\n"
+      "The same holds for edition 2, unless the check names a later edition.\n"
       "Without an edition, a check that does not ask only warns. Manual: docs/resume-rules.md\n";
   for (const StopRow& row : stop_table()) {
     text += stop_text(row);
