@@ -1,7 +1,5 @@
 #include "engine/session/admission.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
@@ -11,9 +9,6 @@
 
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/base/ci_job.h"
-#include "engine/base/command_text.h"
-#include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
@@ -23,7 +18,6 @@
 #include "engine/journal/undo_order.h"
 #include "engine/session/run_search.h"
 #include "engine/session/schedule_ticks.h"
-#include "engine/store/driver_text.h"
 #include "engine/store/run_conflicts.h"
 #include "engine/store/run_cursor.h"
 #include "engine/store/run_owner.h"
@@ -60,14 +54,14 @@ std::vector<PrefixChange> root_replacements(const Project& project, const std::s
 class RivalSearch {
  public:
   /// `filter` restricts the runs that count.
-  RivalSearch(Store& store, const Project& project, const RunRow& asked, RunFilter filter,
-              bool is_tick = false)
+  RivalSearch(Store& store, const Project& project, const Admission& asked, RunFilter filter)
       : store_(store),
-        asked_(asked),
-        is_tick_(is_tick),
-        locks_(locks_of(row_for_store(store, project, asked))),
+        asked_(asked.run),
+        ignored_(asked.ignored),
+        is_tick_(asked.is_tick),
+        locks_(locks_of(row_for_store(store, project, asked.run))),
         root_(project.root.string()),
-        recipe_(project, store, asked.recipe),
+        recipe_(project, store, asked.run.recipe),
         filter_(std::move(filter)),
         ticks_(store) {
     filter_.states = unfinished_states();
@@ -110,10 +104,22 @@ class RivalSearch {
     return std::nullopt;
   }
 
+  /// Returns all runs of the recipe that have no other lock, even those that block nothing.
+  std::vector<RunRow> all_of_recipe() {
+    std::vector<RunRow> found;
+    RunCursor runs(store_, recipe_.narrowed(filter_));
+    while (const RunRow* other = runs.next()) {
+      if (recipe_.contains(*other) && !has_other_lock(*other)) {
+        found.push_back(*other);
+      }
+    }
+    return found;
+  }
+
  private:
   /// REQUIRES: `other` is of the recipe, or has one of the asked locks.
   std::optional<Rival> as_rival(const RunRow& other) {
-    if (other.id == asked_.id) {
+    if (other.id == asked_.id || std::ranges::count(ignored_, other.id) > 0) {
       return std::nullopt;
     }
     const std::string lock = shared_lock(other, locks_);
@@ -140,6 +146,8 @@ class RivalSearch {
       found.next_command = render_command({found.way_on, other.id}, kept_options(state, other.id));
       found.repeats = new_run_repeats(state);
       found.lost = find_lost_events(store_, other.id);
+      found.can_restart = other.is_own && !owner.silent && recipe_.contains(other) &&
+                          !has_other_lock(other) && !refusal_to_restart(state, other.id);
     }
     return found;
   }
@@ -187,6 +195,7 @@ class RivalSearch {
 
   Store& store_;
   const RunRow& asked_;
+  const std::vector<std::string>& ignored_;
   const bool is_tick_;
   const std::vector<std::string> locks_;
   const std::string root_;
@@ -201,7 +210,7 @@ class RivalSearch {
 std::optional<Rival> search_rival(Store& store, const Project& project, const Admission& asked,
                                   RunFilter filter) {
   const bool is_lock_enough = store.shared() != nullptr && !asked.run.lock.empty();
-  return RivalSearch(store, project, asked.run, std::move(filter), asked.is_tick)
+  return RivalSearch(store, project, asked, std::move(filter))
       .among_all(asked.alone_of_recipe && !is_lock_enough);
 }
 
@@ -215,97 +224,6 @@ RunRow with_portable_locks(const Project& project, RunRow run) {
     }
   }
   return run;
-}
-
-std::string run_with_starter(const RunRow& run) {
-  return run.is_own ? run.id : fmt::format("{} (started by {})", run.id, one_line(run.started_by));
-}
-
-Error Rival::refusal(const std::string& start) const {
-  if (lost) {
-    return lost->error();
-  }
-  if (silent_starter) {
-    return silent_owner_error(run.id, *silent_starter, "being started");
-  }
-  const Json detail{{"run", run.id}, {"way_on", way_on}};
-  if (driver.pid == 0 && is_submitted(run)) {
-    return {lock.empty() ? Code::unfinished_run : Code::lock_held,
-            fmt::format(
-                "run {} {}, and is waiting for its job on a cluster", run_with_starter(run),
-                lock.empty() ? "of this recipe is unfinished" : "holds the lock \"" + lock + "\""),
-            fmt::format("check the job:    {}\nor cancel it:     {}",
-                        command_text("status", {run.id}), command_text("cancel", {run.id})),
-            detail};
-  }
-  if (driver.pid != 0 && !lock.empty()) {
-    return {Code::lock_held,
-            fmt::format("lock \"{}\" is held by run {}, which is still running{}", lock,
-                        run_with_starter(run),
-                        driver.host.empty() ? "" : " on " + one_line(driver.host)),
-            fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
-  }
-  const std::string another = "start another: " + start;
-  if (driver.pid != 0) {
-    return {
-        Code::unfinished_run,
-        fmt::format("run {} of this recipe is already running ({})", run_with_starter(run),
-                    driver_text(driver)),
-        fmt::format("follow it:        {}\nor {}", command_text("logs", {run.id}, "-f"), another),
-        detail};
-  }
-  const std::string unseen =
-      payments.empty() ? "" : fmt::format("; resuming checks the outcome of {}", payments);
-  const std::string cancel = command_text("cancel", {run.id});
-  std::string ways =
-      fmt::format("continue it:      {}\nor cancel it:     {}", next_command, cancel);
-  if (current_ci_job() && payments.empty()) {  // a resume would deploy the earlier job's commit
-    ways = fmt::format("cancel it:        {}\nor continue it:   {}", cancel, next_command);
-  }
-  if (!lock.empty()) {
-    return {Code::unfinished_run,
-            fmt::format("unfinished run {} holds the lock \"{}\"{}", run_with_starter(run), lock,
-                        unseen),
-            start.empty() ? ways : fmt::format("{}\nand then start:   {}", ways, start), detail};
-  }
-  return {Code::unfinished_run,
-          fmt::format(
-              "an unfinished run of this recipe exists: {} ({}since {}){}", run.id,
-              run.is_own ? "" : fmt::format("started by {}, stopped ", one_line(run.started_by)),
-              format_timestamp(run.updated), unseen),
-          fmt::format("{}\nor {}{}", ways, another,
-                      repeats.empty() ? "" : "\nnote:" + repeats.substr(1)),
-          detail};
-}
-
-Error Rival::refusal_with_lock(const std::string& start) const {
-  Error error = refusal(start);
-  Rival holder = *this;
-  holder.lock = run.lock;
-  error.hint = holder.refusal(start).hint;
-  return error;
-}
-
-Error OnceForRun::refusal() const {
-  if (silent_starter) {
-    return silent_owner_error(run.id, *silent_starter, "being started");
-  }
-  const auto phase = static_cast<RunPhase>(run.state);
-  const std::string subject = fmt::format("run {} for {}", run.id, one_line(run.once_for));
-  const Json detail{{"run", run.id}};
-  if (driver.pid != 0) {
-    return {Code::run_locked,
-            fmt::format("{} is already running ({})", subject, driver_text(driver)),
-            fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
-  }
-  if (phase == RunPhase::cancelled || phase == RunPhase::undone) {
-    return {Code::once_for_ended, fmt::format("{} was {}", subject, phase_name(phase)),
-            "to run the recipe again for this value, repeat the command with --fresh (and without "
-            "--continue)" +
-                repeats,
-            detail};
-  }
-  return {Code::unfinished_run, subject + " already exists", "repeat the command", detail};
 }
 
 std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
@@ -377,10 +295,15 @@ std::optional<Rival> find_rival(Store& store, const Project& project, const Admi
 
 std::optional<Rival> find_own_rival(Store& store, const Project& project, const std::string& recipe,
                                     const std::string& lock) {
-  RunRow asked;
-  asked.recipe = recipe;
-  asked.lock = lock;
+  Admission asked;
+  asked.run.recipe = recipe;
+  asked.run.lock = lock;
   return RivalSearch(store, project, asked, {.only_own = true}).among_recipe();
+}
+
+std::vector<RunRow> find_runs_to_restart(Store& store, const Project& project,
+                                         const Admission& asked) {
+  return RivalSearch(store, project, asked, {.only_own = true}).all_of_recipe();
 }
 
 }  // namespace runbook

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "engine/base/error.h"
 #include "engine/recipe/project.h"
@@ -14,6 +15,8 @@
 #include "engine/store/lost_session.h"
 
 namespace runbook {
+
+struct RunState;
 
 /// A run that keeps another one out.
 struct Rival {
@@ -27,6 +30,7 @@ struct Rival {
   std::string next_command{};                   ///< `way_on` with the run's ID and its kept options
   std::optional<LostEvents> lost{};             ///< if set, refusal() reports this instead
   std::string repeats{};                        ///< new_run_repeats()
+  bool can_restart = false;                     ///< `run --restart` would cancel it
 
   /// Returns the error for the blocked run: lock_held if a live process has the lock, run_locked
   /// for a silent starter, else unfinished_run. `start` is fresh_start_command(); empty if no new
@@ -43,6 +47,8 @@ struct Admission {
   bool alone_of_recipe = false;  ///< no other unfinished run of its recipe may be there
   bool is_new = false;           ///< so its RunRow::once_for must be unused
   bool is_tick = false;          ///< a stopped run of another schedule blocks it only by a lock
+  /// The IDs of runs that do not count, because they will be cancelled first.
+  std::vector<std::string> ignored{};
 };
 
 /// The run that a recipe already has for a value of --once-for.
@@ -82,6 +88,16 @@ std::optional<Rival> find_rival(Store& store, const Project& project, const Admi
 /// Error(journal_corrupt).
 std::optional<Rival> find_own_rival(Store& store, const Project& project, const std::string& recipe,
                                     const std::string& lock);
+
+/// Returns the caller's unfinished runs of the recipe, the newest first, except those that have
+/// another lock than the asked run. Throws Error(journal_corrupt).
+std::vector<RunRow> find_runs_to_restart(Store& store, const Project& project,
+                                         const Admission& asked);
+
+/// Returns why an operator must look at an idle run before a new start may cancel it.
+std::optional<Error> refusal_to_end(const RunState& state, const std::string& run);
+/// Returns why `run --restart` must not cancel a run that no process executes.
+std::optional<Error> refusal_to_restart(const RunState& state, const std::string& run);
 
 /// Returns the row for a shared store: a lock that contains the project root is also held with "."
 /// in its place, to exclude runs in other checkouts. The literal name may be a remote path, and

@@ -14,6 +14,7 @@
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/profile.h"
 #include "engine/recipe/profile_parameters.h"
+#include "engine/session/admission.h"
 #include "engine/session/context/parameters.h"
 #include "engine/session/kept_value_notice.h"
 #include "engine/session/location/moved_project.h"
@@ -171,6 +172,13 @@ Json restart_values(Json recorded, const Inputs& inputs) {
   return recorded;
 }
 
+/// Returns the end of a hint. `start` is the command for the new run.
+std::string start_again_hint(const std::string& run, const std::string& start, bool can_restart) {
+  return can_restart ? "or start again:     " + as_restart_command(start)
+                     : fmt::format("or cancel the run:  {}\nand start again:    {}",
+                                   command_text("cancel", {run}), start);
+}
+
 /// Only a person can tell a key that was rotated from one that is mistyped or of another account.
 [[noreturn]] void refuse_changed(const std::set<std::string>& secrets, const RunOptions& options) {
   std::string flags;
@@ -216,7 +224,8 @@ Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault
 
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
                       const event::RunCreated& created, SecretVault& vault, const Json& added,
-                      const Json& typed_paths, const std::set<std::string>& overriding) {
+                      const Json& typed_paths, const std::set<std::string>& overriding,
+                      bool can_restart) {
   const Json& fingerprints = created.secrets;
   const Json values = vault.from_references(created.parameters);
   const Json later = vault.from_references(added);
@@ -275,6 +284,8 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
     if (is_compared && inputs.values.contains(name) && inputs.values[name] != value) {
       const auto parameter = std::ranges::find(declared, name, &Parameter::name);
       const bool is_hidden = may_hold_secret(*parameter, nullptr);  // a URL has placeholders
+      const std::string start = start_command(with_recorded_options(options, created),
+                                              header.parameters, restart_values(values, inputs));
       throw Error(
           Code::parameters_changed,
           is_hidden ? fmt::format("{} has changed since the run was started", name)
@@ -283,12 +294,10 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
           fmt::format(
               "keep the old value: {}\nor use the new one: repeat the command with --may-change {} "
               "(finished steps are kept)\n  if a finished step used the old value, first run: "
-              "{}\nor cancel the run:  {}\nand start again:    {}",
+              "{}\n{}",
               command_text("resume", {options.run}), shell_word(name),
               command_text("rewind", {options.run}, "--to STEP"),
-              command_text("cancel", {options.run}),
-              start_command(with_recorded_options(options, created), header.parameters,
-                            restart_values(values, inputs))));
+              start_again_hint(options.run, start, can_restart)));
     }
   }
   for (const Parameter& parameter : header.parameters) {
@@ -299,8 +308,8 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
     }
     if (values.contains(name) && !is_given && parameter.type != ParameterType::secret &&
         !overriding.contains(name)) {
-      if (std::string change =
-              kept_value_notice(parameter, given.profile, created, values[name], vault);
+      if (std::string change = kept_value_notice(parameter, given.profile, created, values[name],
+                                                 vault, can_restart);
           !change.empty()) {
         inputs.notices.push_back(std::move(change));
       }
@@ -332,9 +341,11 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
       previous[name].value = value;
     }
   }
+  const bool can_restart = options.once_for.empty() && !created.once_for.is_string() &&
+                           !runs_on_cluster(state) && !refusal_to_restart(state, options.run);
   Inputs inputs =
       resumed_inputs(header, options, created, vault, added, paths.record.value("typed", Json()),
-                     overriding_parameters(header, previous, vault));
+                     overriding_parameters(header, previous, vault), can_restart);
   inputs.previous = std::move(previous);
   inputs.current = context_parameters(header, options, inputs, created.sources, vault);
   for (const auto& [name, parameter] : inputs.current) {

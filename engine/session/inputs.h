@@ -37,11 +37,11 @@ Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault
 /// added_parameters(). Throws Error(parameters_invalid) as first_inputs(), so also if a secret is
 /// not supplied again; Error(parameters_changed), or secret_changed for a secret, if one without
 /// may_change has another value now. REQUIRES: allow_changes(header, …), for --may-change.
-/// `overriding` is overriding_parameters().
+/// `overriding` is overriding_parameters(). With `can_restart`, messages suggest --restart.
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
                       const event::RunCreated& created, SecretVault& vault,
                       const Json& added = Json::object(), const Json& typed_paths = {},
-                      const std::set<std::string>& overriding = {});
+                      const std::set<std::string>& overriding = {}, bool can_restart = false);
 /// Returns the same for a recorded run, starting from the values of its latest session. Adjusts
 /// path parameters if the project has moved. Also throws as session_paths() does.
 Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,

@@ -39,7 +39,7 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
     return !is_told ? ""
                     : fmt::format(
                           "{0} keeps its original value although the environment variable {1} has "
-                          "changed; declare {0} with may_change = true to use the new value of {1}",
+                          "changed; to use the new value, resume with --may-change {0}",
                           name, declared.env);
   }
   const bool was_default = created.sources.contains(name) && created.sources[name] == "default";
@@ -49,9 +49,9 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
     return {};
   }
   return fmt::format(
-      "{0} keeps its original default although the default in the recipe has changed. To change "
-      "the value, {1}pass -p {0}=…",
-      name, declared.may_change ? "" : "declare it with may_change = true and ");
+      "{0} keeps its original default although the default in the recipe has changed; to use the "
+      "new value, resume with {1}-p {0}=…",
+      name, declared.may_change ? "" : "--may-change " + name + " ");
 }
 
 /// Returns a notice if a frozen parameter has another value in the profile now; otherwise "".
@@ -79,14 +79,17 @@ std::string change_in_profile(const Profile& profile, const Parameter& declared,
 
 std::string kept_value_notice(const Parameter& declared, const Profile* profile,
                               const event::RunCreated& created, const Json& recorded,
-                              const SecretVault& vault) {
+                              const SecretVault& vault, bool can_restart) {
+  std::string notice;
   if (profile != nullptr && is_in_profile(*profile, declared.name)) {
-    return change_in_profile(*profile, declared, created, recorded, vault);
+    notice = change_in_profile(*profile, declared, created, recorded, vault);
+  } else if (!string_field(created.sources, declared.name.c_str()).starts_with("profile ")) {
+    notice = change_of(declared, created, recorded, vault);
   }
-  if (string_field(created.sources, declared.name.c_str()).starts_with("profile ")) {
-    return {};
+  if (can_restart && !notice.empty()) {
+    notice += ", or start again with run --restart";
   }
-  return change_of(declared, created, recorded, vault);
+  return notice;
 }
 
 }  // namespace runbook

@@ -13,6 +13,6 @@ namespace runbook {
 /// Returns why a parameter that this session does not set keeps its value; "" if nothing changed.
 std::string kept_value_notice(const Parameter& declared, const Profile* profile,
                               const event::RunCreated& created, const Json& recorded,
-                              const SecretVault& vault);
+                              const SecretVault& vault, bool can_restart);
 
 }  // namespace runbook

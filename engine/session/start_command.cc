@@ -106,4 +106,15 @@ std::string fresh_start_command(const RunOptions& options, const std::vector<Par
   return command_with("--fresh", options, declared, Json::object());
 }
 
+std::string as_restart_command(std::string start) {
+  if (!start.starts_with("runbook run ") || start.find(" --once-for ") != std::string::npos) {
+    return {};
+  }
+  constexpr std::string_view kFresh = " --fresh";
+  if (const std::size_t at = start.find(kFresh); at != std::string::npos) {
+    return start.replace(at, kFresh.size(), " --restart");
+  }
+  return start.insert(std::min(start.find(" -- "), start.size()), " --restart");
+}
+
 }  // namespace runbook

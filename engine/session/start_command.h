@@ -20,5 +20,8 @@ std::string start_command(const RunOptions& options, const std::vector<Parameter
                           const Json& recorded = Json::object());
 /// Returns the same with --fresh: beside an unfinished run.
 std::string fresh_start_command(const RunOptions& options, const std::vector<Parameter>& declared);
+/// Returns one of these commands with --restart, in place of any --fresh. Returns an empty string
+/// if it has --once-for, or is not a `run` command.
+std::string as_restart_command(std::string start);
 
 }  // namespace runbook

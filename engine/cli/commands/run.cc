@@ -25,6 +25,7 @@
 #include "engine/cli/shared/typed_titles.h"
 #include "engine/cli/start/once_for.h"
 #include "engine/cli/start/outdated_run.h"
+#include "engine/cli/start/restart.h"
 #include "engine/cli/start/run_start.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
@@ -36,7 +37,7 @@ namespace runbook {
 
 namespace {
 
-enum class Choice { resume, fresh };
+enum class Choice { resume, fresh, restart, nothing };
 
 /// Returns whether the run can go on: with the parameters that it has, or with a rotated secret.
 bool can_resume(const std::optional<Error>& refusal) {
@@ -44,31 +45,33 @@ bool can_resume(const std::optional<Error>& refusal) {
 }
 
 /// Returns what can be chosen. What Enter chooses comes first.
-std::string choices(const std::optional<Error>& refusal) {
+std::string choices(const std::optional<Error>& refusal, bool can_restart) {
+  const std::string others = can_restart ? "[c]ancel and restart  [s]how: " : "[s]how: ";
   if (!refusal) {
-    return "[R]esume  [n]ew run  [s]how: ";
+    return "[R]esume  [n]ew run  " + others;
   }
   if (refusal->code == Code::secret_changed) {
-    return fmt::format("{}.\n[N]ew run  [r]esume with the rotated secret  [s]how: ",
-                       refusal->message);
+    return fmt::format("{}.\n[N]ew run  [r]esume with the rotated secret  {}", refusal->message,
+                       others);
   }
-  return can_resume(refusal) ? fmt::format(
-                                   "That run has different parameters: {}.\n[N]ew run  [r]esume "
-                                   "with the original parameters  [s]how: ",
-                                   refusal->message)
-                             : fmt::format("That run cannot be resumed: {}.\n[N]ew run  [s]how: ",
-                                           refusal->message);
+  if (!can_resume(refusal)) {
+    return fmt::format("That run cannot be resumed: {}.\n[N]ew run  {}", refusal->message, others);
+  }
+  return fmt::format(
+      "That run has different parameters: {}.\n[N]ew run  [r]esume with the original "
+      "parameters  {}",
+      refusal->message, others);
 }
 
 /// Returns what the person chooses. Throws Error(unfinished_run) if that is nothing.
 Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& state,
-                      const std::optional<Error>& refusal) {
+                      const std::optional<Error>& refusal, bool can_restart) {
   const std::string payments = open_payments_text(state);
   const std::string question = fmt::format(
       "An unfinished run of this recipe exists: {} ({}, {}).\n{}{}", facts.row.id,
       shown_phase(state, facts.driver != 0), ago(state.updated, facts.now),
       payments.empty() ? "" : fmt::format("Resuming checks the outcome of {}.\n", payments),
-      choices(refusal));
+      choices(refusal, can_restart));
   while (std::optional<std::string> answer = ask_line(context, question)) {
     if (answer->empty()) {
       answer = refusal ? "n" : "r";
@@ -79,6 +82,9 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
     if (*answer == "n" || *answer == "N") {
       return Choice::fresh;
     }
+    if ((*answer == "c" || *answer == "C") && can_restart) {
+      return Choice::restart;
+    }
     if (*answer == "s" || *answer == "S") {
       context.err.write(status_page(state, facts));
     }
@@ -87,9 +93,10 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
 }
 
 /// Asks whether the unfinished run goes on, or another one begins, and sets `options` for that.
-/// Returns false if the steps of --rerun are not to be done again after all.
-bool choose_how_to_start(Context& context, const Project& project, Notifier& notifier, Store& store,
-                         const RunRow& unfinished, RunOptions& options) {
+/// Returns `nothing` if the steps of --rerun are not to be done again after all.
+Choice choose_how_to_start(Context& context, const Project& project, Notifier& notifier,
+                           Store& store, const Rival& rival, RunOptions& options) {
+  const RunRow& unfinished = rival.run;
   const RunState state = read_run_state(store, unfinished.id);
   const RunFacts facts = run_facts(context, project, store, unfinished, state);
   show_secret_names(context, project, unfinished.id, state);
@@ -97,9 +104,13 @@ bool choose_how_to_start(Context& context, const Project& project, Notifier& not
   go_on_with(resumed, project, store, unfinished);
   notifier.choose_profile_for(store, resumed);
   const std::optional<Error> refusal = refusal_of_resume(context, project, store, state, resumed);
-  if (ask_what_to_do(context, facts, state, refusal) == Choice::fresh) {
-    options.beside_others = true;
-    return true;
+  // A cancel would stop for the changed secret too.
+  const bool can_restart = rival.can_restart && options.rerun.empty() &&
+                           !(refusal && refusal->code == Code::secret_changed);
+  if (const Choice choice = ask_what_to_do(context, facts, state, refusal, can_restart);
+      choice != Choice::resume) {
+    options.beside_others = choice == Choice::fresh;
+    return choice;
   }
   options = std::move(resumed);
   check_newer_run(context, store, unfinished, options);
@@ -109,7 +120,8 @@ bool choose_how_to_start(Context& context, const Project& project, Notifier& not
       options.may_change.push_back(name.get<std::string>());
     }
   }
-  return options.rerun.empty() || confirm_reruns(context, state, options.rerun);
+  const bool is_wanted = options.rerun.empty() || confirm_reruns(context, state, options.rerun);
+  return is_wanted ? Choice::resume : Choice::nothing;
 }
 
 /// Returns false if --profile names another profile than the run has: it cannot be resumed then.
@@ -124,6 +136,7 @@ int run_notifying(Context& context, Notifier& notifier) {
     throw Error(Code::usage, "--continue and --fresh cannot be used together",
                 "use --continue to resume an unfinished run, or --fresh to start a new run");
   }
+  check_restart_options(arguments);
   check_cluster_options(arguments);
   check_dry_run_options(arguments);
   if (arguments.has("dry-run")) {
@@ -158,15 +171,19 @@ int run_notifying(Context& context, Notifier& notifier) {
   if (arguments.has("continue")) {
     return start.go_on_or_start();
   }
+  Choice choice = arguments.has("restart") ? Choice::restart : Choice::fresh;
   // A run for another value cannot be resumed in place of this one.
-  if (!options.beside_others && options.once_for.empty() && can_ask(arguments)) {
+  if (choice != Choice::restart && !options.beside_others && options.once_for.empty() &&
+      can_ask(arguments)) {
     const std::optional<Rival> rival = start.run_to_continue();
-    if (rival && is_of_chosen_profile(arguments, *store, rival->run) &&
-        !choose_how_to_start(context, project, notifier, *store, rival->run, options)) {
-      return kNotConfirmed;
+    if (rival && is_of_chosen_profile(arguments, *store, rival->run)) {
+      choice = choose_how_to_start(context, project, notifier, *store, *rival, options);
     }
   }
-  return start.start();
+  if (choice == Choice::restart) {
+    return restart_recipe(context, project, notifier, *store, options);
+  }
+  return choice == Choice::nothing ? kNotConfirmed : start.start();
 }
 
 int run(Context& context) {
@@ -181,6 +198,10 @@ Command run_command() {
           run_parameters(
               {{"recipe", "", "path or name of the recipe", required},
                {"--fresh", "", "start a new run even if an unfinished run exists", optional},
+               {"--restart", "",
+                "cancel the unfinished run, with its finally steps, and start a new run; asks "
+                "before it repeats non-idempotent calls",
+                optional},
                {"--continue", "",
                 "resume the unfinished run without prompting, or start a new run if there is none",
                 optional},

@@ -7,24 +7,17 @@
 #include <utility>
 #include <variant>
 
-#include "engine/advice/next_commands.h"
-#include "engine/advice/suggested_commands.h"
-#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/job_request.h"
 #include "engine/journal/load.h"
-#include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/open_conflicts.h"
-#include "engine/journal/stops/unattended.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/expired_questions.h"
 #include "engine/journal/waits/question_history.h"
-#include "engine/journal/waits/suspended_waits.h"
 #include "engine/session/context/differences.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/given_answers.h"
@@ -189,45 +182,6 @@ void prepare_to_continue(Store& store, Clock& clock, const RunOptions& options,
   const std::unique_ptr<RunLock> lock = store.lock_run(options.run, actor_name());
   if (const std::vector<Event> events = read_events(); !events.empty()) {
     append_directly(store, options.run, clock, events);
-  }
-}
-
-void refuse_to_end(const RunState& state, const std::string& run) {
-  if (const auto conflicts = unanswered_conflicts(state); !conflicts.empty()) {
-    throw Error(Code::replay_conflict,
-                fmt::format("run {} needs a decision about step \"{}\": {}", run,
-                            conflicts.front().step, conflicts.front().text),
-                fmt::format("to list the answers, run: {}\nto cancel the run instead: {}",
-                            command_text("status", {run}), command_text("cancel", {run})),
-                Json{{"run", run}});
-  }
-  const RunPhase phase = phase_now(state, false);
-  const auto open = std::ranges::find_if(state.open_calls, [&state](std::uint32_t index) {
-    const CallState& call = state.calls[index];
-    return !call.resource.empty() || !is_unattended_step(state, call.step);
-  });
-  if (open != state.open_calls.end() || phase == RunPhase::unknown) {
-    const std::string what = open == state.open_calls.end() ? std::string("one of its steps")
-                                                            : open_call_text(state.calls[*open]);
-    throw Error(
-        Code::outcome_unknown,
-        fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
-                    what),
-        fmt::format("to see the details, run: {}\nto check the outcome and continue, run: {}\nto "
-                    "handle unknown outcomes automatically in later runs, set the step option "
-                    "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)",
-                    command_text("status", {run}), render_command(continuation(state, run))),
-        Json{{"run", run}});
-  }
-  if (const auto waits = suspended_waits(state); !waits.empty() && phase != RunPhase::failed) {
-    throw Error(
-        Code::run_suspended, fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
-        "to check again, run: " + render_command(continuation(state, run)), Json{{"run", run}});
-  }
-  if (phase == RunPhase::waiting) {
-    throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),
-                fmt::format("to see the pending question, run: {}", command_text("status", {run})),
-                Json{{"run", run}});
   }
 }
 

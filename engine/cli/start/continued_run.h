@@ -30,7 +30,4 @@ std::vector<std::string> withhold_answers(Store& store, const RunState& state, R
 void prepare_to_continue(Store& store, Clock& clock, const RunOptions& options,
                          const std::optional<OtherCommit>& commits, bool fails_expired = true);
 
-/// Throws Error if an operator must look at the run before a new start may cancel it.
-void refuse_to_end(const RunState& state, const std::string& run);
-
 }  // namespace runbook

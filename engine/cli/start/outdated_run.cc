@@ -7,6 +7,7 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/text/normal_form.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/continued_run.h"
@@ -14,8 +15,11 @@
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/recipe/header_reader.h"
+#include "engine/session/admission.h"
+#include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_search.h"
+#include "engine/session/start_command.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
 
@@ -46,6 +50,20 @@ Error outdated_run_error(const std::string& message, const RunOptions& options,
       Code::run_outdated, message,
       hint + "to continue it anyway: " + repeated_command(options, options.run, "--accept-changes"),
       Json{{"run", options.run}}};
+}
+
+/// Returns the command that replaces the run; empty if --restart would not do that without asking.
+std::string safe_restart_command(const Context& context, const RunState& state,
+                                 RunOptions options) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("once-for") || !new_run_repeats(state).empty() || !state.open_calls.empty() ||
+      refusal_to_restart(state, options.run)) {
+    return {};
+  }
+  options.once_for.clear();
+  const std::string command =
+      as_restart_command(start_command(options, declared_parameters(context.modules, options)));
+  return arguments.has("on") ? command + " --on " + shell_word(arguments.text("on")) : command;
 }
 
 }  // namespace
@@ -100,13 +118,20 @@ std::optional<Error> other_commit_error(const Context& context, Store& store, co
   RunOptions suggested = options;  // the command's answers were given for its own commit
   suggested.approve.clear();
   suggested.rerun.clear();
-  return outdated_run_error(
+  const std::string restart = safe_restart_command(context, state, options);
+  Error error = outdated_run_error(
       fmt::format("run {} is unfinished and belongs to commit {}, but this checkout is at {}. Its "
                   "finished steps would not be repeated for this commit",
                   options.run, commit_summary({.commit = commits->started}),
                   commit_summary({.commit = commits->requested})),
       suggested,
-      "to run this commit, end that run and then repeat the command" + new_run_repeats(state));
+      restart.empty()
+          ? "to run this commit, end that run and then repeat the command" + new_run_repeats(state)
+          : "to only end that run");
+  if (!restart.empty()) {
+    error.hint = fmt::format("to cancel that run and run this commit: {}\n{}", restart, error.hint);
+  }
+  return error;
 }
 
 }  // namespace runbook

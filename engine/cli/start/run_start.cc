@@ -34,6 +34,7 @@
 #include "engine/session/run_search.h"
 #include "engine/step/loops/item_limit.h"
 #include "engine/store/driver_text.h"
+#include "engine/view/wording.h"
 
 namespace runbook {
 namespace {
@@ -163,6 +164,10 @@ int RunStart::start() {
   }
 }
 
+int RunStart::start_without_cancelling() {
+  return conclude(report_session(context_, project_, notifier_, store_, options_));
+}
+
 std::optional<Rival> RunStart::run_to_continue() {
   RunOptions options = options_;
   if (store_.shared() != nullptr && context_.arguments.has("profile")) {  // it may set the lock
@@ -255,6 +260,12 @@ std::optional<int> RunStart::finish_requested(const RunRow& row, const RunState&
         row.id, commit_summary({.commit = commits->started}),
         commit_summary({.commit = commits->requested}), command_text("cancel", {row.id}))));
   }
+  if (report.phase == RunPhase::ok) {
+    context_.err.write(fmt::format(
+        "note: --continue only finished the earlier run {} (started {}), and did not repeat its "
+        "finished steps. No new run was started.\n",
+        row.id, ago(row.created, context_.clock.now())));
+  }
   return conclude(report);
 }
 
@@ -346,13 +357,14 @@ std::optional<RunRow> RunStart::run_to_end(const RunReport& report) {
   return may_end ? row : std::nullopt;
 }
 
-/// Returns nullopt if the run is cancelled; else the exit code.
-std::optional<int> RunStart::cancel(const RunRow& row, const std::string& why) {
+std::optional<int> RunStart::cancel(const RunRow& row, const std::string& why, bool is_checked) {
   RunOptions options = options_of(row);
   notifier_.report_crash(store_, row.id);
   const RunState state = read_run_state(store_, row.id);
-  if (!is_cancelled(state) || unanswered_conflicts(state).empty()) {  // a finally step asks again
-    refuse_to_end(state, row.id);
+  const bool finally_asks_again = is_cancelled(state) && !unanswered_conflicts(state).empty();
+  if (const std::optional<Error> refusal = refusal_to_end(state, row.id);
+      refusal && !is_checked && !finally_asks_again) {
+    throw Error(*refusal);
   }
   context_.err.write(fmt::format("Cancelling run {} of {}: {}.\n", row.id, row.recipe, why));
   if (options_.once_for.empty() || options_.once_for != row.once_for) {

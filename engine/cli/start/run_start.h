@@ -33,6 +33,11 @@ class RunStart {
   /// drives is cancelled first, if it was started with --cancel-on-failure or a person says so.
   /// Throws Error if the earlier run must not be cancelled.
   int start();
+  /// Like start(), but any run that blocks the new one is an error.
+  int start_without_cancelling();
+  /// Cancels an earlier run. Returns nullopt if it is cancelled, and otherwise the exit code.
+  /// Throws refusal_to_end(), unless the caller has checked the run.
+  std::optional<int> cancel(const RunRow& row, const std::string& why, bool is_checked = false);
   /// Returns the unfinished run that --continue would resume.
   std::optional<Rival> run_to_continue();
   /// Does what --continue says, and returns the exit code: the unfinished run goes on, or the new
@@ -48,7 +53,6 @@ class RunStart {
   RunOptions options_of(const RunRow& row);
   bool has_lost_race(const RunReport& report);
   std::optional<RunRow> run_to_end(const RunReport& report);
-  std::optional<int> cancel(const RunRow& row, const std::string& why);
 
   Context& context_;
   const Project& project_;

@@ -36,7 +36,7 @@ runbook_command_test("cli: corrections" node ${CMAKE_CURRENT_SOURCE_DIR}/correct
 runbook_command_test("cli: plan" node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
 
 foreach(suite called_recipes conflict_answers context continue ci_job left_files moved_items new_recipe next_session nights notifications once_for profiles
-    report rollback rolling stop help_and_advice stopped_loops step_prompts store_selection suggested_commands unfinished_runs)
+    report restart rollback rolling stop help_and_advice stopped_loops step_prompts store_selection suggested_commands unfinished_runs)
   runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 runbook_command_test("cli: saved_edits" node ${CMAKE_CURRENT_SOURCE_DIR}/saved_edits_test.mjs)

@@ -98,10 +98,10 @@ TEST_CASE("on a terminal run offers to resume, to show, or to begin anew", "[cli
   TerminalProgram terminal(
       {RUNBOOK_BINARY, "run", recipe, "--state", (folder.path() / ".runbook").string()},
       {{"CI", ""}});
-  REQUIRE(terminal.shows("[R]esume  [n]ew run  [s]how: "));
+  REQUIRE(terminal.shows("[R]esume  [n]ew run  [c]ancel and restart  [s]how: "));
   terminal.type("s\n");
   REQUIRE(terminal.shows("Steps"));
-  REQUIRE(terminal.shows("[R]esume  [n]ew run  [s]how: "));
+  REQUIRE(terminal.shows("[R]esume  [n]ew run  [c]ancel and restart  [s]how: "));
   terminal.type("r\n");
   CHECK(terminal.wait() == 0);
   CHECK_THAT(terminal.screen(), ContainsSubstring("first: made"));
@@ -123,7 +123,7 @@ TEST_CASE("Enter begins a new run where the unfinished one has other parameters"
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
   REQUIRE(terminal.shows("version was 1 when the run was started, but is now 2."));
-  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [s]how: "));
+  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [c]ancel and"));
   terminal.type(key);
   CHECK(terminal.wait() == (key == "\n" ? 0 : 1 << 8));
   CHECK_THAT(terminal.screen(), ContainsSubstring(key == "\n" ? "released: 2" : "sick"));
@@ -142,7 +142,7 @@ TEST_CASE("A new run on a terminal ends the one that has its lock, if that is wa
   TerminalProgram terminal({RUNBOOK_BINARY, "run", recipe, "-p", "tag=v8", "--state",
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [s]how: "));
+  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [c]ancel and"));
   terminal.type("\n");
   REQUIRE(terminal.shows("Cancel that run permanently and start a new run? [y/N]: "));
   const bool is_wanted = GENERATE(false, true);

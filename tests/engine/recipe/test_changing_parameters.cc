@@ -124,7 +124,7 @@ TEST_CASE("a variable that has changed is named with the way to use it, which th
       run.notices ==
       std::vector<std::string>{
           "rpc keeps its original value although the environment variable RUNBOOK_TEST_RPC has "
-          "changed; declare rpc with may_change = true to use the new value of RUNBOOK_TEST_RPC"});
+          "changed; to use the new value, resume with --may-change rpc"});
   run.write(with_parameter("param.url { env = 'RUNBOOK_TEST_RPC', may_change = true }"));
   run.typed = {{"a"}};
   CHECK(run.session().exit == 0);
@@ -141,8 +141,8 @@ TEST_CASE("a default that has changed in the recipe is named, and the run keeps 
   CHECK(run.session().exit == 10);
   CHECK(run.notices ==
         std::vector<std::string>{
-            "rpc keeps its original default although the default in the recipe has changed. To "
-            "change the value, declare it with may_change = true and pass -p rpc=…"});
+            "rpc keeps its original default although the default in the recipe has changed; to "
+            "use the new value, resume with --may-change rpc -p rpc=…"});
   run.write(with_parameter("param.string { default = 'us', may_change = true }"));
   run.options.parameters = {"rpc=us"};
   run.typed = {{"a"}};

@@ -1,0 +1,308 @@
+#include "engine/cli/start/restart.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/advice/suggested_commands.h"
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/fs/temporary_directory.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/cli/shared/cluster_session.h"
+#include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/profile.h"
+#include "engine/cli/shared/repeated_calls.h"
+#include "engine/cli/shared/secret_names.h"
+#include "engine/cli/shared/session.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/cli/start/run_start.h"
+#include "engine/cluster/file_selection.h"
+#include "engine/cluster/launcher.h"
+#include "engine/cluster/run_draft.h"
+#include "engine/journal/load.h"
+#include "engine/journal/waits/open_requests.h"
+#include "engine/operator/typed_secrets.h"
+#include "engine/session/admission.h"
+#include "engine/session/opened_run.h"
+#include "engine/session/recipe_lock.h"
+#include "engine/session/run_search.h"
+#include "engine/session/stale_view.h"
+#include "engine/session/start_command.h"
+#include "engine/store/driver_text.h"
+#include "engine/store/memory_store.h"
+#include "engine/store/run_owner.h"
+#include "engine/store/shared_store.h"
+#include "engine/testing/served_mocks.h"
+#include "engine/view/errors/failure_card.h"
+
+namespace runbook {
+namespace {
+
+struct ExcludedOption {
+  const char *name, *hint;
+};
+
+constexpr const char* kNotForCron =
+    "remove --restart from a recurring job, where it would repeat finished work; see "
+    "docs/cron-and-ci.md";
+constexpr std::array<ExcludedOption, 6> kExcludedOptions{{
+    {"continue", "use --continue to resume an unfinished run, or --restart to cancel it"},
+    {"fresh", "use --fresh to keep an unfinished run, or --restart to cancel it"},
+    {"once-for", kNotForCron},
+    {"schedule", kNotForCron},
+    {"rerun", "remove --rerun; a new run executes all steps"},
+    {"dry-run", "remove --restart; a dry run plans a new run, and cancels nothing"},
+}};
+
+std::vector<const CallState*> calls_to_repeat(const RunState& state) {
+  std::vector<const CallState*> calls;
+  for (const CallState& call : state.calls) {
+    if (call.end != CallState::End::failed && !is_ending(call.step)) {
+      calls.push_back(&call);
+    }
+  }
+  return calls;
+}
+
+/// The command's parameters are meant for the new run and the current recipe. The earlier run only
+/// needs its secrets, which are not recorded.
+RunOptions options_for_cancel(RunOptions options, const RunRow& row, const RunState& state) {
+  const auto secrets = secret_fingerprints(state);
+  std::erase_if(options.parameters, [&secrets](const std::string& argument) {
+    return !secrets.contains(argument.substr(0, argument.find('=')));
+  });
+  if (state.created.secrets.empty()) {
+    options.parameter_files.clear();
+  }
+  options.seen = row.head;
+  return options;
+}
+
+class RecipeRestart {
+ public:
+  RecipeRestart(Context& context, const Project& project, Notifier& notifier, Store& store,
+                const RunOptions& options)
+      : context_(context),
+        project_(project),
+        notifier_(notifier),
+        store_(store),
+        options_(options),
+        new_run_(options) {}
+
+  /// Returns nullopt if the new run can start, and otherwise the exit code.
+  std::optional<int> cancel_unfinished_runs() {
+    if (!RecipeRuns(project_, store_, options_.recipe)
+             .newest({.states = unfinished_states(), .only_own = true})) {
+      return std::nullopt;
+    }
+    if (const std::optional<int> exit = check_new_run()) {
+      return exit;
+    }
+    const std::vector<RunRow> runs = find_runs();
+    if (!confirm(runs)) {
+      context_.err.write("Nothing was changed.\n");
+      return kNotConfirmed;
+    }
+    for (const RunRow& row : runs) {  // the confirmation may have taken a long time
+      require_head(store_, row.id, row.head);
+    }
+    for (const RunRow& row : runs) {
+      const RunOptions options = options_for_cancel(options_, row, read_run_state(store_, row.id));
+      RunStart start(context_, project_, notifier_, store_, options);
+      if (const std::optional<int> exit = start.cancel(row, "it is replaced by a new run", true)) {
+        context_.err.write(fmt::format(
+            "The new run was not started, because run {} was not cancelled.\n", row.id));
+        return exit;
+      }
+    }
+    return std::nullopt;
+  }
+
+ private:
+  /// Reports what would reject the new run, and returns the exit code that its start would have.
+  std::optional<int> check_new_run() {
+    if (context_.arguments.has("profile")) {
+      notifier_.choose_profile_for(store_, new_run_);
+    }
+    const bool is_remote = SessionPlacement(context_, project_, store_, new_run_).is_remote();
+    RunObserver observer;
+    RunReport rejection;
+    try {
+      lock_ = is_remote ? check_submission() : check_local_start(observer);
+      return std::nullopt;
+    } catch (const LockNotFound& failure) {
+      rejection = failure.report;
+    } catch (const Error& error) {
+      const int exit = code_info(error.code).exit;
+      rejection = {.exit = exit == 1 ? 3 : exit, .error = error};
+    }
+    if (rejection.error) {
+      Error& error = *rejection.error;
+      error.hint = render_suggestions(error.hint, {.continuation = Continuation::repeat_command});
+      context_.err.redact_with(observer.redactor);
+      context_.err.write(error_lines(error, context_.state_option));
+      notifier_.mask_with(observer.redactor);
+      notifier_.report_refusal(error);
+    }
+    context_.err.write("No run was cancelled.\n");
+    return rejection.exit;
+  }
+
+  /// Begins the run in a temporary store, and returns its lock.
+  std::string check_local_start(RunObserver& observer) {
+    std::unique_ptr<CallAnswers> mocks;
+    RunOptions options = new_run_;
+    if (context_.arguments.has("mocks")) {
+      mocks = testing::connect_to_mocks(project_.state);
+      options.call_answers = mocks.get();
+    }
+    const TemporaryDirectory directory("runbook-restart");
+    options.state_folder = std::filesystem::absolute(directory.path());
+    std::filesystem::create_directories(options.state_folder / "runs");
+    const std::unique_ptr<Store> temporary = make_memory_store();
+    RunReporter reporter(observer);
+    const JournalHooks no_hooks;
+    const OpenedRun run = begin_run({context_.clock, *temporary, context_.modules, reporter,
+                                     no_hooks, Journal::Writer::on_loop},
+                                    options);
+    if (run.inputs && !run.inputs->url_secrets.empty()) {
+      require_state_key(store_.shared(), "the secret part of a URL");
+    }
+    return temporary->find_run(run.id).value().lock;
+  }
+
+  /// Returns the lock of the run that --on would submit.
+  std::string check_submission() {
+    const ClusterContext cluster{context_.clock, context_.modules, project_, store_,
+                                 [](const std::string& /*line*/) {}};
+    const ClusterLauncher launcher(cluster, context_.arguments.text("on"));
+    const RunDraft draft = draft_run(cluster, launcher.settings(), new_run_);
+    select_files(cluster, launcher.settings(), new_run_, draft.paths);
+    return draft.lock;
+  }
+
+  /// Throws Error if one of the runs must not be cancelled, or another run blocks the new one.
+  std::vector<RunRow> find_runs() {
+    Admission asked;
+    asked.run.recipe = options_.recorded_recipe();
+    asked.run.lock = lock_;
+    asked.alone_of_recipe = true;
+    std::vector<RunRow> runs = find_runs_to_restart(store_, project_, asked);
+    if (lock_.empty() && context_.arguments.has("on")) {  // only the job may know the new lock
+      std::erase_if(runs, [](const RunRow& row) { return !row.lock.empty(); });
+    }
+    for (const RunRow& row : runs) {
+      check_earlier_run(row);
+      asked.ignored.push_back(row.id);
+    }
+    if (std::optional<Rival> rival = find_rival(store_, project_, asked)) {
+      rival->can_restart = false;
+      throw rival->refusal(new_run_command(rival->lock.empty()));
+    }
+    return runs;
+  }
+
+  void check_earlier_run(const RunRow& row) {
+    const RunOwner owner = find_run_owner(store_, row.id);
+    if (owner.silent) {
+      throw silent_owner_error(row.id, *owner.silent, "executing");
+    }
+    const RunState state = read_run_state(store_, row.id);
+    std::optional<Error> refusal = refusal_to_restart(state, row.id);
+    if (owner.driver.pid != 0) {
+      refusal = Error(Code::run_locked,
+                      fmt::format("run {} of this recipe is already running ({})", row.id,
+                                  driver_text(owner.driver)),
+                      "follow it: " + command_text("logs", {row.id}, "-f"), Json{{"run", row.id}});
+    }
+    if (refusal) {
+      show_secret_names(context_, project_, row.id, state);
+      refusal->hint += "\nto restart anyway, first run: " + command_text("cancel", {row.id});
+      throw Error(*refusal);
+    }
+    RunOptions options = options_;
+    go_on_with(options, project_, store_, row);
+    choose_profile(context_, store_, options);  // rejects a run of another profile
+  }
+
+  /// Lists the calls that the new run repeats. Returns false if the operator declines.
+  bool confirm(const std::vector<RunRow>& runs) {
+    std::vector<std::string> all;
+    std::vector<std::string> repeated;
+    for (const RunRow& row : runs) {
+      const RunState state = read_run_state(store_, row.id);
+      const std::string calls = repeated_calls(state, calls_to_repeat(state));
+      all.push_back(row.id);
+      if (!calls.empty()) {
+        repeated.push_back(row.id);
+        show_secret_names(context_, project_, row.id, state);
+        context_.err.write(fmt::format("Run {} has made non-idempotent calls.\n{}{}", row.id, calls,
+                                       open_request_lines(state, row.id)));
+      }
+    }
+    // The prompt for an unfinished run has named only the newest one.
+    if (repeated.empty() && (all.size() <= 1 || context_.arguments.has("restart"))) {
+      return true;
+    }
+    if (!can_ask(context_.arguments)) {
+      throw unconfirmed_error(repeated);
+    }
+    return is_confirmed(context_, fmt::format("Cancel {} permanently and start a new run?",
+                                              fmt::join(all, ", ")));
+  }
+
+  Error unconfirmed_error(const std::vector<std::string>& runs) const {
+    std::string hint = "to confirm, repeat this command at a terminal\n";
+    for (const std::string& run : runs) {
+      hint += fmt::format("or first cancel:  {}\n", command_text("cancel", {run}));
+    }
+    return {Code::unfinished_run,
+            "--restart would repeat non-idempotent calls, which needs a confirmation. Nothing was "
+            "changed",
+            hint + "and then repeat this command", Json{{"run", runs.front()}}};
+  }
+
+  std::string new_run_command(bool is_fresh) const {
+    const std::vector<Parameter> declared = declared_parameters(context_.modules, new_run_);
+    const std::string command = is_fresh ? fresh_start_command(new_run_, declared)
+                                         : as_restart_command(start_command(new_run_, declared));
+    const Arguments& arguments = context_.arguments;
+    return arguments.has("on") ? command + " --on " + shell_word(arguments.text("on")) : command;
+  }
+
+  Context& context_;
+  const Project& project_;
+  Notifier& notifier_;
+  Store& store_;
+  const RunOptions& options_;
+  RunOptions new_run_;  ///< options_ with the profile
+  std::string lock_;    ///< of the new run
+};
+
+}  // namespace
+
+void check_restart_options(const Arguments& arguments) {
+  for (const auto& [name, hint] : kExcludedOptions) {
+    if (arguments.has("restart") && arguments.has(name)) {
+      throw Error(Code::usage, fmt::format("--restart and --{} cannot be used together", name),
+                  hint);
+    }
+  }
+}
+
+int restart_recipe(Context& context, const Project& project, Notifier& notifier, Store& store,
+                   const RunOptions& options) {
+  if (const std::optional<int> exit =
+          RecipeRestart(context, project, notifier, store, options).cancel_unfinished_runs()) {
+    return *exit;
+  }
+  return RunStart(context, project, notifier, store, options).start_without_cancelling();
+}
+
+}  // namespace runbook

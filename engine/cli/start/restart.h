@@ -1,0 +1,19 @@
+#pragma once
+// `run --restart`: cancels the unfinished runs of a recipe, and starts a new one.
+
+#include "engine/cli/shared/command.h"
+#include "engine/cli/shared/notifier.h"
+#include "engine/session/run_options.h"
+#include "engine/store/store.h"
+
+namespace runbook {
+
+/// Throws Error(usage) if --restart is combined with an option that it excludes.
+void check_restart_options(const Arguments& arguments);
+
+/// Returns the exit code. Checks the new run and all earlier ones before it cancels any, and starts
+/// nothing if a cancel fails. Throws Error if a run must not be cancelled, or blocks the new one.
+int restart_recipe(Context& context, const Project& project, Notifier& notifier, Store& store,
+                   const RunOptions& options);
+
+}  // namespace runbook

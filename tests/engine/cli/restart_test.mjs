@@ -1,0 +1,224 @@
+// `run --restart`, and the messages that suggest it.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project, runbook } from '../../support/project.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+
+const RUN = ['run', 'r.lua'];
+const RESTART = [...RUN, '--restart'];
+const BUILD = "step('build', function() effect 'build' end)";
+const PAY = "step('pay', function() process.sh 'echo pay >>effects' end)";
+const CHECK = "step('check', function() if not fs.exists 'online' then fail 'offline' end end)";
+const CLEAN = "finally(function() effect 'clean' end)";
+
+function writeRecipe(project, steps, header = '', file = 'r.lua') {
+  project.write(file, `local fs, process = require 'fs', require 'process'
+    local p = recipe { ${header} }
+    local function effect(name) process.sh { 'echo ' .. name .. ' >>effects', idempotent = true } end
+    ${steps}\n`);
+}
+
+function projectWith(t, steps, header) {
+  const project = new Project(t);
+  writeRecipe(project, steps, header);
+  return project;
+}
+
+/** Returns a project whose run has failed after these steps, and whose next run can succeed. */
+async function failed(t, steps, header, ...flags) {
+  const project = projectWith(t, `${steps} ${CHECK}`, header);
+  await project.exits(1, ...RUN, ...flags);
+  project.write('online', '');
+  return project;
+}
+
+/** The states of all runs, the newest first. */
+async function states(project) {
+  return JSON.parse((await project.runbook('runs', '-o', 'json')).stdout).map(({ state }) => state);
+}
+
+const commit = (project) => project.sh('git init -q; git -c user.name=a -c user.email=a@b commit -q --allow-empty -m change');
+
+test('it runs the finally handlers, and then a new run', async (t) => {
+  const project = await failed(t, `${CLEAN} ${BUILD}`);
+  await project.exits(0, ...RESTART);
+  assert.deepEqual(project.lines('effects'), ['build', 'clean', 'build', 'clean']);
+  assert.deepEqual(await states(project), ['ok', 'cancelled']);
+  assert.doesNotMatch(await project.exits(0, ...RESTART), /Cancelling/);
+});
+
+test('it cancels all runs that --fresh has left, and prints only events as JSON', async (t) => {
+  const project = projectWith(t, `${BUILD} ${CHECK}`);
+  for (let i = 0; i < 3; i++) await project.exits(1, ...RUN, '--fresh');
+  project.write('online', '');
+  await project.exits(0, ...RUN, '--fresh');
+  const { code, stdout, output } = await project.runbook(...RESTART, '-o', 'json');
+  assert.equal(code, 0, output);
+  assert.equal(new Set(stdout.trim().split('\n').map((line) => JSON.parse(line).run).filter(Boolean)).size, 4);
+  assert.deepEqual(await states(project), ['ok', 'ok', 'cancelled', 'cancelled', 'cancelled']);
+});
+
+test('a new run that would be rejected cancels nothing', async (t) => {
+  const params = 'params = { size = param.integer { default = 1 } }';
+  const project = await failed(t, `${CLEAN} ${BUILD}`, params);
+  for (const [steps, header, flags] of [
+    [BUILD, params, ['-p', 'size=large']],
+    [BUILD, params, ['--detach']],
+    ['step(', params, []],
+    [BUILD, "needs = { 'no-such-program' }", []],
+    [BUILD, "lock = function() error 'no' end", []],
+  ]) {
+    writeRecipe(project, steps, header);
+    const expected = await project.runbook(...RUN, '--fresh', ...flags);
+    assert.notEqual(expected.code, 0);
+    assert.ok((await project.exits(expected.code, ...RESTART, ...flags)).includes(/RB\d+/.exec(expected.output)[0]));
+    assert.deepEqual(await states(project), ['failed']);
+  }
+  assert.deepEqual(project.lines('effects'), ['build']);
+});
+
+test('the finally handlers keep their parameters, and get the secrets', async (t) => {
+  const params = 'site = param.string { may_change = true }, token = param.secret {}';
+  const steps = "finally(function() effect('clean-' .. p.site) end)";
+  const token = ['-p', 'token=hunter2hunter2'];
+  const project = await failed(t, steps, `params = { ${params} }`, '-p', 'site=a', ...token);
+  writeRecipe(project, `${steps} ${CHECK}`, `params = { ${params}, added = param.string {} }`);
+  await project.exits(0, ...RESTART, '-p', 'site=b', '-p', 'added=x', ...token);
+  assert.deepEqual(project.lines('effects'), ['clean-a', 'clean-b']);
+});
+
+test('no run starts if the cancel fails', async (t) => {
+  const project = await failed(t, `finally(function() fail 'stuck' end) ${BUILD}`);
+  assert.match(await project.exits(1, ...RESTART), /The new run was not started/);
+  assert.equal((await states(project)).length, 1);
+});
+
+test('it rejects a run that is waiting, and then cancels no other run', async (t) => {
+  const project = projectWith(t, "gate 'go'");
+  await project.exits(10, ...RUN);
+  writeRecipe(project, CHECK);
+  await project.exits(1, ...RUN, '--fresh');
+  const [, cancel] = /RB\d+.*is waiting[^]*first run: runbook (cancel \S+)/.exec(await project.exits(10, ...RESTART));
+  assert.deepEqual(await states(project), ['failed', 'waiting']);
+  await project.exits(0, ...cancel.split(' '));
+  project.write('online', '');
+  await project.exits(0, ...RESTART);
+});
+
+test('it rejects a run that is executing, and one with an unknown outcome', async (t) => {
+  const project = projectWith(t, "step('pay', function() process.sh 'touch started; sleep 60' end)");
+  const first = project.start(runbook, ...RUN);
+  await waitUntil(() => project.exists('started'), { process: first });
+  assert.match(await project.exits(20, ...RESTART), /already running[^]*runbook logs/);
+  first.child.kill('SIGKILL');
+  await first.ended;
+  assert.match(await project.exits(11, ...RESTART), /is unknown[^]*runbook resume/);
+  assert.equal((await states(project)).length, 1);
+});
+
+test('it replaces a run that has stopped for a replay conflict', async (t) => {
+  const project = projectWith(t, `step('copy', function() fs.copy('input', 'output') end) ${CHECK}`, 'edition = 2');
+  project.write('input', 'one');
+  await project.exits(1, ...RUN);
+  project.write('input', 'two');
+  project.write('online', '');
+  await project.exits(11, 'resume');
+  await project.exits(0, ...RESTART);
+  assert.equal(project.read('output'), 'two');
+});
+
+test('without a terminal, it does not repeat a non-idempotent call', async (t) => {
+  const project = await failed(t, PAY);
+  const output = await project.exits(12, ...RESTART);
+  assert.match(output, /will be repeated:[^]*echo pay[^]*RB0106/);
+  assert.deepEqual(await states(project), ['failed']);
+  await project.exits(0, .../runbook (cancel \S+)/.exec(output)[1].split(' '));
+  await project.exits(0, ...RESTART);
+});
+
+test('a terminal confirms repeated calls, after the flag or the prompt', async (t) => {
+  const project = await failed(t, PAY);
+  const declined = new TerminalRun(project, RESTART);
+  assert.match(await declined.expect('[y/N]:'), /echo pay/);
+  declined.press('Enter');
+  await declined.exits(12);
+  assert.deepEqual(await states(project), ['failed']);
+
+  const confirmed = new TerminalRun(project, RUN);
+  await confirmed.expect('[c]ancel and restart');
+  confirmed.press('c', 'Enter');
+  assert.match(await confirmed.expect('[y/N]:'), /echo pay/);
+  confirmed.press('y');
+  await confirmed.exits(0);
+  assert.deepEqual(await states(project), ['ok', 'cancelled']);
+});
+
+test('it never cancels the run of another recipe that holds the lock', async (t) => {
+  const project = projectWith(t, `${BUILD} ${CHECK}`);
+  writeRecipe(project, CHECK, "lock = 'site'", 'other.lua');
+  await project.exits(1, ...RUN);
+  await project.exits(1, 'run', 'other.lua');
+  writeRecipe(project, BUILD, "lock = 'site'");
+  assert.match(await project.exits(12, ...RESTART), /holds the lock "site"/);
+  assert.deepEqual(await states(project), ['failed', 'failed']);
+});
+
+test('it never cancels a run with another lock', async (t) => {
+  const header = 'params = { site = param.string {} }, lock = function(p) return p.site end';
+  const project = await failed(t, BUILD, header, '-p', 'site=prod');
+  assert.match(await project.exits(12, ...RESTART, '-p', 'site=dev'), /RB0106[^]*--fresh/);
+  assert.deepEqual(await states(project), ['failed']);
+  await project.exits(0, ...RESTART, '-p', 'site=prod');
+});
+
+test('it never cancels the run of another clone', async (t) => {
+  const project = projectWith(t, CHECK, 'edition = 2');
+  project.env.RUNBOOK_STATE = project.path('store/shared');
+  await project.sh('mkdir store; git init -q; git add r.lua');
+  await commit(project);
+  await project.sh(`git clone -q . first; cd first; '${runbook}' run r.lua || test $? = 1`);
+  assert.match(await project.exits(12, ...RESTART), /another clone/);
+  assert.deepEqual(await states(project), ['failed']);
+});
+
+test('it excludes other ways to start', async (t) => {
+  const project = projectWith(t, BUILD);
+  for (const flags of ['--continue', '--fresh', '--dry-run', '--once-for a', '--rerun build', '--schedule @daily']) {
+    assert.match(await project.exits(2, ...RESTART, ...flags.split(' ')), /--restart and --\S+ cannot be used together/);
+  }
+});
+
+test('a blocked start and a changed parameter suggest it', async (t) => {
+  const params = (site) => `params = { site = param.string { default = '${site}' } }`;
+  const project = projectWith(t, `${BUILD} ${CHECK}`, params('a'));
+  await project.exits(1, ...RUN);
+  assert.match(await project.exits(12, ...RUN), /or restart it: +runbook run r.lua --restart\n/);
+  assert.doesNotMatch(await project.exits(12, ...RUN, '--once-for', 'monday'), /--restart/);
+  writeRecipe(project, `${BUILD} ${CHECK}`, params('b'));
+  assert.match(await project.exits(1, 'resume'), /--may-change site -p site=….*--restart/);
+  const [, command] = /--may-change site[^]*start again: +runbook (.*--restart)/.exec(await project.exits(12, 'resume', '-p', 'site=c'));
+  project.write('online', '');
+  await project.exits(0, ...command.split(' '));
+  assert.deepEqual(await states(project), ['ok', 'cancelled']);
+});
+
+test('for another commit it comes first, unless it would repeat a non-idempotent call', async (t) => {
+  for (const steps of [BUILD, PAY]) {
+    const project = projectWith(t, `${steps} ${CHECK}`, 'edition = 2');
+    await commit(project);
+    await project.exits(1, ...RUN, '--continue');
+    await commit(project);
+    const [, hint] = /RB1235[^]*hint: ([^]*)/.exec(await project.exits(12, ...RUN, '--continue'));
+    const lines = hint.trim().split('\n');
+    assert.match(lines[0], steps === BUILD ? /runbook run r.lua --restart$/ : /runbook cancel /);
+    assert.match(lines.at(-1), /--accept-changes$/);
+  }
+});
+
+test('--continue says when it has only finished an earlier run', async (t) => {
+  const project = await failed(t, BUILD);
+  assert.match(await project.exits(0, ...RUN, '--continue', '-o', 'quiet'), /only finished the earlier run/);
+  assert.doesNotMatch(await project.exits(0, ...RUN, '--continue'), /only finished/);
+});
