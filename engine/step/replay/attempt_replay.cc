@@ -10,6 +10,7 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/step/examination.h"
+#include "engine/step/replay/concurrent_writes.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/trace_history.h"

@@ -6,6 +6,7 @@
 #include <functional>
 #include <list>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -17,6 +18,7 @@
 
 namespace runbook {
 
+class ConcurrentWrites;
 class ReplayedCall;
 
 class AttemptReplay {
@@ -64,6 +66,7 @@ class AttemptReplay {
 
   // See replay::PresentCall.
   replay::Targets rewritten, touched, reused, misread;
+  replay::Targets reread;  ///< files whose present content this attempt has read or copied
   bool has_new_input = false;
   bool has_change = false;  ///< an idempotent call has finished
   bool has_reader =
@@ -78,6 +81,9 @@ class AttemptReplay {
   /// A result field whose use is a conflict. The flag belongs to the session.
   std::list<std::pair<const bool*, std::function<void()>>> doubtful_fields;
   std::map<std::string, std::uint32_t> change_counts;
+
+  /// Only the recipe's top level has one: see ConcurrentWrites::of().
+  std::unique_ptr<ConcurrentWrites> concurrent_writes;
 
  private:
   Task<void> examine_nested_calls(const Scope& scope);

@@ -4,6 +4,7 @@
 
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/valid_text.h"
+#include "engine/step/replay/concurrent_writes.h"
 #include "engine/step/replay/rules/values.h"
 
 namespace runbook {
@@ -170,6 +171,7 @@ Task<void> CallTracer::save() {
 CallTracer::OpenEffect CallTracer::begin_effect(replay::TracedCall call) {
   flush();
   OpenEffect effect{.index = stored_calls_, .target = call.target};
+  effect.start = ConcurrentWrites::of(session_).now();
   open_keys_[effect.index] = call.key;
   store(std::move(call));
   effect.before = targets.stamps_near(effect.target, known_);
@@ -194,7 +196,10 @@ std::vector<std::string> CallTracer::end_effect(const OpenEffect& effect, replay
   for (const auto& [target, before] : effect.before) {
     const std::string stamp = targets.stamp_of(target);
     if (stamp != before) {
-      stored.add(replay::observation_record({target, stamp, Cause::call, effect.index}));
+      const bool is_concurrent =
+          !ConcurrentWrites::of(session_).other_writer(target, attempt_.path, effect.start).empty();
+      stored.add(
+          replay::observation_record({target, stamp, Cause::call, effect.index, is_concurrent}));
       known_[target] = stamp;
       changed.push_back(target);
     }

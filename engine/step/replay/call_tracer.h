@@ -34,7 +34,7 @@ class CallTracer {
   static constexpr std::size_t kMostValueBytes = std::size_t{32} << 20;
 
   CallTracer(Session& session, const Attempt& attempt)
-      : stored(session, attempt), targets(session, stored), session_(session) {}
+      : stored(session, attempt), targets(session, stored), session_(session), attempt_(attempt) {}
 
   /// Returns the trace of the earlier attempts, in which no call is open any more. Throws as
   /// StoredTrace::load(). Call it first, or not at all.
@@ -58,6 +58,7 @@ class CallTracer {
     std::size_t index = 0;
     std::string target;
     Stamps before;
+    std::uint64_t start = 0;  ///< see ConcurrentWrites::now()
   };
   /// Adds a side effect that is about to begin. Await save() before it does.
   OpenEffect begin_effect(replay::TracedCall call);
@@ -80,6 +81,7 @@ class CallTracer {
   std::size_t store(replay::TracedCall call);
 
   Session& session_;
+  const Attempt& attempt_;
   std::list<MadeCall> pending_;
   std::size_t pending_bytes_ = 0;
   std::size_t stored_bytes_ = 0;

@@ -3,13 +3,16 @@
 #include <cstdint>
 #include <utility>
 
+#include "engine/step/replay/concurrent_writes.h"
+#include "engine/step/replay/overwritten_edits.h"
+
 namespace runbook {
 
 /// The journal is enough for a successful once call that has no earlier call to be compared with.
 /// This is the most common call, so it should cost nothing more.
 bool CallTracing::is_traced_only_on_failure() const {
-  for (const Attempt* attempt = scope_.attempt; attempt != nullptr; attempt = attempt->parent) {
-    if (attempt->replay || attempt->number > 1) {
+  for (const Attempt* at = scope_.attempt; at != nullptr && at->number != 0; at = at->parent) {
+    if (at->replay || at->number > 1) {
       return false;
     }
   }
@@ -24,6 +27,21 @@ std::optional<Json> CallTracing::start() {
   if (spec_.traced.traits == nullptr || !ReplayedCall::is_traced(session_, scope_)) {
     return std::nullopt;
   }
+  const bool uses_content =
+      reads_file_content(spec_.primitive) || replaces_file_content(spec_.primitive);
+  if (uses_content && !spec_.traced.traits->file.empty() && session_.dry_run == nullptr &&
+      !session_.settings.replay_only) {
+    write_ = ConcurrentWrites::of(session_).add_call(*scope_.attempt, spec_);
+  }
+  std::optional<Json> earlier = start_trace();
+  if (write_ && !earlier) {
+    // A rejected write is not traced, so a new attempt reads the file again without a conflict.
+    ConcurrentWrites::of(session_).check(*write_);
+  }
+  return earlier;
+}
+
+std::optional<Json> CallTracing::start_trace() {
   Attempt& attempt = *scope_.attempt;
   if (attempt.replay && attempt.replay->running_body) {
     enclosing_ = attempt.replay->running_body.get();
@@ -43,6 +61,9 @@ std::optional<Json> CallTracing::start() {
 }
 
 void CallTracing::finish(Json& result) {
+  if (write_) {
+    ConcurrentWrites::of(session_).finish(*write_, result);
+  }
   if (own_) {
     own_->finish(result);
   }

@@ -9,13 +9,15 @@
 
 namespace runbook {
 
+struct ItemWrite;
+
 class CallTracing {
  public:
   /// All must outlive this.
   CallTracing(Session& session, Scope& scope, CallSpec& spec)
       : session_(session), scope_(scope), spec_(spec) {}
 
-  /// As ReplayedCall::replay().
+  /// As ReplayedCall::replay(). Also throws as ConcurrentWrites::check().
   std::optional<Json> start();
   /// Returns null unless the call is traced on its own.
   ReplayedCall* own() const { return own_.get(); }
@@ -29,11 +31,13 @@ class CallTracing {
 
  private:
   bool is_traced_only_on_failure() const;
+  std::optional<Json> start_trace();
 
   Session& session_;
   Scope& scope_;
   CallSpec& spec_;
   std::unique_ptr<ReplayedCall> own_;
+  std::shared_ptr<ItemWrite> write_;
   ReplayedCall* enclosing_ = nullptr;
   bool is_deferred_ = false;
 };

@@ -16,6 +16,8 @@ inline constexpr const char* kAllChanges = "changes";
 inline constexpr const char* kRollbackSubject = "rollback";
 /// Covers all calls with `stdout_file`. Repeating one can lose data, so it is never the default.
 inline constexpr const char* kOverwrittenExport = "export";
+/// Followed by the hash of a path that was edited outside the step.
+inline constexpr const char* kOverwrittenEdit = "overwrite ";
 /// Followed by the key of a call that an edit has changed or inserted.
 inline constexpr const char* kEditedCall = "edited ";
 

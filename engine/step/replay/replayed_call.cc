@@ -10,6 +10,7 @@
 #include "engine/step/replay/applied_plan.h"
 #include "engine/step/replay/changed_field.h"
 #include "engine/step/replay/conflict_details.h"
+#include "engine/step/replay/overwritten_edits.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/rules/targets.h"
 #include "engine/step/replay/temporary_path.h"
@@ -104,6 +105,9 @@ std::optional<Json> ReplayedCall::replay() {
     return std::nullopt;
   }
   std::optional<Json> kept = replay_change();
+  if (!kept && !has_conflict_) {
+    kept = resolve_overwritten_edit();
+  }
   if (!kept && !earlier_directory().empty() && !must_keep_temporary_path(replay_, call_.target)) {
     call_.target.clear();
   }
@@ -215,6 +219,34 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
   return reuse(finished);
 }
 
+std::optional<Json> ReplayedCall::resolve_overwritten_edit() {
+  const TracedCall* finished = find_overwriting_repeat(replay_, call_, earlier_);
+  if (finished == nullptr) {
+    return std::nullopt;
+  }
+  Session& session = replay_.session;
+  const std::string subject = kOverwrittenEdit + replay_.tracer.stored.hash_of(Json(call_.target));
+  if (!must_stop(StopKind::overwritten_edit, session.settings.stops)) {
+    if (replay_.conflicts.policy_for(subject, true) != OnReplay::repeat) {
+      session.record_warning(
+          replay_.attempt.path, stop_name(StopKind::repeated_change),
+          fmt::format("{} is repeated, and overwrites an edit of {} from outside the step. To stop "
+                      "in this case, set edition = 3 in the recipe's header",
+                      call_.name(), short_file_name(session, call_.target)));
+    }
+    return std::nullopt;
+  }
+  if (!resolve(StopKind::repeated_change, subject, *finished,
+               "{} is about to be repeated, and would overwrite an edit from outside the step",
+               true)) {
+    return std::nullopt;
+  }
+  RollbackWatch::of(session).resolve_skipped_change(replay_.attempt, *finished);
+  replay_.match(finished->key);
+  call_.key = finished->key;
+  return reuse(*finished);
+}
+
 bool ReplayedCall::retries_failure() const {
   return earlier_ != nullptr && earlier_->latest != nullptr &&
          earlier_->latest->end.status == CallStatus::failed && once_calls_.size() == 1 &&
@@ -228,6 +260,7 @@ std::string ReplayedCall::earlier_directory() const {
 
 bool ReplayedCall::resolve(StopKind kind, const std::string& subject, const TracedCall& earlier,
                            const std::string& problem, bool can_reuse, const TracedCall* follower) {
+  has_conflict_ = true;
   const Session& session = replay_.session;
   const auto details = [&] {
     std::string lines = call_details(session, earlier, call_);
@@ -248,7 +281,8 @@ bool ReplayedCall::resolve(StopKind kind, const std::string& subject, const Trac
     conflict.earlier = short_result(session, earlier);
     conflict.present = short_result(session, call_);
     conflict.prefers_repeat = has_led_to_fail(replay_.trace, earlier);
-  } else if (conflict.kind == StopKind::repeated_change && subject != kOverwrittenExport) {
+  } else if (conflict.kind == StopKind::repeated_change && subject != kOverwrittenExport &&
+             !subject.starts_with(kOverwrittenEdit)) {
     conflict.prefers_repeat = precedes_only_reaction(replay_.trace, earlier);
   }
   if (earlier_ != nullptr && (call_.type == CallClass::read || &earlier == earlier_->caught)) {

@@ -63,6 +63,8 @@ class ReplayedCall {
   std::optional<Json> replay_change();
   const replay::TracedCall* compare_read();
   std::optional<Json> resolve_repeated_change(const replay::EarlierCall& earlier);
+  std::optional<Json> resolve_overwritten_edit();
+  void note_file_content();
   void note_deployments(const Json& result);
   /// `problem` has `{}` for this call, and may have another for `follower`.
   bool resolve(StopKind kind, const std::string& subject, const replay::TracedCall& earlier,
@@ -84,6 +86,7 @@ class ReplayedCall {
   OnceCalls once_calls_;
   std::size_t nested_steps_ = 0;
   bool has_inner_effect_ = false;
+  bool has_conflict_ = false;  ///< resolve() was called
   bool has_begun_ = false;
   bool has_ended_ = false;
 };

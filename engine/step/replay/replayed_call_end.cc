@@ -9,6 +9,7 @@
 #include "engine/step/replay/applied_plan.h"
 #include "engine/step/replay/changed_field.h"
 #include "engine/step/replay/deployments.h"
+#include "engine/step/replay/overwritten_edits.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay/rollback_watch.h"
 
@@ -89,6 +90,18 @@ const TracedCall* ReplayedCall::compare_read() {
   return earlier;
 }
 
+void ReplayedCall::note_file_content() {
+  if (replaces_file_content(call_.primitive)) {
+    WatchedTargets& targets = replay_.tracer.targets;
+    targets.watch(call_.target);
+    call_.end.target_stamp = targets.stamp_of(call_.target);
+  }
+  const std::string& input = reads_file_content(call_.primitive) ? call_.target : call_.source;
+  if (replay_.has_earlier_calls() && !input.empty()) {
+    replay_.reread.insert(input);
+  }
+}
+
 void ReplayedCall::note_deployments(const Json& result) {
   if (!has_begun_ || (call_.traits->deploys == nullptr && call_.traits->rolls_back == nullptr)) {
     return;
@@ -128,6 +141,7 @@ bool ReplayedCall::finish(Json& result, bool is_data) {
     result = reuse(*earlier);
     return true;
   }
+  note_file_content();
   std::error_code unknown;  // a copy of a directory keeps the other files at its destination
   if (call_.type == CallClass::idempotent && !call_.reverts_nothing && !call_.target.empty() &&
       (call_.source.empty() || std::filesystem::is_regular_file(call_.target, unknown))) {

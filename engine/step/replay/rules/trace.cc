@@ -6,12 +6,13 @@
 namespace runbook::replay {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(CallEnd, status, sequence, digest, has_value, value,
-                                                counters)
+                                                counters, target_stamp)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(TracedCall, type, key, primitive, site, text,
                                                 target, source, source_stamp, time, sequence,
                                                 reverts_nothing, is_skipped, keeps_record, step,
                                                 follows_read, needs_operator, end)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Observation, target, stamp, cause, call)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Observation, target, stamp, cause, call,
+                                                is_concurrent)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(AttemptOutcome, has_ended, called_fail, rethrown)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Answers, question, by_subject, sequence)
 

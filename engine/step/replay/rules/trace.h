@@ -24,6 +24,7 @@ struct CallEnd {
   bool has_value = false;               ///< false if only the digest could be kept
   Json value = Json::value_t::null;     ///< the result or error, with placeholders for secrets
   Json counters = Json::value_t::null;  ///< of a primitive written in Lua: see ReplayedCall
+  std::string target_stamp{};           ///< as a successful fs.write or fs.copy left its target
 };
 
 struct TracedCall {
@@ -64,7 +65,8 @@ struct Observation {
   std::string target{};
   std::string stamp{};
   Cause cause = Cause::none;
-  std::size_t call = 0;  ///< the call that made the change, or that was about to begin
+  std::size_t call = 0;        ///< the call that made the change, or that was about to begin
+  bool is_concurrent = false;  ///< a step outside the traced one wrote the target during that call
 };
 
 /// Default for an attempt that was interrupted.

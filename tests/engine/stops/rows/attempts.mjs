@@ -28,6 +28,14 @@ export default {
     },
     answers: REUSE_OR_REPEAT,
   },
+  overwritten_edit: {
+    async prepare(project, isHarmful) {
+      const args = await project.fails(step("fs.write('conf', 'generated')"));
+      project.write('conf', isHarmful ? 'edited' : 'generated');
+      return args;
+    },
+    answers: REUSE_OR_REPEAT,
+  },
   changed_call: {
     async prepare(project, isHarmful) {
       const args = await project.fails(step("effect 'alice'"));
