@@ -157,7 +157,7 @@ test('a possible rollback is named, and the suggested rewind deploys again', asy
   assert.match(note, /work v1/);
   assert.ok(report.includes(note), report);
   project.write('healthy', '');
-  await finishWith(project, suggestion(report, 'rolled back').replace('#', '--yes #'));
+  await finishWith(project, suggestion(report, 'change was rolled back').replace('#', '--yes #'));
   assert.equal(project.lines('ledger').at(-1), 'v2');
 });
 
