@@ -2,7 +2,7 @@
 # recompiles the whole unit, so keep each unit smaller than runbook_cli.
 
 runbook_unit(sessions runbook_recipe runbook_session runbook_operator runbook_runner)
-runbook_unit(views runbook_view runbook_check runbook_plan runbook_testing)
+runbook_unit(checks runbook_check runbook_plan runbook_testing)
 runbook_unit(remote runbook_cluster runbook_notify runbook_report runbook_web)
 
 runbook_unit(chains module_eth module_hardhat)

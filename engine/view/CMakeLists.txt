@@ -1,7 +1,9 @@
-runbook_library(runbook_view
-  SOURCES view.cc markdown.cc write_behind.cc github_command.cc text_stream.cc wording.cc errors/excerpt.cc text_width.cc style.cc transitions.cc
+runbook_library(runbook_view HOT
+  SOURCES formats/plain.cc formats/tree.cc formats/tree_lines.cc formats/tree_steps.cc progress_meter.cc style.cc text_width.cc
+          transitions.cc wording.cc
+  COLD_SOURCES view.cc markdown.cc write_behind.cc github_command.cc text_stream.cc errors/excerpt.cc
           errors/card.cc errors/failure_card.cc errors/decision_cards.cc resume_table.cc ending.cc prompt_line.cc
-          formats/plain.cc formats/github_summary.cc formats/github.cc job_status.cc formats/jsonl.cc formats/quiet.cc formats/tree_steps.cc formats/tree_lines.cc formats/tree_screen.cc formats/tree.cc
-          run_page.cc run_json.cc progress_meter.cc progress_lines.cc undo_remainder.cc
+          formats/github_summary.cc formats/github.cc job_status.cc formats/jsonl.cc formats/quiet.cc formats/tree_screen.cc
+          run_page.cc run_json.cc progress_lines.cc undo_remainder.cc
           context_rows.cc diff_colors.cc errors/stop_reason.cc schedule_table.cc
   LINK runbook_advice)
