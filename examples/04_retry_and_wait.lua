@@ -4,6 +4,7 @@
 
 local fs = require 'fs'
 local process = require 'process'
+recipe { edition = 3 }
 
 local file = '.runbook/example-04'
 

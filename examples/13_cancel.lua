@@ -5,6 +5,7 @@
 --   runbook cancel @last --reason 'not today'      (in another terminal, or after Ctrl-C)
 
 local fs = require 'fs'
+recipe { edition = 3 }
 
 local scratch = '.runbook/example-13'
 

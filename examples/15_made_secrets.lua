@@ -6,6 +6,7 @@
 --   runbook resume      (if the run has exited)
 
 local process = require 'process'
+recipe { edition = 3 }
 
 local made = step('make a token', function()
   return process.run {

@@ -4,6 +4,7 @@
 --   runbook run examples/16_lib.lua
 
 local hosts = require 'hosts'
+recipe { edition = 3 }
 
 local inventory = step('list the hosts', function()
   return hosts.all('eu')

@@ -3,7 +3,10 @@
 --   PGPASSWORD=… runbook run examples/26_rotate_password.lua -p host=db1
 
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
-local p = recipe { params = { host = param.string {}, admin_password = param.secret { env = 'PGPASSWORD' } } }
+local p = recipe {
+  edition = 3,
+  params = { host = param.string {}, admin_password = param.secret { env = 'PGPASSWORD' } },
+}
 
 local function psql(user, password, sql)
   local env = { PGHOST = p.host, PGUSER = user, PGPASSWORD = password, PGDATABASE = 'app' }

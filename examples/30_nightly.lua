@@ -6,7 +6,11 @@
 
 local process = require 'process'
 
-local p = recipe { summary = 'Back up the shop', params = { day = param.string { help = 'such as 2026-12-01' } } }
+local p = recipe {
+  edition = 3,
+  summary = 'Back up the shop',
+  params = { day = param.string { help = 'such as 2026-12-01' } },
+}
 local dump = 'shop-' .. p.day .. '.dump'
 
 step('dump', function()
