@@ -15,6 +15,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
 
@@ -42,15 +43,26 @@ Suggestions start_over(const RunState& state, const std::string& run, const Open
       state, run, path, fmt::format("{}lets a resume start over from \"{}\"", condition, path))};
 }
 
+/// From edition 3, one question covers all outdated steps.
+void keep_all_outdated_steps(const RunState& state, Suggestion& reuse) {
+  if (auto options = options_to_keep_work(state);
+      recorded_edition(state) >= 3 && !options.empty()) {
+    reuse.options = std::move(options);
+  }
+}
+
 /// The meaning of a --rerun lacks the work that it repeats, because it may be merged with others.
 Suggestions listed_answers(const RunState& state, const std::string& run,
                            const OpenConflict& conflict) {
-  const StepState* step = state.find_step(conflict.step);
+  const bool is_correction = asks_about_correction(state, conflict);
   Suggestions answers;
   for (const auto& [type, text] : conflict.row().answers) {
     Suggestions more;
     if (type == Answer::reuse && conflict.can_reuse) {
       more = {flag_answer(run, "--reuse", conflict.step, text, conflict.earlier)};
+      if (is_correction) {
+        keep_all_outdated_steps(state, more.front());
+      }
     } else if (type == Answer::repeat) {
       more = {flag_answer(run, "--repeat", conflict.step, text, conflict.present)};
     } else if (type == Answer::new_call && !is_under(conflict.step, "undo")) {  // undo has no --new
@@ -59,14 +71,14 @@ Suggestions listed_answers(const RunState& state, const std::string& run,
       more = {{"cancel", run,
                fmt::format("{}ends the run{}", conflict.can_reuse ? text : "",
                            new_run_repeats(state))}};
-    } else if (type == Answer::update_inputs && (step == nullptr || has_result(step->state))) {
+    } else if (type == Answer::update_inputs && is_correction) {
       more = answers_for_changed_inputs(state, run);
     } else if (type == Answer::start_over || type == Answer::update_inputs) {
       more = start_over(state, run, conflict, text);
     }
     if (!more.empty() &&
         (more.front().is_recommended || (type == Answer::repeat && conflict.prefers_repeat))) {
-      answers.insert(answers.begin(), more.front());  // a larger rewind is not needed
+      answers.insert(answers.begin(), more.front());
     } else {
       append(answers, more);
     }
@@ -180,13 +192,22 @@ void add_narrow_rewind(Suggestions& answers, const RunState& state, const std::s
 
 }  // namespace
 
+bool asks_about_correction(const RunState& state, const OpenConflict& conflict) {
+  const StepState* step = state.find_step(conflict.step);
+  return step != nullptr && has_result(step->state) &&
+         std::ranges::count(conflict.row().answers, Answer::update_inputs, &StopAnswer::type) > 0;
+}
+
 Suggestions conflict_answers(const RunState& state, const std::string& run,
                              const OpenConflict& conflict) {
   return completed(state, run, listed_answers(state, run, conflict), {&conflict, 1});
 }
 
 const std::string& answer_name(const Suggestion& answer) {
-  return answer.command == "resume" ? answer.options.front().flag : answer.command;
+  if (answer.command != "resume") {
+    return answer.command;
+  }
+  return answer.name.empty() ? answer.options.front().flag : answer.name;
 }
 
 std::vector<Suggestion::Option> answer_options(const RunState& state, const OpenConflict& conflict,
@@ -220,7 +241,8 @@ Suggestions answer_commands(const RunState& state, const std::vector<OpenConflic
       conflict.earlier = conflict.present = "";
     }
     for (Suggestion answer : listed_answers(state, resume.run, conflict)) {
-      if (may_name_loops && (answer.has("--reuse") || answer.has("--repeat"))) {
+      if (may_name_loops && (answer.has("--reuse") || answer.has("--repeat")) &&
+          !asks_about_correction(state, conflict)) {
         answer.options.front().step = answered_path(state, conflict, conflicts);
         answer.meaning += answer.options.front().step == conflict.step ? "" : ", in every item";
       }

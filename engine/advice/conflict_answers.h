@@ -10,10 +10,13 @@
 
 namespace runbook {
 
+/// Returns whether the conflict is about finished steps whose files or code have changed.
+bool asks_about_correction(const RunState& state, const OpenConflict& conflict);
 /// Returns the answers of the conflict's row. A `resume` among them has only the answer's options.
 Suggestions conflict_answers(const RunState& state, const std::string& run,
                              const OpenConflict& conflict);
-/// Returns "--reuse", "--repeat", "--new" or "--rerun", or the command "cancel" or "rewind".
+/// Returns "--reuse", "--repeat", "--new", "--rerun", a Suggestion::name, or the command "cancel"
+/// or "rewind".
 const std::string& answer_name(const Suggestion& answer);
 /// Returns the options of a resume that give this answer in a prompt or a form; none if only its
 /// own command does.

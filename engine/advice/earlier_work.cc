@@ -5,21 +5,19 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <filesystem>
 #include <string_view>
 #include <utility>
 
 #include "engine/advice/after_failure.h"
 #include "engine/advice/input_answers.h"
+#include "engine/advice/outdated_work.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/records/input_records.h"
 #include "engine/journal/step_titles.h"
 
 namespace runbook {
@@ -73,56 +71,6 @@ bool reports_missing_file(const Error& error) {
 
 bool is_nil_result(const RawJson& result) {
   return result.empty() || result.text() == "null";
-}
-
-/// A file that is named after the failed item, such as req/api.cnf for sign/api, does not concern
-/// the other items. Returns the item of `user` if it has that key too, and otherwise null.
-const StepState* item_with_own_file(const RunState& state, const StepState& user,
-                                    const std::filesystem::path& file) {
-  const StepState* item = item_around(state, &user);
-  const StepState* failed = item_around(state, failed_step(state));
-  if (item == nullptr || failed == nullptr ||
-      last_segment(item->path) != last_segment(failed->path)) {
-    return nullptr;
-  }
-  const std::filesystem::path key = last_segment(item->path);
-  const bool has_item_between = std::ranges::any_of(state.steps, [&](const StepState& step) {
-    return step.index > item->index && step.index < failed->index && key == last_segment(step.path);
-  });
-  const bool has_key = file.stem() == key || std::find(file.begin(), file.end(), key) != file.end();
-  return has_key && !has_item_between ? item : nullptr;
-}
-
-Suggestions steps_for_changed_argument(const RunState& state, const std::string& run) {
-  const StepState* first = nullptr;
-  std::string file;
-  const auto changes = records::kChangedArgument.all(state);
-  for (const auto& entry : changes) {
-    const StepState* step = state.find_step(entry.scope);
-    if (step != nullptr && (first == nullptr || step->index < first->index)) {
-      first = step;
-      file = entry.value == "." ? "the project directory" : one_line(entry.value);
-    }
-  }
-  if (first == nullptr || !state.open_calls.empty()) {
-    return {};
-  }
-  if (const StepState* item = item_with_own_file(state, *first, file);
-      item != nullptr && changes.size() == 1) {
-    return {rerun_suggestion(state, run, {item->path},
-                             fmt::format("if {} reads {}, which has changed; keeps all other steps",
-                                         shown_step(state, item->path), file))};
-  }
-  // The other items of a loop have probably named the same file.
-  std::string target = first->path;
-  for (const StepState* step = first; step != nullptr; step = enclosing_step(state, *step)) {
-    if (step->kind == Kind::item) {
-      target = parent_path(step->path);
-    }
-  }
-  return {rewind_suggestion(state, run, target,
-                            fmt::format("if {} reads {}, which has changed; then resume",
-                                        shown_step(state, target), file))};
 }
 
 }  // namespace
@@ -233,17 +181,23 @@ Suggestions marks_with_result(const RunState& state, const std::string& run) {
 
 void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
                                  const std::string& run) {
-  const auto outdated = InputHistory(state).outdated_steps();
-  if (outdated.empty()) {
-    append(steps, steps_for_changed_argument(state, run));
+  Suggestions answers = answers_for_changed_inputs(state, run);
+  if (answers.empty()) {
     return;
   }
-  Suggestion answer = answers_for_changed_inputs(state, run).front();
-  const auto position = answer.is_recommended ? steps.begin() : steps.end();
-  // This session has only warned, so the next one would not stop for a renamed item either.
-  answer.is_recommended = answer.is_recommended && answer.command == "rewind";
-  answer.meaning += fmt::format(" ({} has changed)", one_line(outdated.begin()->first));
-  steps.insert(position, answer);
+  const std::string cause = OutdatedSteps(state).changes().front().text();
+  const Suggestion resume = continuation(state, run);
+  for (Suggestion& answer : answers) {
+    if (answer.command == "resume") {  // the next session only warns, so --reuse is not needed
+      std::erase_if(answer.options, [](const auto& option) { return option.flag == "--reuse"; });
+      answer.options = resume.with(answer.options).options;
+      answer = with_repeated_work(state, answer);
+    }
+    answer.meaning += fmt::format(" ({})", cause);
+  }
+  // Nor would it stop for a renamed item, so nothing is called recommended.
+  const bool is_first = std::exchange(answers.front().is_recommended, false);
+  steps.insert(is_first ? steps.begin() : steps.end(), answers.begin(), answers.end());
 }
 
 }  // namespace runbook

@@ -28,8 +28,7 @@ Suggestions reruns_for_missing_file(const RunState& state, const std::string& ru
 /// on a nil value.
 Suggestions marks_with_result(const RunState& state, const std::string& run);
 
-/// Adds the command that runs the steps with changed inputs again, if the session has only warned
-/// of them. Otherwise adds a rewind to the first step whose command names a changed file.
+/// Adds the commands that run outdated steps again, if the session has continued without them.
 void add_steps_for_changed_files(Suggestions& steps, const RunState& state, const std::string& run);
 
 }  // namespace runbook

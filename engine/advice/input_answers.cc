@@ -3,214 +3,241 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <iterator>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "engine/advice/earlier_work.h"
+#include "engine/advice/outdated_work.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
-#include "engine/journal/next_session.h"
-#include "engine/journal/records/input_records.h"
-#include "engine/journal/rewind.h"
+#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
 
+using Steps = OutdatedSteps::Steps;
+using Options = std::vector<Suggestion::Option>;
+
+std::set<std::string_view> paths_of_steps(const Steps& steps) {
+  std::set<std::string_view> paths;
+  for (const StepState* step : steps) {
+    paths.insert(step->path);
+  }
+  return paths;
+}
+
+Steps in_run_order(Steps steps, const Steps& more) {
+  steps.insert(steps.end(), more.begin(), more.end());
+  std::ranges::sort(steps, {}, &StepState::index);
+  return steps;
+}
+
 class InputAdvisor {
  public:
-  using Steps = InputHistory::Steps;
+  explicit InputAdvisor(const RunState& state) : state_(state), work_(state) {}
 
-  InputAdvisor(const RunState& state, const std::string& run)
-      : state_(state), run_(run), history_(state) {
-    for (const auto& [file, steps] : history_.outdated_steps()) {
-      files_.insert(file);
-      outdated_.insert(outdated_.end(), steps.begin(), steps.end());
-    }
-    std::ranges::sort(outdated_, {}, &StepState::index);
-    outdated_.erase(std::unique(outdated_.begin(), outdated_.end()), outdated_.end());
-    for (const StepState* step : outdated_) {
-      outdated_paths_.insert(step->path);
-      for (auto path = parent_path(step->path); !path.empty(); path = parent_path(path)) {
-        enclosing_paths_.insert(path);
-      }
-    }
+  const OutdatedSteps& work() const { return work_; }
+
+  bool is_recommended() const {
+    const auto is_certain = [](const InputChange& change) {
+      return change.evidence == ChangeEvidence::certain;
+    };
+    return work_.doubt().empty() ||
+           (work_.has_only_read() && std::ranges::all_of(work_.changes(), is_certain) &&
+            repeatable(everything()).size() == everything().size());
   }
 
-  Suggestions answers() const {
-    if (outdated_.empty()) {
+  Suggestions answers(const std::string& run) const {
+    if (work_.outdated().empty()) {
       return {};
     }
-    const Suggestion by_rewind = rewind();
-    if (by_rewind.is_recommended || !can_rerun()) {
-      return {by_rewind};
+    if (is_recommended()) {
+      return {recommendation(run)};
     }
-    return {rerun(), by_rewind};
+    const Steps safe = repeatable(work_.outdated());
+    Suggestions found;
+    add_choice(found, run, "--rerun", safe, {});
+    add_choice(found, run, "--rerun-with-later-steps", safe, repeatable(work_.later()));
+    add_choice(found, run, "--rerun-all-outdated-steps", work_.outdated(), {});
+    add_choice(found, run, "--rerun-everything", work_.outdated(), work_.later());
+    found.front().name = "--rerun";
+    return found;
   }
+
+  /// Names a loop instead of its items if that discards nothing more.
+  std::vector<std::string_view> names_of(const Steps& steps) const {
+    const std::set<std::string_view> chosen = paths_of_steps(steps);
+    std::set<std::string_view> with_kept_work;
+    for (const StepState& step : state_.steps) {
+      if (!is_under_any(step.path, chosen) && has_work_to_keep(step)) {
+        for (auto path = parent_path(step.path); with_kept_work.insert(path).second;) {
+          path = parent_path(path);
+        }
+      }
+    }
+    std::vector<std::string_view> names;
+    std::set<std::string_view> named;
+    for (const StepState* step : steps) {
+      std::string_view name = step->path;
+      for (const StepState* outer = step; outer != nullptr;
+           outer = enclosing_step(state_, *outer)) {
+        if (outer->kind == Kind::item && !with_kept_work.contains(parent_path(outer->path))) {
+          name = parent_path(outer->path);
+        }
+      }
+      if (!is_under_any(name, named)) {
+        named.insert(name);
+        names.push_back(name);
+      }
+    }
+    return names;
+  }
+
+  /// A gate has approved the old content, and a wait has checked it.
+  Options rerun_options(const Steps& steps, bool repeats_waits = false) const {
+    Steps checks;
+    for (const StepState& step : state_.steps) {
+      const bool is_check = (step.kind == Kind::gate && state_.questions.contains(step.path) &&
+                             state_.questions.at(step.path).answer) ||
+                            (repeats_waits && step.kind == Kind::wait && has_result(step.state));
+      if (is_check && !steps.empty() && step.index > steps.front()->index &&
+          !is_ending(step.path) && !is_in_kept_step(step, steps)) {
+        checks.push_back(&step);
+      }
+    }
+    Options options;
+    for (const std::string_view name : names_of(in_run_order(steps, checks))) {
+      options.push_back({"--rerun", std::string(name)});
+    }
+    std::ranges::move(reuse_options(paths_of_steps(steps)), std::back_inserter(options));
+    return options;
+  }
+
+  /// Before edition 3, the name of a loop would also answer for its unfinished items.
+  Options reuse_options(const std::set<std::string_view>& repeated) const {
+    Options options;
+    std::set<std::string_view> named;
+    for (const StepState* step : work_.outdated()) {
+      const StepState* item = recorded_edition(state_) >= 3 ? item_around(state_, step) : nullptr;
+      const std::string_view name =
+          item == nullptr ? std::string_view(step->path) : parent_path(item->path);
+      if (has_result(step->state) && !is_under_any(step->path, repeated) &&
+          named.insert(name).second) {
+        options.push_back({"--reuse", std::string(name)});
+      }
+    }
+    return options;
+  }
+
+  Steps everything() const { return in_run_order(work_.outdated(), work_.later()); }
 
  private:
-  /// A rewind to an item keeps the items beside it, so the target may have to be their loop.
-  std::string rewind_target() const {
-    std::string_view target = outdated_.front()->path;
-    for (; !parent_path(target).empty(); target = parent_path(target)) {
-      std::size_t covered = 0;
-      for (const std::string& path : forgotten_by_rewind(state_, target)) {
-        covered += outdated_paths_.count(path);
-      }
-      if (covered == outdated_.size()) {
-        break;
-      }
+  Steps repeatable(Steps steps) const {
+    std::erase_if(steps, [this](const StepState* step) { return !work_.is_repeatable(*step); });
+    return steps;
+  }
+
+  /// Starting a step over loses its result, its calls, and the evidence of its replay conflicts.
+  bool has_work_to_keep(const StepState& step) const {
+    if (step.state == State::pending || has_result(step.state)) {
+      return step.state != State::pending;
     }
-    return std::string(target);
+    const StepUsage* usage = work_.history().usage_of(step);
+    return !step.calls.empty() ||
+           (usage == nullptr ? !only_waits(step.kind) : usage->has_several_effects);
   }
 
-  bool has_made_once_call(const StepState& step) const {
-    const auto may_be_done = [](const CallState* call) {
-      return call->end != CallState::End::failed;
-    };
-    return std::ranges::any_of(state_.calls_of(step), may_be_done) ||
-           partly_done_call(state_, step) != nullptr;
+  /// Running a step inside a finished one again would also execute that one.
+  bool is_in_kept_step(const StepState& step, const Steps& repeated) const {
+    const StepState* outer = enclosing_step(state_, step);
+    return outer != nullptr && has_result(outer->state) &&
+           std::ranges::none_of(repeated, [outer](const StepState* other) {
+             return is_under(other->path, outer->path);
+           });
   }
 
-  /// Another side effect of the step, or a copy of a file that the run has replaced since, may
-  /// be a backup.
-  bool applies_changed_file(const StepState& step) const {
-    const StepUsage* usage = history_.usage_of(step);
-    if (usage == nullptr || has_made_once_call(step)) {
-      return false;
-    }
-    bool uses_file = false;
-    for (const auto& [file, has_other_effect] : usage->inputs) {
-      if (history_.was_overwritten(file, step)) {
-        return false;
-      }
-      uses_file = uses_file || (files_.contains(file) && !has_other_effect);
-    }
-    return uses_file;
-  }
-
-  /// A finished read is not safe to discard: it would now see the run's own changes.
-  bool is_safe_to_discard(const StepState& step) const {
-    const bool has_no_reading =
-        only_waits(step.kind) || !has_result(step.state) || enclosing_paths_.contains(step.path);
-    return applies_changed_file(step) || (has_no_reading && !history_.may_have_effect(step));
-  }
-
-  Suggestion rewind() const {
-    const std::string target = rewind_target();
-    bool has_effect = false;
-    bool is_safe = true;
-    Steps finished;
-    for (const std::string& path : forgotten_by_rewind(state_, target)) {
-      const StepState* step = state_.find_step(path);
-      if (step == nullptr || step->state == State::pending) {
-        continue;
-      }
-      has_effect = has_effect || history_.may_have_effect(*step);
-      is_safe = is_safe && is_safe_to_discard(*step);
-      if (has_result(step->state)) {
-        finished.push_back(step);
-      }
-    }
-    const std::string meaning = fmt::format("lets a resume run {} again", listed_steps(finished));
-    Suggestion answer =
-        with_repeated_work(state_, Suggestion{"rewind", run_, meaning}.with("--to", target));
-    answer.is_recommended = (is_safe || !has_effect) && !answer.repeats_calls;
-    if (!answer.is_recommended && !answer.repeats_calls) {
-      answer.meaning += "; unsafe if that work saves an earlier state, as a backup does";
-    }
-    return answer.is_recommended ? answer.with("--yes") : answer;
-  }
-
-  bool is_discarded_by_rerun(const StepState& step) const {
-    return enclosing_paths_.contains(step.path) || is_under_any(step.path, outdated_paths_);
-  }
-
-  bool is_in_independent_item(const StepState& step) const {
-    const StepState* item = item_around(state_, &step);
-    return item != nullptr && !is_discarded_by_rerun(*item);
-  }
-
-  bool is_in_unfinished_item(const StepState& step) const {
-    for (const StepState* item = &step; item != nullptr; item = enclosing_step(state_, *item)) {
-      if (item->kind == Kind::item && !has_result(item->state) && !is_discarded_by_rerun(*item)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  bool is_later_work(const StepState& step) const {
-    return step.index > outdated_.front()->index && step.state != State::pending &&
-           !is_ending(step.path);
-  }
-
-  /// Any other finished side effect would stay in place with the old content.
-  bool can_rerun() const {
-    return std::ranges::none_of(state_.steps, [this](const StepState& step) {
-      return history_.may_have_effect(step) &&
-             (is_discarded_by_rerun(step) ||
-              (is_later_work(step) && !is_in_independent_item(step)));
-    });
-  }
-
-  bool is_answered_gate(const StepState& step) const {
-    const auto question = state_.questions.find(step.path);
-    return step.kind == Kind::gate && question != state_.questions.end() &&
-           question->second.answer.has_value();
-  }
-
-  bool has_kept_work(const StepState& step) const {
-    return (has_result(step.state) && !only_waits(step.kind)) ||
-           std::ranges::count(state_.calls_of(step), CallState::End::ok, &CallState::end) > 0;
-  }
-
-  Suggestion rerun() const {
-    Suggestion answer{.command = "resume", .run = run_, .is_recommended = true};
-    Steps repeated = outdated_;
-    Steps kept;
-    for (const StepState& step : state_.steps) {
-      if (!is_later_work(step) || is_discarded_by_rerun(step)) {
-        continue;
-      }
-      const StepState* outer = enclosing_step(state_, step);
-      if (outer != nullptr && has_result(outer->state) && !is_discarded_by_rerun(*outer)) {
-        continue;  // it is kept with that step
-      }
-      if (is_answered_gate(step)) {
-        repeated.push_back(&step);
-      } else if (has_kept_work(step)) {
-        kept.push_back(&step);
-        // A step between the read and the loop may pass the old content on.
-        answer.is_recommended = answer.is_recommended && is_in_independent_item(step);
-      }
-    }
-    for (const StepState* step : repeated) {
-      answer.options.push_back({"--rerun", step->path});
-    }
-    answer.meaning = fmt::format("runs only {} again", listed_steps(repeated));
-    if (!kept.empty()) {
-      answer.meaning += "; keeps " + listed_steps(kept);
-    }
-    if (std::ranges::any_of(
-            kept, [this](const StepState* step) { return is_in_unfinished_item(*step); })) {
-      answer.is_recommended = false;
-      answer.meaning += ", so a partly done item may continue with the earlier content";
+  Suggestion recommendation(const std::string& run) const {
+    const bool repeats_all = !work_.doubt().empty();
+    const Steps steps = repeats_all ? everything() : work_.outdated();
+    Suggestion answer{.command = "resume",
+                      .run = run,
+                      .meaning = fmt::format("runs {} again", listed_steps(steps)),
+                      .options = rerun_options(steps, work_.later().empty() || repeats_all),
+                      .is_recommended = true};
+    if (!repeats_all && !work_.later().empty()) {
+      answer.meaning += "; keeps " + listed_steps(work_.later());
     }
     return answer;
   }
 
+  void add_choice(Suggestions& found, const std::string& run, const char* name,
+                  const Steps& outdated, Steps later) const {
+    constexpr std::size_t kMostOptions = 20;
+    if (outdated.empty()) {
+      return;
+    }
+    std::erase_if(later, [&](const StepState* step) { return step->index < outdated[0]->index; });
+    const Steps steps = in_run_order(outdated, later);
+    Suggestion answer{
+        .command = "resume", .run = run, .options = rerun_options(steps), .name = name};
+    answer.meaning = later.empty()
+                         ? fmt::format("if the change affects only {}", listed_steps(outdated))
+                         : fmt::format("if it also affects {}", listed_steps(later));
+    if (!work_.has_only_read()) {
+      answer.meaning += "; unsafe if a repeated step needs the earlier state, as a backup does";
+    }
+    if (std::ranges::any_of(steps, &StepState::has_undo)) {
+      answer.meaning += "; an undo then restores only the present state";
+    }
+    if (answer.options.size() > kMostOptions && steps.size() == everything().size()) {
+      answer = rewind_suggestion(state_, run, std::string(path_segments(steps[0]->path).front()),
+                                 answer.meaning + "; then resume");
+    }
+    if (std::ranges::none_of(found, [&](const auto& one) { return one.is_same_command(answer); })) {
+      found.push_back(std::move(answer));
+    }
+  }
+
   const RunState& state_;
-  const std::string& run_;
-  InputHistory history_;
-  std::set<std::string> files_;
-  Steps outdated_;  ///< in their order
-  std::set<std::string_view> outdated_paths_, enclosing_paths_;
+  OutdatedSteps work_;
 };
 
 }  // namespace
 
 Suggestions answers_for_changed_inputs(const RunState& state, const std::string& run) {
-  return InputAdvisor(state, run).answers();
+  return InputAdvisor(state).answers(run);
+}
+
+Options options_to_keep_work(const RunState& state) {
+  return InputAdvisor(state).reuse_options({});
+}
+
+std::string doubt_about_rerun(const RunState& state) {
+  const InputAdvisor advisor(state);
+  return advisor.is_recommended() ? std::string() : advisor.work().doubt();
+}
+
+std::vector<RerunCandidate> rerun_candidates(const RunState& state) {
+  const InputAdvisor advisor(state);
+  const OutdatedSteps& work = advisor.work();
+  std::vector<RerunCandidate> candidates;
+  for (const Steps* steps : {&work.outdated(), &work.later()}) {
+    for (const std::string_view name : advisor.names_of(*steps)) {
+      candidates.push_back({std::string(name), steps == &work.outdated()});
+    }
+  }
+  return candidates;
+}
+
+Options options_to_rerun(const RunState& state, const std::vector<std::string>& paths) {
+  const InputAdvisor advisor(state);
+  const std::set<std::string_view> selected(paths.begin(), paths.end());
+  Steps steps = advisor.everything();
+  std::erase_if(steps, [&](const StepState* step) { return !is_under_any(step->path, selected); });
+  return advisor.rerun_options(steps);
 }
 
 }  // namespace runbook

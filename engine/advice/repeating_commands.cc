@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -33,13 +34,6 @@ std::vector<const CallState*> calls_in(const RunState& state,
 }
 
 }  // namespace
-
-bool is_under_any(std::string_view path, const std::set<std::string_view>& ancestors) {
-  while (!path.empty() && !ancestors.contains(path)) {
-    path = parent_path(path);
-  }
-  return !path.empty();
-}
 
 std::vector<std::string> restarted_steps(const RunState& state, const Suggestion& suggestion) {
   std::vector<std::string> steps;

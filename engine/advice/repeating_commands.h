@@ -3,7 +3,6 @@
 // would repeat, and the files that it would overwrite.
 
 #include <functional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +15,6 @@ namespace runbook {
 /// Returns whether the effect of a finished call is gone, so that repeating it doubles nothing.
 using IsLostCall = std::function<bool(const CallState& call)>;
 
-bool is_under_any(std::string_view path, const std::set<std::string_view>& ancestors);
 /// Returns the steps that the command starts over, without those around them.
 std::vector<std::string> restarted_steps(const RunState& state, const Suggestion& suggestion);
 /// Completes the meaning with that work, and sets `repeats_calls`.

@@ -31,6 +31,7 @@ struct Suggestion {
   bool repeats_calls = false;
   bool is_recommended = false;  ///< among the answers to a stop
   bool is_choice = false;       ///< runbook cannot tell whether this answer or another is right
+  std::string name{};           ///< of an answer, if its first option does not distinguish it
 
   /// Returns a copy that has the option.
   [[nodiscard]] Suggestion with(std::string flag, std::string path = {}) const {

@@ -115,6 +115,13 @@ bool is_under(std::string_view path, std::string_view ancestor) {
           path[ancestor.size()] == '/');
 }
 
+bool is_under_any(std::string_view path, const std::set<std::string_view>& ancestors) {
+  while (!path.empty() && !ancestors.contains(path)) {
+    path = parent_path(path);
+  }
+  return !path.empty();
+}
+
 std::string path_slug(std::string_view path) {
   std::string slug;
   for (char c : path) {

@@ -2,6 +2,7 @@
 // Step paths: the identity of a step. A path is a list of segments joined by '/'; a segment never
 // holds a raw '/', so the joined text is the list. Paths are compared as text and never decoded.
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,8 @@ std::string_view last_segment(std::string_view path);
 std::vector<std::string_view> path_segments(std::string_view path);
 /// Returns whether `path` is `ancestor`, or lies under it. Every path lies under "".
 bool is_under(std::string_view path, std::string_view ancestor);
+/// Returns whether `path` is one of these paths, or lies under one. "" is ignored.
+bool is_under_any(std::string_view path, const std::set<std::string_view>& ancestors);
 /// Returns a part for the name of a log file, of at most 60 bytes: "fund-the-team-0xabc" for "fund
 /// the team/0xAbc"; "step" if it has no ASCII letters or digits.
 std::string path_slug(std::string_view path);

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "engine/base/fs/file.h"
-#include "engine/session/context/terraform_inputs.h"
+#include "engine/files/terraform_inputs.h"
 
 namespace runbook {
 namespace {

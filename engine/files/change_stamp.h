@@ -26,11 +26,18 @@ inline struct stat link_status(const std::filesystem::path& root, const std::str
   return status;
 }
 
+inline constexpr std::int64_t kNanosecondsPerMillisecond = 1'000'000;
+
+/// Returns the status change time in nanoseconds.
+inline std::int64_t change_time(const struct stat& status) {
+  return status.st_ctim.tv_sec * 1'000'000'000 + status.st_ctim.tv_nsec;
+}
+
 /// Returns nullopt if the file is so new that another change could leave its timestamps equal.
 inline std::optional<ChangeStamp> change_stamp(const struct stat& status) {
-  const std::int64_t changed = status.st_ctim.tv_sec * 1'000'000'000 + status.st_ctim.tv_nsec;
+  const std::int64_t changed = change_time(status);
   const std::int64_t granularity = status.st_ctim.tv_nsec == 0 ? 2000 : kTimestampGranularityMs;
-  if (std::abs(SystemClock().now() - changed / 1'000'000) < granularity) {
+  if (std::abs(SystemClock().now() - changed / kNanosecondsPerMillisecond) < granularity) {
     return std::nullopt;
   }
   return {{static_cast<std::int64_t>(status.st_ino), status.st_size, status.st_mode, changed}};

@@ -2,12 +2,11 @@
 // Learns from inotify which files may have changed, so that a large checkout need not be scanned.
 
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
 
-#include "engine/base/fs/file.h"
+#include "engine/files/inotify.h"
 
 namespace runbook {
 
@@ -26,8 +25,8 @@ class DirectoryWatch {
 
   std::filesystem::path root_;
   std::set<std::string> directories_;
-  FileDescriptor inotify_;              ///< invalid if a directory cannot be watched
-  std::map<int, std::string> watched_;  ///< by watch descriptor
+  Inotify inotify_;
+  bool is_complete_ = true;  ///< false if a directory cannot be watched
 };
 
 }  // namespace runbook

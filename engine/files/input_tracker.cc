@@ -1,10 +1,11 @@
-// The part of InputTracker that runs for every call and step. input_changes.cc has the rest.
+// The part of InputTracker that runs for every call and step. input_comparison.cc has the rest.
 
 #include "engine/files/input_tracker.h"
 
 #include <utility>
 
 #include "engine/base/secrets/secret.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 
@@ -24,7 +25,7 @@ const std::string& InputTracker::track(const std::string& path) {
       return entry->second;
     }
     states_[file] = read(file);
-    if (!records::kInputVersions.exists(journal_.state(), file)) {
+    if (input_versions(journal_.state(), file).empty()) {
       add_version(file, states_[file]);
     }
   } else if (!is_paused_) {  // a step may have generated it again since compare()
@@ -63,14 +64,31 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
     }
     StepUsage& usage = unfinished_[step.index];
     usage.inputs.try_emplace(file, usage.has_effect);
-    usage.keeps_result = call.keeps_result;
     if (call.is_once) {
       call_inputs_[step.index].insert(file);
     }
   }
+  StepUsage& usage = unfinished_[step.index];
+  usage.keeps_result = call.keeps_result;
   if (call.has_effect) {
-    unfinished_[step.index].has_effect = true;
+    usage.has_several_effects = usage.has_several_effects || (usage.has_effect && !call.is_nested);
+    usage.has_effect = true;
   }
+}
+
+void InputTracker::add_reads(const StepState& step, CommandReads reads) {
+  for (CommandReads::Names* names : {&reads.files, &reads.listings}) {
+    std::erase_if(*names, [this](const std::string& name) {
+      return !is_utf8(name) || vault_.is_masked_in(name);
+    });
+  }
+  if (reads.empty() && reads.problem.empty()) {
+    return;
+  }
+  sources_.begin();
+  CommandReads& all = unfinished_[step.index].reads;
+  all.add(reads);
+  all.summarize();
 }
 
 void InputTracker::end_attempt(const StepState& step, State end) {
@@ -83,7 +101,15 @@ void InputTracker::end_attempt(const StepState& step, State end) {
   if (usage.has_effect && end != State::ok) {
     earlier_effects_.insert(step.index);
   }
-  if (states_.empty() || only_waits(step.kind) || (end == State::ok && last_recorded_ == usage)) {
+  if (const auto earlier = earlier_reads_.extract(step.index)) {
+    usage.reads.add(earlier.mapped());
+    usage.reads.summarize();
+  }
+  if (end != State::ok && has_finished_call(journal_.state(), step)) {
+    earlier_reads_[step.index] = usage.reads;
+  }
+  if (project_.root.empty() || only_waits(step.kind) ||
+      (end == State::ok && last_recorded_ == usage)) {
     return;
   }
   journal_.append(records::kStepUsage.event(usage, std::to_string(journal_.state().last + 1)));

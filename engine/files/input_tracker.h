@@ -1,6 +1,6 @@
 #pragma once
 // Records which project files each step has used, and compares them when a session begins and ends.
-// A file is hashed at its first use in a session. No record needs a commit of its own.
+// A declared input is hashed at its first use in a session. No record needs a commit of its own.
 
 #include <filesystem>
 #include <map>
@@ -10,8 +10,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "engine/files/argument_files.h"
 #include "engine/files/file_state.h"
+#include "engine/files/project_paths.h"
+#include "engine/files/source_tracker.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/records/input_records.h"
 
@@ -34,12 +35,16 @@ class InputTracker {
 
   /// `journal` and `vault` must outlive this.
   InputTracker(Journal& journal, const SecretVault& vault, const ProjectPaths& project)
-      : journal_(journal), vault_(vault), project_(project), arguments_(journal, project) {}
+      : journal_(journal),
+        vault_(vault),
+        project_(project),
+        sources_(journal, vault, project.root) {}
 
   void add_call(const StepState& step, const CallUsage& call);
   /// Returns the inputs of the step's current once call that had another version at this event.
   std::vector<std::string> changed_call_inputs(const StepState& step, Sequence since) const;
-  ArgumentFiles& arguments() { return arguments_; }
+  /// Adds the files that a command of the step has read.
+  void add_reads(const StepState& step, CommandReads reads);
   /// REQUIRES: the next event ends the step's attempt with this state.
   void end_attempt(const StepState& step, State end);
 
@@ -65,7 +70,10 @@ class InputTracker {
   void begin_effect(const StepState& step, bool is_command);
   void record_own_changes();
   FileState read(const std::string& file) const;
-  std::string fingerprint(const FileState& state) const;
+  bool is_committed(const std::string& file);
+  std::string committed_version(const FileState& state) const;
+  /// Returns the fingerprint in the form that `known` has for this state, if it has one.
+  std::string fingerprint(const FileState& state, const InputVersions& known) const;
   void add_version(const std::string& file, const FileState& state);
   /// Lets the steps that have used the latest version count as having used this state.
   void replace_version(const std::string& file, const FileState& state);
@@ -75,11 +83,14 @@ class InputTracker {
   Journal& journal_;
   const SecretVault& vault_;
   ProjectPaths project_;
-  ArgumentFiles arguments_;
+  SourceTracker sources_;
+  std::optional<SourceVersions> committed_;  ///< listed once a session has used many inputs
   std::unordered_map<std::string, std::string> names_;  ///< the results of track()
   std::map<std::string, FileState> states_;             ///< of all inputs, as last read
   std::map<std::uint32_t, StepUsage> unfinished_;       ///< by the index of the step
   std::set<std::uint32_t> earlier_effects_;  ///< the steps whose earlier attempts may have acted
+  /// The reads of the earlier attempts of steps whose finished calls will be replayed.
+  std::map<std::uint32_t, CommandReads> earlier_reads_;
   std::optional<StepUsage> last_recorded_;
   std::map<std::uint32_t, std::set<std::string>> call_inputs_;  ///< see changed_call_inputs()
   std::vector<std::string> closing_notes_;

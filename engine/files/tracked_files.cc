@@ -70,6 +70,18 @@ fs::path git_work_tree(fs::path directory) {
   return directory;
 }
 
+std::string name_from_root(const fs::path& root, const fs::path& top, std::string name) {
+  if (root.native() == top.native()) {
+    return name;
+  }
+  const std::string relative = (name.empty() ? top : top / name).lexically_relative(root);
+  return relative == "." ? std::string() : relative;
+}
+
+bool is_cache_directory(std::string_view name) {
+  return name == ".runbook" || name == ".terraform" || name == "node_modules";
+}
+
 TrackedFiles list_tracked_files(const fs::path& root) {
   TrackedFiles files;
   if (!git_work_tree(root).empty()) {
@@ -89,7 +101,7 @@ std::vector<std::string> list_present_files(const fs::path& root, bool is_job) {
     const auto options = fs::directory_options::skip_permission_denied;
     for (fs::recursive_directory_iterator next(root, options), end; next != end; ++next) {
       const fs::path name = next->path().filename();
-      if (name == ".runbook" || name == ".git" || name == ".terraform" || name == "node_modules") {
+      if (name == ".git" || is_cache_directory(name.native())) {
         next.disable_recursion_pending();
       } else {
         names.push_back(next->path().lexically_relative(root));

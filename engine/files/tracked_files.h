@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace runbook {
@@ -18,6 +19,12 @@ using TrackedFiles = std::map<std::string, std::string>;
 
 /// Returns the top of the checkout that contains `directory`; an empty path if there is none.
 std::filesystem::path git_work_tree(std::filesystem::path directory);
+
+/// Converts a name that is relative to the top of the checkout into one of TrackedFiles.
+std::string name_from_root(const std::filesystem::path& root, const std::filesystem::path& top,
+                           std::string name);
+/// Returns whether directories of this name hold only downloads or runbook's state.
+bool is_cache_directory(std::string_view name);
 
 /// Lists the whole checkout, with its submodules. Returns no files outside a checkout, or without
 /// git. Throws Error if git fails. Thread-safe.

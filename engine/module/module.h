@@ -156,6 +156,10 @@ class Call {
   /// numbers change, and once with `has_ended`.
   virtual void report_progress(WorkProgress /*progress*/) {}
 
+  /// The project files that are read between these two calls count as inputs of the step.
+  virtual void begin_observing_reads() {}
+  virtual void end_observing_reads() {}
+
   /// Records the present state of a file or directory that the call has written or removed, so that
   /// a resume in another working directory can compare it. Ignores paths outside the project.
   virtual Task<void> record_file(std::filesystem::path /*path*/) { co_return; }

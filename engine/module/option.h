@@ -42,7 +42,8 @@ struct OptionReach {
 /// Returns the files and directories that a tool reads when it is given the absolute `path`. They
 /// need not exist. It must not throw for a missing or invalid file, which the call reports.
 using InputExpansion = std::vector<std::filesystem::path> (*)(const std::filesystem::path& root,
-                                                              const std::filesystem::path& path);
+                                                              const std::filesystem::path& path,
+                                                              const Json& options);
 
 struct Option {
   std::string_view name;

@@ -39,8 +39,10 @@ void note_changed_inputs(Session& session, Plan& plan) {
   for (std::string& note : session.inputs.compare()) {
     plan.notes.push_back(std::move(note));
   }
-  for (const auto& [file, steps] : InputHistory(session.state()).outdated_steps()) {
-    plan.notes.push_back(changed_input_text(file, steps) + ". This plan keeps that work.");
+  for (const InputChange& change : input_changes(session.state(), InputHistory(session.state()))) {
+    if (change.evidence == ChangeEvidence::certain && change.cause != InputChange::Cause::code) {
+      plan.notes.push_back(change.text() + ". This plan keeps that work.");
+    }
   }
 }
 

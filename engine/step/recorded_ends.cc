@@ -9,6 +9,7 @@
 #include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/step/fingerprint.h"
+#include "engine/step/replay/edited_code.h"
 #include "engine/step/step_events.h"
 
 namespace runbook {
@@ -25,6 +26,7 @@ bool has_inputs(const Session& session, const StepSpec& spec, const std::string&
 void note_changes(Session& session, const StepState& step, const StepSpec& spec) {
   ReplayedSteps& replayed = session.replayed;
   replayed.kept.push_back(step.index);
+  note_step_code(session, &step, spec);
   if (spec.kind == Kind::item) {
     return;  // items share one body: it would be said of each
   }

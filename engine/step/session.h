@@ -70,11 +70,12 @@ struct SessionSettings {
 
 /// What a resumed session has replayed so far, for the table that it shows before it acts.
 struct ReplayedSteps {
-  std::vector<std::uint32_t> kept;           ///< indexes of steps that gave their recorded end
-  std::vector<std::string> changed;          ///< of these, whose body is another now
-  std::vector<std::string> inputs;           ///< of these, whose `inputs` are others now
-  std::string next;                          ///< the first request that is not a replay
-  std::map<std::string, std::size_t> lists;  ///< how many items each fan-out has, by its path
+  std::vector<std::uint32_t> kept;               ///< indexes of steps that gave their recorded end
+  std::vector<std::string> changed;              ///< of these, whose body is another now
+  std::vector<std::string> inputs;               ///< of these, whose `inputs` are others now
+  std::map<std::uint32_t, std::int64_t> edited;  ///< by index, with items: the new body's hash
+  std::string next;                              ///< the first request that is not a replay
+  std::map<std::string, std::size_t> lists;      ///< how many items each fan-out has, by its path
 };
 
 /// One process driving one run. The recipe runner owns it, and keeps loop, journal, vault and
@@ -167,7 +168,8 @@ struct Session {
   std::unordered_set<std::string> above_undos;     ///< paths under which there are steps to undo
   std::optional<FormerCalls> former_calls;         ///< once a resumed session makes a call
   std::unordered_set<std::string> answered_steps;  ///< that have taken --reuse or --repeat
-  std::deque<bool> used_fields;  ///< the flags of WatchedField, which Lua may set at any time
+  std::set<std::string> used_reuse;  ///< the names of --reuse that have kept outdated steps
+  std::deque<bool> used_fields;      ///< the flags of WatchedField, which Lua may set at any time
   std::unordered_set<std::string> matched_globs;  ///< of --limit, in the loops so far
   std::set<std::string> held_failures;            ///< see journal/waits/suspended_waits.h
   std::shared_ptr<RollbackWatch> rollback_watch;  ///< null until it is needed

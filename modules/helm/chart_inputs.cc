@@ -71,7 +71,8 @@ bool uses_chart_files(const fs::path& root, const fs::path& chart) {
 }  // namespace
 
 std::vector<std::filesystem::path> chart_inputs(const std::filesystem::path& root,
-                                                const std::filesystem::path& chart) {
+                                                const std::filesystem::path& chart,
+                                                const Json& /*options*/) {
   std::error_code absent;
   if (!fs::exists(chart / "Chart.yaml", absent)) {
     return {chart};

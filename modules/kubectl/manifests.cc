@@ -26,8 +26,9 @@ constexpr std::array<const char*, 4> kSources{"file", "url", "text", "objects"};
 /// Of the files that kubectl reads in a directory.
 constexpr std::array<std::string_view, 3> kManifestExtensions{"json", "yaml", "yml"};
 
-/// An InputExpansion. It cannot see the option `recursive`, so subdirectories always count.
-std::vector<fs::path> manifest_inputs(const fs::path& root, const fs::path& path) {
+/// An InputExpansion.
+std::vector<fs::path> manifest_inputs(const fs::path& root, const fs::path& path,
+                                      const Json& options) {
   if (std::vector<fs::path> files = kustomize_inputs(path); !files.empty()) {
     return files;
   }
@@ -37,7 +38,8 @@ std::vector<fs::path> manifest_inputs(const fs::path& root, const fs::path& path
     return {path};
   }
   const std::string pattern = fmt::format("*.{{{}}}", fmt::join(kManifestExtensions, ","));
-  return {path / "**" / pattern};
+  const bool is_recursive = options.value("recursive", Json()) == true;
+  return {is_recursive ? path / "**" / pattern : path / pattern};
 }
 
 const Option kFileOption = as_input(

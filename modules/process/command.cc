@@ -240,7 +240,9 @@ Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const Failed
   const bool is_seen = says && !spec.interactive;
   const std::chrono::milliseconds timeout = spec.timeout;
   const std::size_t capture = spec.capture;
+  call.begin_observing_reads();
   ProcessResult result = co_await run_process(call, std::move(spec));
+  call.end_observing_reads();
   log.finish();
   if (result.truncated) {
     drop_cut_secrets(call, capture, result);

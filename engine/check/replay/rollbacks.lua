@@ -13,7 +13,7 @@ local MODULE_ROLLBACKS = { ['helm.rollback'] = true, ['kubectl.rollout_undo'] = 
 local ADVICE = [[
 End the run after a rollback:
   if not ok then step('roll back', …) fail { 'rolled back', final = true } end]]
-local UNLESS_REPORT = "\nIf the call only reports the failure, set on_replay to 'reuse' or 'repeat'."
+local UNLESS_REPORT = "\nIf the call only reports the failure, set on_replay to 'reuse'."
 
 local M = {}
 

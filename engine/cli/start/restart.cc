@@ -253,8 +253,8 @@ class RecipeRestart {
     if (!can_ask(context_.arguments)) {
       throw unconfirmed_error(repeated);
     }
-    return is_confirmed(context_, fmt::format("Cancel {} permanently and start a new run?",
-                                              fmt::join(all, ", ")));
+    return is_confirmed(
+        context_, fmt::format("Cancel {} permanently and start a new run?", fmt::join(all, ", ")));
   }
 
   Error unconfirmed_error(const std::vector<std::string>& runs) const {

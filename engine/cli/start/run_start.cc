@@ -248,8 +248,18 @@ std::optional<int> RunStart::finish_requested(const RunRow& row, const RunState&
   }
   context_.err.write(repeated_by_reruns(state, options.rerun));
   prepare_to_continue(store_, context_.clock, options, commits);
-  const RunReport report = report_session(context_, project_, notifier_, store_, std::move(options),
-                                          has_other_parameters);
+  // The note precedes the report, whose warnings are the last lines.
+  const auto before_report = [&](const RunReport& ended) {
+    if (ended.phase == RunPhase::ok) {
+      context_.err.write(fmt::format(
+          "note: --continue only finished the earlier run {} (started {}), and did not repeat its "
+          "finished steps. No new run was started.\n",
+          row.id, ago(row.created, context_.clock.now())));
+    }
+    return has_other_parameters(ended);
+  };
+  const RunReport report =
+      report_session(context_, project_, notifier_, store_, std::move(options), before_report);
   if (has_other_parameters(report)) {
     return std::nullopt;
   }
@@ -259,12 +269,6 @@ std::optional<int> RunStart::finish_requested(const RunRow& row, const RunState&
         "repeat this command:\n  {}\n",
         row.id, commit_summary({.commit = commits->started}),
         commit_summary({.commit = commits->requested}), command_text("cancel", {row.id}))));
-  }
-  if (report.phase == RunPhase::ok) {
-    context_.err.write(fmt::format(
-        "note: --continue only finished the earlier run {} (started {}), and did not repeat its "
-        "finished steps. No new run was started.\n",
-        row.id, ago(row.created, context_.clock.now())));
   }
   return conclude(report);
 }

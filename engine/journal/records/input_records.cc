@@ -13,13 +13,41 @@
 namespace runbook {
 
 void to_json(Json& json, const StepUsage& usage) {
-  json = {{"inputs", usage.inputs}, {"effect", usage.has_effect}, {"keeps", usage.keeps_result}};
+  json = {{"inputs", usage.inputs},
+          {"effect", usage.has_effect},
+          {"keeps", usage.keeps_result},
+          {"several", usage.has_several_effects}};
+  if (usage.reads != CommandReads()) {
+    json["reads"] = usage.reads;
+  }
 }
 
 void from_json(const Json& json, StepUsage& usage) {
   json.at("inputs").get_to(usage.inputs);
   json.at("effect").get_to(usage.has_effect);
   json.at("keeps").get_to(usage.keeps_result);
+  usage.has_several_effects = json.value("several", usage.has_effect);
+  if (json.contains("reads")) {
+    json.at("reads").get_to(usage.reads);
+  }
+}
+
+std::map<std::string, InputVersions> all_input_versions(const RunState& state) {
+  std::map<std::string, InputVersions> all = records::kInputVersions.all(state);
+  all.merge(records::kCommittedInput.all(state));
+  return all;
+}
+
+InputVersions input_versions(const RunState& state, const std::string& file) {
+  std::optional<InputVersions> versions = records::kInputVersions.find(state, file);
+  return versions ? std::move(*versions)
+                  : records::kCommittedInput.find(state, file).value_or(InputVersions());
+}
+
+event::ValueRecorded input_versions_event(const std::string& file, const InputVersions& versions) {
+  const bool is_committed = std::ranges::any_of(
+      versions, [](const auto& version) { return version.second.starts_with(kCommittedVersion); });
+  return (is_committed ? records::kCommittedInput : records::kInputVersions).event(versions, file);
 }
 
 const std::string& version_at(const InputVersions& versions, Sequence end) {
@@ -64,6 +92,41 @@ bool InputHistory::may_have_effect(const StepState& step) const {
   return usage == nullptr ? step.attempts > 0 : usage->has_effect;
 }
 
+Sequence InputHistory::current_at(const StepState& step) const {
+  return std::max(step.finished, records::kChangesAccepted.find(state_, step.path).value_or(0));
+}
+
+const std::vector<std::pair<const StepUsage*, InputHistory::Steps>>& InputHistory::observed_steps()
+    const {
+  if (observed_) {
+    return *observed_;
+  }
+  observed_.emplace();
+  const auto is_observed = [](const StepUsage& usage) {
+    return !usage.reads.empty() || !usage.reads.problem.empty();
+  };
+  if (std::ranges::none_of(usages_, [&](const auto& entry) { return is_observed(entry.second); })) {
+    return *observed_;
+  }
+  for (const StepState& step : state_.steps) {
+    const StepUsage* usage = has_result(step.state) ? usage_of(step) : nullptr;
+    if (usage == nullptr || !is_observed(*usage) || is_ending(step.path)) {
+      continue;
+    }
+    if (observed_->empty() || observed_->back().first != usage) {
+      observed_->emplace_back(usage, Steps());
+    }
+    observed_->back().second.push_back(&step);
+  }
+  return *observed_;
+}
+
+bool InputHistory::was_read(const std::string& file) const {
+  return std::ranges::any_of(usages_, [&file](const auto& entry) {
+    return entry.second.reads.has_read(file) || entry.second.inputs.contains(file);
+  });
+}
+
 InputHistory::Steps InputHistory::users_of(const std::string& file) const {
   Steps users;
   for (const StepState& step : state_.steps) {
@@ -76,24 +139,28 @@ InputHistory::Steps InputHistory::users_of(const std::string& file) const {
 }
 
 bool InputHistory::was_overwritten(const std::string& file, const StepState& user) const {
-  const auto write = last_writes_.find(file);
+  const auto write = last_writes_.find(file.substr(0, file.find("/*")));  // it may be a pattern
   return write != last_writes_.end() && write->second >= user.finished;
 }
 
 std::map<std::string, InputHistory::Steps> InputHistory::outdated_steps() const {
   std::map<std::string, Steps> outdated;
-  for (const auto& [file, versions] : records::kInputVersions.all(state_)) {
+  for (const auto& [file, versions] : all_input_versions(state_)) {
     if (versions.size() < 2) {
       continue;
     }
     for (const StepState* user : users_of(file)) {
-      if (version_at(versions, user->finished) != versions.rbegin()->second &&
+      if (version_at(versions, current_at(*user)) != versions.rbegin()->second &&
           !usage_of(*user)->keeps_result && !was_overwritten(file, *user)) {
         outdated[file].push_back(user);
       }
     }
   }
   return outdated;
+}
+
+bool has_finished_call(const RunState& state, const StepState& step) {
+  return std::ranges::count(state.calls_of(step), CallState::End::ok, &CallState::end) > 0;
 }
 
 std::string listed_steps(const InputHistory::Steps& steps) {

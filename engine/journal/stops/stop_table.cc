@@ -23,7 +23,7 @@ constexpr Answers kInputAnswers{
      {Answer::update_inputs},
      {Answer::cancel}}};
 constexpr std::string_view kInputPrevention =
-    "set on_replay = 'reuse' on a step whose result stays valid when its files change";
+    "set on_replay = 'reuse', but only on a step that never needs such a change";
 constexpr Answers kFileAnswers{{{Answer::other, "`--restore-files`"},
                                 {Answer::other, "`--rerun`"},
                                 {Answer::other, "`--accept-files`"}}};
@@ -150,7 +150,9 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .code = Code::run_outdated,
      .without_edition = When::never,
      .condition = "`run --continue` or `--once-for` would resume the run of another Git commit",
-     .answers = {{{Answer::cancel}, {Answer::other, "`--accept-changes`"}}}},
+     .answers = {{{Answer::other, "`run --restart`"},
+                  {Answer::cancel},
+                  {Answer::other, "`--accept-changes`"}}}},
     {.kind = StopKind::newer_run,
      .name = "newer_run",
      .code = Code::run_outdated,

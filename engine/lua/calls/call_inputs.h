@@ -12,4 +12,8 @@ namespace runbook::lua {
 void track_inputs(lua_State* L, Session& session, const Scope& scope, const Primitive& primitive,
                   const Json& options);
 
+/// Returns the step for which the reads of this call's command count; null if they count for none.
+/// A module declares its inputs instead, and a command with `keep` reads credentials.
+const StepState* observed_step(const Session& session, const Scope* scope, Call& call);
+
 }  // namespace runbook::lua

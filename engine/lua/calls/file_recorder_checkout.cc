@@ -11,6 +11,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/utf8.h"
 #include "engine/files/copy_retention.h"
+#include "engine/files/read_watch.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/store/shared_store.h"
 
@@ -97,7 +98,7 @@ Task<void> FileRecorder::start_tracking(Session& session, Host& host) {
   }
   std::string problem;
   std::function<void()> start = [&] { problem = tracker_.start(settings, stored, recorded); };
-  co_await session.loop.blocking(std::move(start));
+  co_await host.of_session<ReadWatch>().scan_checkout(session.loop, std::move(start));
   warn_of_untracked_edits(session, problem);
 }
 
@@ -135,7 +136,7 @@ Task<void> FileRecorder::record_edits(Session& session, Host& host, const Editor
   const std::vector<std::string> outputs = std::exchange(new_outputs_, {});
   EditTracker::Findings found;
   std::function<void()> scan = [&] { found = tracker_.scan(outputs, editor.is_command); };
-  co_await session.loop.blocking(std::move(scan));
+  co_await host.of_session<ReadWatch>().scan_checkout(session.loop, std::move(scan));
   warn_of_untracked_edits(session, found.problem);
   if (found.has_too_many_files) {
     session.warn(

@@ -4,9 +4,11 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/files/read_watch.h"
 #include "engine/journal/locations/path_prefixes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/shared_rows.h"
+#include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/secrets/outside.h"
 #include "engine/lua/values.h"
@@ -204,6 +206,20 @@ void LiveCall::report_progress(WorkProgress progress) {
     progress.path = scope_->attempt->path;
     session_.progress(progress);
   }
+}
+
+void LiveCall::begin_observing_reads() {
+  if (observed_step(session_, scope_, *this) != nullptr) {
+    reads_ = host().of_session<ReadWatch>().begin_command(session_.loop, host().root);
+  }
+}
+
+void LiveCall::end_observing_reads() {
+  if (const StepState* step = reads_ ? observed_step(session_, scope_, *this) : nullptr) {
+    host().of_session<ReadWatch>().drain();
+    session_.inputs.add_reads(*step, std::move(*reads_));
+  }
+  reads_.reset();
 }
 
 Task<void> LiveCall::record_file(std::filesystem::path path) {

@@ -58,6 +58,8 @@ class LiveCall final : public Call {
   void warn(const std::string& kind, const std::string& text) override;
   void waits(const std::string& why, Timestamp until) override;
   void report_progress(WorkProgress progress) override;
+  void begin_observing_reads() override;
+  void end_observing_reads() override;
   /// With the project's root, notes that a command may have changed any recorded file.
   Task<void> record_file(std::filesystem::path path) override;
   Task<void> record_state_file(std::filesystem::path path) override;
@@ -91,6 +93,7 @@ class LiveCall final : public Call {
   Source* source_ = nullptr;
   Leases* holder_ = nullptr;
   std::unique_ptr<DeploymentLog> deployments_;
+  std::shared_ptr<CommandReads> reads_;  ///< while they are observed
   std::vector<std::shared_ptr<Leases::Held>> held_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
   std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()

@@ -1,9 +1,7 @@
 #include "engine/session/context/git_state.h"
 
 #include <fmt/core.h>
-#include <fnmatch.h>
 
-#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <sstream>
@@ -19,9 +17,9 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/files/git_refs.h"
+#include "engine/files/terraform_inputs.h"
 #include "engine/files/tracked_files.h"
 #include "engine/io/process/process.h"
-#include "engine/session/context/terraform_inputs.h"
 
 namespace runbook {
 namespace {
@@ -38,10 +36,7 @@ struct GitStatus {
 
 bool is_untracked_terraform_input(const std::string& entry) {
   return (entry.starts_with("? ") || entry.starts_with("! ")) &&
-         std::ranges::any_of(kTerraformInputs,
-                             [name = fs::path(entry.substr(2)).filename()](const char* pattern) {
-                               return fnmatch(pattern, name.c_str(), FNM_PERIOD) == 0;
-                             });
+         is_terraform_input(entry.substr(2));
 }
 
 /// Parses `git status --porcelain=v2 --branch -z --no-renames`.

@@ -17,7 +17,8 @@
 #include "engine/step/loops/item_failures.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
-#include "engine/step/replay/changed_inputs.h"
+#include "engine/step/replay/edited_code.h"
+#include "engine/step/replay/removed_items.h"
 #include "engine/step/steps.h"
 
 namespace runbook {
@@ -315,6 +316,7 @@ void settle_names(Session& session, const std::string& path, std::vector<FanOutI
       const std::string item_path = join_path(path, item.step.segment);
       const StepState* step = session.state().find_step(item_path);
       session.view.requested.insert(step, item_path);
+      note_step_code(session, step, item.step);  // an earlier item may act first
       if (size != 0 && (step == nullptr || !has_recorded_end(session.state(), *step))) {
         item.step.items = std::exchange(size, 0);
       }

@@ -14,59 +14,12 @@
 #include "engine/files/git_refs.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
-#include "engine/journal/records/input_records.h"
+#include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/step/replay/replay_conflicts.h"
+#include "engine/step/replay/edited_code.h"
 
 namespace runbook {
 namespace {
-
-bool has_finished_work(const RunState& state, const InputHistory& history, const StepState& item) {
-  return std::ranges::any_of(state.steps, [&](const StepState& step) {
-    return is_under(step.path, item.path) &&
-           ((step.state == State::ok && history.may_have_effect(step)) ||
-            std::ranges::count(state.calls_of(step), CallState::End::ok, &CallState::end) > 0);
-  });
-}
-
-bool was_input_read_again(const RunState& state, const InputHistory& history, const StepState& item,
-                          Sequence accepted) {
-  return std::ranges::any_of(state.steps, [&](const StepState& step) {
-    const bool is_rerun = step.index < item.index &&
-                          step.started > std::max(item.started, accepted) &&
-                          parent_path(step.path) != parent_path(item.path);
-    const StepUsage* usage = is_rerun ? history.usage_of(step) : nullptr;
-    return usage != nullptr && !usage->inputs.empty();
-  });
-}
-
-/// Returns none if the list has no item that has yet to start.
-InputHistory::Steps find_removed_items(const Session& session, const std::string& loop,
-                                       std::size_t size) {
-  const RunState& state = session.state();
-  const Sequence accepted = records::kRemovalAccepted.find(state, loop).value_or(0);
-  InputHistory::Steps removed;
-  std::size_t known = 0;
-  for (const StepState& step : state.steps) {
-    if (step.state == State::pending || parent_path(step.path) != loop) {
-      continue;
-    }
-    if (session.view.requested.contains(&step, step.path)) {
-      ++known;
-    } else if (step.kind == Kind::item) {
-      removed.push_back(&step);
-    }
-  }
-  if (removed.empty() || known >= size) {
-    return {};
-  }
-  const InputHistory history(state);
-  std::erase_if(removed, [&](const StepState* item) {
-    return !was_input_read_again(state, history, *item, accepted) ||
-           !has_finished_work(state, history, *item);
-  });
-  return removed;
-}
 
 void accept_call_inputs(Session& session, const std::string& step) {
   session.journal.append(records::kCallInputsAccepted.event(session.state().last), step);
@@ -137,21 +90,90 @@ void warn_of_outdated_tags(Session& session) {
   }
 }
 
+/// Before edition 3, --reuse of a file's first user accepts the file for all its users.
+OutdatedWork finding_of_file(Session& session, const InputChange& change) {
+  OutdatedWork finding;
+  finding.conflict.kind = StopKind::changed_input;
+  finding.conflict.step = change.steps.front()->path;
+  finding.conflict.text = change.text();
+  finding.accept = [&session, file = change.file] { session.inputs.accept(file); };
+  return finding;
+}
+
+/// Removes the steps that --reuse names from the changes, and records that they stay as they are.
+void accept_reused_steps(Session& session, std::vector<InputChange>& changes) {
+  std::set<const StepState*> accepted;
+  std::vector<InputChange> kept;
+  for (InputChange& change : changes) {
+    InputChange reused = change;
+    reused.steps.clear();
+    std::erase_if(change.steps, [&](const StepState* step) {
+      const std::string* flag = reuse_flag_for(session.settings, step->path);
+      if (flag == nullptr) {
+        return false;
+      }
+      if (accepted.insert(step).second) {
+        session.journal.append(records::kChangesAccepted.event(session.state().last), step->path);
+      }
+      if (must_stop(StopKind::changed_command_input, session.settings.stops)) {
+        session.used_reuse.insert(
+            *flag);  // it may name a loop, whose failed item it must not answer
+      }
+      reused.steps.push_back(step);
+      return true;
+    });
+    if (!reused.steps.empty()) {
+      kept.push_back(std::move(reused));
+    }
+  }
+  std::erase_if(changes, [](const InputChange& change) { return change.steps.empty(); });
+  if (!kept.empty()) {
+    session.notice("keeping finished work, although " + changes_text(kept));
+  }
+}
+
+OutdatedWork finding_of_changes(const Session& session, const std::vector<InputChange>& changes) {
+  const bool is_declared = std::ranges::all_of(changes, [](const InputChange& change) {
+    return change.cause == InputChange::Cause::declared;
+  });
+  const auto first = std::ranges::min_element(
+      changes, {}, [](const InputChange& change) { return change.steps.front()->index; });
+  OutdatedWork finding;
+  finding.conflict.kind = is_declared ? StopKind::changed_input : StopKind::changed_command_input;
+  finding.conflict.step = first->steps.front()->path;
+  finding.conflict.text = changes_text(changes);
+  if (!must_stop(finding.conflict.kind, session.settings.stops)) {
+    finding.conflict.text += ". That work is kept. With edition = 3, the resume would stop and ask";
+  }
+  return finding;
+}
+
 }  // namespace
 
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) {
+  const SessionSettings& settings = session.settings;
+  const bool asks = must_stop(StopKind::changed_command_input, settings.stops);
   for (const std::string& note : session.inputs.compare()) {
     session.notice(note);
   }
+  record_edited_code(session);
   warn_of_outdated_tags(session);
   record_input_answers(session);
-  for (const auto& outdated : InputHistory(session.state()).outdated_steps()) {
-    OutdatedWork finding;
-    finding.conflict.kind = StopKind::changed_input;
-    finding.conflict.step = outdated.second.front()->path;
-    finding.conflict.text = changed_input_text(outdated.first, outdated.second);
-    finding.accept = [&session, file = outdated.first] { session.inputs.accept(file); };
-    findings.push_back(std::move(finding));
+  std::vector<InputChange> changes;
+  for (InputChange& change : input_changes(session.state(), InputHistory(session.state()))) {
+    if (change.cause == InputChange::Cause::declared && !asks) {
+      findings.push_back(finding_of_file(session, change));
+    } else {
+      changes.push_back(std::move(change));
+    }
+  }
+  accept_reused_steps(session, changes);
+  std::erase_if(changes, [&](const InputChange& change) {
+    return change.evidence == ChangeEvidence::weak ||
+           (change.evidence == ChangeEvidence::without_git && !(asks && settings.has_terminal()));
+  });
+  if (!changes.empty()) {
+    findings.push_back(finding_of_changes(session, changes));
   }
 }
 
@@ -185,44 +207,6 @@ void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const C
   finding.on_replay = attempt.on_replay;
   finding.accept = [&session, &attempt] { accept_call_inputs(session, attempt.path); };
   resolve_outdated_work(session, {finding});
-}
-
-bool may_have_removed_items(const Session& session, const std::string& loop) {
-  return session.settings.resumed && !session.settings.replay_only && session.dry_run == nullptr &&
-         !is_ending(loop) && session.state().loop_sizes.contains(loop) &&
-         records::kInputsVerified.exists(session.state());
-}
-
-Task<void> check_removed_items(Session& session, std::string loop, std::size_t size,
-                               OnReplay on_replay) {
-  if (find_removed_items(session, loop, size).empty()) {
-    co_return;
-  }
-  if (session.replayed.next.empty()) {
-    session.replayed.next = loop;
-  }
-  co_await session.prepare_to_act();  // takes the answer, or finds that the file has changed again
-  const InputHistory::Steps removed = find_removed_items(session, loop, size);
-  if (removed.empty()) {
-    co_return;
-  }
-  ReplayConflict conflict;
-  conflict.kind = StopKind::removed_item;
-  conflict.step = removed.front()->path;
-  conflict.text = fmt::format(
-      "the list of \"{}\" no longer has {}, whose work is done. A new item may repeat that work "
-      "under another key",
-      loop, listed_steps(removed));
-  const StopCase found{.on_replay = on_replay,
-                       .is_open_question = !session.settings.open_questions.empty()};
-  if (!must_stop(StopKind::removed_item, session.settings.stops, found)) {
-    session.record_warning(conflict.step, stop_name(conflict.kind), conflict.text);
-    co_return;
-  }
-  Error error(Code::replay_conflict, conflict.text, {}, conflict_fields_json(conflict));
-  error.path = conflict.step;
-  session.open_conflicts.push_back(std::move(conflict));
-  throw SessionStop(RunPhase::unknown, error);
 }
 
 }  // namespace runbook

@@ -162,9 +162,9 @@ void ConcurrentWrites::check(const ItemWrite& write) {
   if (write.other_writer.empty()) {
     return;
   }
-  const std::string problem = fmt::format(
-      "fs.write: the concurrent step \"{}\" has written {} since this item read it",
-      write.other_writer, short_file_name(session_, write.target));
+  const std::string problem =
+      fmt::format("fs.write: the concurrent step \"{}\" has written {} since this item read it",
+                  write.other_writer, short_file_name(session_, write.target));
   std::string hint = "set jobs = 1 on the loop, so that its items edit the file one at a time";
   if (!must_stop(StopKind::overwritten_edit, session_.settings.stops)) {
     session_.record_warning(write.step, "concurrent write",

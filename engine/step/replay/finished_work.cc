@@ -12,25 +12,12 @@
 namespace runbook {
 namespace {
 
-/// A flag for an open or predicted question about a new attempt answers only that question.
-bool is_kept_by_flag(const SessionSettings& settings, const std::string& step) {
-  return std::ranges::any_of(settings.reuse, [&](const std::string& name) {
-    const auto is_named = [&name](const OpenConflict& one) { return is_under(one.step, name); };
-    const auto question = std::ranges::find_if(settings.open_questions, is_named);
-    return is_under(step, name) &&
-           (question == settings.open_questions.end()
-                ? std::ranges::none_of(settings.predicted_questions, is_named)
-                : question->row().is_about_finished_work);
-  });
-}
-
 /// Returns false if the finding needs an operator's decision.
 bool resolve_finding(Session& session, const OutdatedWork& finding) {
   const SessionSettings& settings = session.settings;
   const ReplayConflict& conflict = finding.conflict;
-  const bool is_waived = !must_stop(conflict.kind, {.edition = stop_row(conflict.kind).edition},
-                                    {.on_replay = finding.on_replay});
-  if (is_waived || is_kept_by_flag(settings, conflict.step)) {
+  if (waives_checks(finding.on_replay, settings.stops) ||
+      reuse_flag_for(settings, conflict.step) != nullptr) {
     session.notice("keeping " + shown_step(session.state(), conflict.step) + ", although " +
                    conflict.text);
     finding.accept();
@@ -47,6 +34,21 @@ bool resolve_finding(Session& session, const OutdatedWork& finding) {
 }
 
 }  // namespace
+
+// A flag for an open or predicted question about a new attempt answers only that question.
+const std::string* reuse_flag_for(const SessionSettings& settings, const std::string& step) {
+  const auto flag = std::ranges::find_if(settings.reuse, [&](const std::string& name) {
+    if (!is_under(step, name)) {
+      return false;
+    }
+    const auto is_named = [&name](const OpenConflict& one) { return is_under(one.step, name); };
+    const auto question = std::ranges::find_if(settings.open_questions, is_named);
+    return question == settings.open_questions.end()
+               ? std::ranges::none_of(settings.predicted_questions, is_named)
+               : question->row().is_about_finished_work;
+  });
+  return flag == settings.reuse.end() ? nullptr : &*flag;
+}
 
 void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings) {
   std::vector<ReplayConflict>& questions = session.open_conflicts;
@@ -74,6 +76,9 @@ void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings)
     if (answered.row().is_about_finished_work) {  // it answers nothing in a new attempt
       std::erase(session.settings.reuse, answered.step);
     }
+  }
+  for (const std::string& name : std::exchange(session.used_reuse, {})) {
+    std::erase(session.settings.reuse, name);
   }
   if (!positions.empty()) {
     const ReplayConflict& first = questions.at(first_position);

@@ -15,6 +15,9 @@ struct OutdatedWork {
   std::function<void()> accept{};
 };
 
+/// Returns the name of --reuse that keeps this finished step; null if there is none.
+const std::string* reuse_flag_for(const SessionSettings& settings, const std::string& step);
+
 /// Accepts the findings that --reuse or `on_replay` answers. Warns of the others, or throws
 /// SessionStop with one question for each of their steps.
 void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings);

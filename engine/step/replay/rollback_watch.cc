@@ -261,7 +261,7 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
   }
   std::vector<Rollback> found = module_rollbacks(state, attempt.path, failure);
   const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, earlier);
-  if (found.empty() && !attempt.replay->conflicts.is_decided_by_recipe() &&
+  if (found.empty() && !waives_checks(attempt.on_replay, session_.settings.stops) &&
       (has_failed || reaction.ends_with_effect)) {
     found = possible_rollback(attempt.path, failure, reaction.effects);
   }

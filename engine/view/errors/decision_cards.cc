@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <span>
 
+#include "engine/advice/conflict_answers.h"
+#include "engine/advice/input_answers.h"
 #include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/text/value_outline.h"
@@ -248,6 +250,13 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
   if (conflicts.size() > kShownConflicts) {
     card.block("also", fmt::format("{} more, which the next session shows",
                                    conflicts.size() - kShownConflicts));
+  }
+  const bool is_correction = std::ranges::any_of(conflicts, [&facts](const OpenConflict& one) {
+    return asks_about_correction(facts.state, one);
+  });
+  if (const std::string doubt = is_correction ? doubt_about_rerun(facts.state) : "";
+      !doubt.empty()) {
+    card.block("doubt", titled_message(facts.titles, doubt));
   }
   add_open_calls(card, facts, {});
   if (conflicts.front().row().is_about_finished_work) {  // the answers also decide these

@@ -1,5 +1,6 @@
 #include "engine/web/pages/conflict_forms.h"
 
+#include <algorithm>
 #include <cctype>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@ namespace {
 /// Returns "Reuse" for --reuse.
 std::string conflict_answer_label(const Suggestion& answer) {
   std::string label = answer_name(answer).substr(answer.command == "resume" ? 2 : 0);
+  std::ranges::replace(label, '-', ' ');
   label.front() = static_cast<char>(std::toupper(label.front()));
   return label;
 }

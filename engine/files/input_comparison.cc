@@ -3,10 +3,14 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <iterator>
 #include <system_error>
 
+#include "engine/base/numbers/hash.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/files/change_doubts.h"
+#include "engine/files/git_refs.h"
 #include "engine/files/input_tracker.h"
 #include "engine/files/tracked_files.h"
 #include "engine/journal/locations/working_directories.h"
@@ -17,37 +21,10 @@ namespace {
 
 constexpr const char* kAbsentInput = "absent";
 
-InputVersions versions_of_input(const RunState& state, const std::string& file) {
-  return records::kInputVersions.find(state, file).value_or(InputVersions());
-}
-
 /// Returns the last event at which the file had its latest recorded version.
 Sequence input_last_seen(const RunState& state, const InputVersions& versions) {
   return std::max(records::kInputsVerified.find(state).value_or(0),
                   versions.empty() ? 0 : versions.rbegin()->first);
-}
-
-/// Returns why the run itself may have changed a file after `seen`, or else an empty string.
-/// Attempts that started before `idle` had ended before the change.
-std::string doubt_about_change(const RunState& state, const InputHistory& history, Sequence seen,
-                               Timestamp idle) {
-  const Sequence verified = records::kInputsVerified.find(state).value_or(0);
-  for (const StepState& step : state.steps) {
-    if (step.kind == Kind::manual && (step.state == State::waiting || step.finished > seen)) {
-      return "the manual step " + step.path + " may have changed it";
-    }
-    // Its session was killed, or was that of an older version.
-    if (step.started > verified && (step.finished == 0 || step.finished > seen) &&
-        step.started_time >= idle && history.may_have_effect(step)) {
-      return "the previous session may have changed it";
-    }
-  }
-  for (const auto& [name, service] : state.services) {
-    if (!service.contains("ended")) {
-      return "the service " + name + " may have changed it";
-    }
-  }
-  return {};
 }
 
 /// Tells the files of a checkout from those that Git ignores. Runs git only when it is asked.
@@ -73,8 +50,7 @@ class IgnoredInputs {
 void add_input_note(std::vector<std::string>& notes, const std::string& file,
                     const InputHistory::Steps& users, const std::string& reason) {
   if (!users.empty()) {
-    notes.push_back(
-        fmt::format("{}. That work is kept, because {}", changed_input_text(file, users), reason));
+    notes.push_back(kept_work_note({.file = file, .steps = users}, reason));
   }
 }
 
@@ -90,44 +66,74 @@ void add_notes_of_kept_users(std::vector<std::string>& notes, const InputHistory
       decided.push_back(user);
     }
   }
-  add_input_note(notes, file, decided, "on_replay is 'reuse' or 'repeat'");
+  add_input_note(notes, file, decided, "of its on_replay");
   add_input_note(notes, file, overwritten, "the run itself also writes this file");
 }
 
 }  // namespace
 
 FileState InputTracker::read(const std::string& file) const {
-  std::error_code absent;  // then the path is empty
-  return read_file_state(std::filesystem::canonical(project_.root / file, absent));
+  return read_input_state(project_.root / file);
 }
 
-// The file may contain a password that the run does not know as a secret.
-std::string InputTracker::fingerprint(const FileState& state) const {
-  return state.type == kAbsentInput ? state.type : vault_.fingerprint(state.digest);
+// For a few files, slow fingerprints take less time than starting git.
+bool InputTracker::is_committed(const std::string& file) {
+  constexpr std::size_t kFewInputs = 16;
+  if (states_.size() <= kFewInputs) {
+    return false;
+  }
+  if (!committed_) {
+    committed_ = list_commit(project_.root, GitRefs(project_.root).resolve("HEAD"))
+                     .value_or(SourceVersions());
+  }
+  const std::string& version = version_in(*committed_, file);
+  std::error_code absent;
+  return !version.empty() && !std::filesystem::is_symlink(project_.root / file, absent) &&
+         version == read_source_version(project_.root / file);
+}
+
+std::string InputTracker::committed_version(const FileState& state) const {
+  constexpr std::size_t kDigits = 16;
+  return std::string(kCommittedVersion) +
+         to_hex(sha256(journal_.run() + state.digest)).substr(0, kDigits);
+}
+
+// An uncommitted file may contain a password that the run does not know as a secret.
+std::string InputTracker::fingerprint(const FileState& state, const InputVersions& known) const {
+  if (state.type == kAbsentInput) {
+    return state.type;
+  }
+  const std::string quick = committed_version(state);
+  const bool is_known =
+      std::ranges::any_of(known, [&quick](const auto& version) { return version.second == quick; });
+  return is_known ? quick : vault_.fingerprint(state.digest);
 }
 
 void InputTracker::add_version(const std::string& file, const FileState& state) {
-  InputVersions versions = versions_of_input(journal_.state(), file);
-  versions[journal_.state().last + 1] = fingerprint(state);
-  journal_.append(records::kInputVersions.event(versions, file));
+  InputVersions versions = input_versions(journal_.state(), file);
+  const std::string version = versions.empty() && state.type == "file" && is_committed(file)
+                                  ? committed_version(state)
+                                  : fingerprint(state, versions);
+  versions[journal_.state().last + 1] = version;
+  journal_.append(input_versions_event(file, versions));
 }
 
 void InputTracker::replace_version(const std::string& file, const FileState& state) {
-  InputVersions versions = versions_of_input(journal_.state(), file);
+  InputVersions versions = input_versions(journal_.state(), file);
   const std::string former = version_at(versions, journal_.state().last);
-  const std::string present = fingerprint(state);
+  const std::string present = fingerprint(state, versions);
   for (auto& version : versions) {
     if (version.second == former) {
       version.second = present;
     }
   }
-  journal_.append(records::kInputVersions.event(versions, file));
+  journal_.append(input_versions_event(file, versions));
 }
 
 void InputTracker::accept(const std::string& file) {
   const RunState& state = journal_.state();
-  const InputVersions only_latest{{0, version_at(versions_of_input(state, file), state.last)}};
-  journal_.append(records::kInputVersions.event(only_latest, file));
+  const InputVersions only_latest{{0, version_at(input_versions(state, file), state.last)}};
+  journal_.append(input_versions_event(file, only_latest));
 }
 
 std::vector<std::string> InputTracker::record_changes(
@@ -136,17 +142,21 @@ std::vector<std::string> InputTracker::record_changes(
   IgnoredInputs ignored(project_.root);
   std::vector<std::string> notes;
   for (const auto& [file, present] : changed) {
-    const InputVersions versions = versions_of_input(state, file);
+    const InputVersions versions = input_versions(state, file);
     const Sequence seen = input_last_seen(state, versions);
     const bool has_moved = was_elsewhere(state, seen);
     // The run's outputs have their own check in another directory.
     if (version_at(versions, state.last) == kAbsentInput ||
-        (has_moved && (records::kFileState.exists(state, file) || ignored.contains(file)))) {
+        (has_moved && (records::kFileState.exists(state, input_path(file)) ||
+                       ignored.contains(input_path(file))))) {
       replace_version(file, present);
       continue;
     }
-    const bool was_idle = !has_moved && latest_modification(state, project_, file) > idle_since_;
-    std::string doubt = doubt_about_change(state, history, seen, was_idle ? idle_since_ : 0);
+    const bool was_idle =
+        !has_moved && latest_modification(state, project_, input_path(file)) > idle_since_;
+    std::string doubt = doubt_about_change(
+        state, history,
+        {records::kInputsVerified.find(state).value_or(0), seen, was_idle ? idle_since_ : 0});
     if (has_moved && present.type == "directory") {
       doubt = "the two checkouts may differ only in ignored files";
     }
@@ -167,14 +177,18 @@ std::vector<std::string> InputTracker::compare() {
   for (const StepState& step : state.steps) {
     if (!has_result(step.state) && step.state != State::pending && history.may_have_effect(step)) {
       earlier_effects_.insert(step.index);
+      if (const StepUsage* usage = history.usage_of(step);
+          usage != nullptr && has_finished_call(state, step)) {
+        earlier_reads_[step.index] = usage->reads;
+      }
     }
   }
   std::map<std::string, FileState> present;
   std::map<std::string, FileState> changed;
-  for (const auto& [file, versions] : records::kInputVersions.all(state)) {
+  for (const auto& [file, versions] : all_input_versions(state)) {
     present[file] = read(file);
     if (present[file].type != kAbsentInput &&
-        fingerprint(present[file]) != version_at(versions, state.last)) {
+        fingerprint(present[file], versions) != version_at(versions, state.last)) {
       changed[file] = present[file];
     }
   }
@@ -183,7 +197,7 @@ std::vector<std::string> InputTracker::compare() {
   if (!states_.empty()) {
     journal_.append(records::kInputsVerified.event(state.last));
   }
-  arguments_.compare();
+  std::ranges::move(sources_.compare(idle_since_), std::back_inserter(notes));
   return notes;
 }
 
@@ -195,7 +209,10 @@ std::vector<std::string> InputTracker::changed_call_inputs(const StepState& step
     return changed;
   }
   for (const std::string& file : files->second) {
-    const InputVersions versions = versions_of_input(journal_.state(), file);
+    InputVersions versions = input_versions(journal_.state(), file);
+    if (version_at(versions, since).empty()) {  // version 0.4.0 recorded a pattern's directory
+      versions = input_versions(journal_.state(), input_path(file));
+    }
     const std::string& used = version_at(versions, since);
     if (!used.empty() && used != versions.rbegin()->second) {
       changed.push_back(file);
@@ -216,7 +233,7 @@ void InputTracker::record_own_changes() {
       continue;
     }
     replace_version(file, present);
-    if (before.type != kAbsentInput && !records::kFileState.exists(state, file)) {
+    if (before.type != kAbsentInput && !records::kFileState.exists(state, input_path(file))) {
       if (!history) {
         history.emplace(state);
       }
@@ -231,8 +248,8 @@ void InputTracker::record_own_changes() {
 void InputTracker::pause() {
   if (!is_paused_) {
     is_paused_ = true;
-    arguments_.record(vault_);
     record_own_changes();
+    std::ranges::move(sources_.record(), std::back_inserter(closing_notes_));
   }
 }
 

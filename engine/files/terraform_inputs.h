@@ -1,7 +1,11 @@
 #pragma once
 // The files that Terraform and OpenTofu load automatically. Git often ignores some of them.
 
+#include <fnmatch.h>
+
+#include <algorithm>
 #include <array>
+#include <string>
 
 namespace runbook {
 
@@ -18,5 +22,12 @@ inline constexpr std::array kTerraformInputs{"*.tf",
                                              ".auto.tfvars.json",
                                              ".*.auto.tfvars",
                                              ".*.auto.tfvars.json"};
+
+inline bool is_terraform_input(const std::string& path) {
+  const std::string name = path.substr(path.rfind('/') + 1);
+  return std::ranges::any_of(kTerraformInputs, [&name](const char* pattern) {
+    return fnmatch(pattern, name.c_str(), FNM_PERIOD) == 0;
+  });
+}
 
 }  // namespace runbook

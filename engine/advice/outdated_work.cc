@@ -1,0 +1,263 @@
+#include "engine/advice/outdated_work.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "engine/advice/earlier_work.h"
+#include "engine/base/path.h"
+#include "engine/journal/next_session.h"
+
+namespace runbook {
+namespace {
+
+void add_with_ancestors(std::set<std::string_view>& paths, std::string_view path) {
+  while (!path.empty() && paths.insert(path).second) {
+    path = parent_path(path);
+  }
+}
+
+bool has_made_once_call(const RunState& state, const StepState& step) {
+  const auto may_be_done = [](const CallState* call) {
+    return call->end != CallState::End::failed;
+  };
+  return std::ranges::any_of(state.calls_of(step), may_be_done) ||
+         partly_done_call(state, step) != nullptr;
+}
+
+bool has_value(const StepState& step) {
+  return has_result(step.state) && !step.value.empty() && step.value.text() != "null";
+}
+
+void add_pieces(std::set<std::string>& keys, std::string_view text, std::string_view separators) {
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find_first_of(separators), text.size());
+    keys.insert(escape_key(text.substr(0, end)));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+}
+
+/// Adds every value of a result that a recipe could make the key of an item.
+void add_listed_keys(std::set<std::string>& keys, const Json& value) {
+  if (value.is_structured()) {
+    for (const auto& member : value.items()) {
+      if (value.is_object()) {
+        keys.insert(escape_key(member.key()));
+      }
+      add_listed_keys(keys, member.value());
+    }
+    return;
+  }
+  const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+  add_pieces(keys, text, "\r\n");
+  add_pieces(keys, text, "\r\n\t ,;");
+}
+
+/// Returns whether the steps are in different items of one loop.
+bool are_in_sibling_items(const RunState& state, const StepState& left, const StepState& right) {
+  for (const StepState* item = item_around(state, &left); item != nullptr;
+       item = item_around(state, enclosing_step(state, *item))) {
+    if (is_under(right.path, parent_path(item->path))) {
+      return !is_under(right.path, item->path) && item_around(state, &right) != nullptr;
+    }
+  }
+  return false;
+}
+
+std::string quoted_path(const StepState& step) {
+  return listed_steps({&step});
+}
+
+}  // namespace
+
+OutdatedSteps::OutdatedSteps(const RunState& state)
+    : state_(state), history_(state), changes_(input_changes(state, history_)) {
+  const auto is_weak = [](const InputChange& one) { return one.evidence == ChangeEvidence::weak; };
+  const auto is_listing = [&is_weak](const InputChange& one) {
+    return is_weak(one) && one.cause == InputChange::Cause::listed;
+  };
+  if (!std::ranges::all_of(changes_, is_weak)) {
+    std::erase_if(changes_, is_weak);
+  } else if (!std::ranges::all_of(changes_, is_listing)) {  // an editor also changes the directory
+    std::erase_if(changes_, is_listing);
+  }
+  if (changes_.empty()) {
+    return;
+  }
+  for (const StepState& step : state.steps) {
+    if (step.state == State::pending) {
+      continue;
+    }
+    if (has_made_once_call(state, step) || (step.has_undo && has_result(step.state))) {
+      add_with_ancestors(unrepeatable_, step.path);
+    }
+    if (history_.may_have_effect(step)) {
+      add_with_ancestors(with_effects_, step.path);
+    }
+  }
+  find_outdated();
+  find_later_work();
+}
+
+void OutdatedSteps::find_outdated() {
+  std::set<std::string_view> certain;
+  for (const InputChange& change : changes_) {
+    for (const StepState* step : change.steps) {
+      outdated_paths_.insert(step->path);
+      if (change.evidence == ChangeEvidence::certain) {
+        certain.insert(step->path);
+      }
+    }
+    if (change.cause == InputChange::Cause::declared) {
+      declared_files_.insert(change.file);
+    }
+  }
+  std::set<std::string_view> parents;
+  for (const StepState& step : state_.steps) {
+    add_with_ancestors(parents, parent_path(step.path));
+  }
+  for (const StepState& step : state_.steps) {
+    const bool is_applying = step.state == State::failed && !parents.contains(step.path) &&
+                             history_.may_have_effect(step) && applies_declared_input(step);
+    if ((!is_applying && !outdated_paths_.contains(step.path)) ||
+        is_under_any(parent_path(step.path), outdated_paths_)) {
+      continue;
+    }
+    outdated_paths_.insert(step.path);
+    outdated_.push_back(&step);
+    add_with_ancestors(enclosing_paths_, parent_path(step.path));
+    if (!is_applying && !certain.contains(step.path)) {
+      add_doubt("runbook cannot see whether the change is a correction");
+    }
+    if (!is_repeatable(step)) {
+      add_doubt(quoted_path(step) + (step.has_undo
+                                         ? " has an undo, which needs the result of its first run"
+                                         : " has made a non-idempotent call"));
+    }
+    if (has_value(step)) {
+      add_listed_keys(listed_keys_, step.value.parse());
+    }
+    for (std::string_view path = step.path; has_output(step) && !path.empty();) {
+      path = parent_path(path);
+      first_under_.try_emplace(path, &step);
+    }
+  }
+}
+
+// Another side effect of the step, or a copy of a file that the run has replaced since, may be a
+// backup.
+bool OutdatedSteps::applies_declared_input(const StepState& step) const {
+  const StepUsage* usage = history_.usage_of(step);
+  if (usage == nullptr || has_made_once_call(state_, step)) {
+    return false;
+  }
+  bool uses_file = false;
+  for (const auto& [file, has_other_effect] : usage->inputs) {
+    if (history_.was_overwritten(file, step)) {
+      return false;
+    }
+    uses_file = uses_file || (declared_files_.contains(file) && !has_other_effect);
+  }
+  return uses_file;
+}
+
+// A rerun also executes the functions of the enclosing steps again.
+bool OutdatedSteps::has_output(const StepState& step) const {
+  for (const StepState* outer = &step; outer != nullptr; outer = enclosing_step(state_, *outer)) {
+    if (has_value(*outer)) {
+      return true;
+    }
+  }
+  return with_effects_.contains(step.path);
+}
+
+/// Returns an outdated step with an output that precedes this one; null if there is none.
+const StepState* OutdatedSteps::earlier_outdated(const StepState& step) const {
+  for (std::string_view path = step.path; !path.empty();) {
+    path = parent_path(path);
+    const auto first = first_under_.find(path);
+    if (first != first_under_.end() && first->second->index < step.index &&
+        !is_under(step.path, first->second->path) &&
+        !are_in_sibling_items(state_, *first->second, step)) {
+      return first->second;
+    }
+  }
+  return nullptr;
+}
+
+// A corrected list keeps its finished items. One that is partly done may have the old content.
+bool OutdatedSteps::is_in_listed_item(const StepState& step) const {
+  const bool has_kept_work = has_result(step.state) || has_finished_call(state_, step);
+  for (const StepState* item = item_around(state_, &step); item != nullptr;
+       item = item_around(state_, enclosing_step(state_, *item))) {
+    if (listed_keys_.contains(std::string(last_segment(item->path)))) {
+      return has_result(item->state) || !has_kept_work;
+    }
+  }
+  return false;
+}
+
+void OutdatedSteps::find_later_work() {
+  std::set<std::string_view> later_paths;
+  for (const StepState& step : state_.steps) {
+    if (step.state == State::pending || step.is_moved || is_ending(step.path)) {
+      continue;
+    }
+    const bool has_effect = history_.may_have_effect(step);
+    const bool is_outdated = is_under_any(step.path, outdated_paths_);
+    const bool encloses = enclosing_paths_.contains(step.path);
+    const StepState* earlier = earlier_outdated(step);
+    has_only_read_ =
+        has_only_read_ && !(has_effect && (is_outdated || encloses || earlier != nullptr));
+    if (has_effect && (encloses || (is_outdated && has_other_effect(step)))) {
+      add_doubt(quoted_path(step) +
+                " has had another side effect, which may have saved or changed "
+                "an earlier state");
+    }
+    const bool is_finished = has_result(step.state) && !only_waits(step.kind);
+    if (earlier == nullptr || encloses || (!has_effect && (is_outdated || !is_finished))) {
+      continue;
+    }
+    note_other_work(step, *earlier);
+    if (!is_outdated && (is_finished || has_finished_call(state_, step)) &&
+        state_.open_calls_of(step.path).empty() && !is_under_any(step.path, later_paths)) {
+      later_paths.insert(step.path);
+      later_.push_back(&step);
+    }
+  }
+}
+
+/// REQUIRES: the step is outdated or inside an outdated one, and has had a side effect.
+bool OutdatedSteps::has_other_effect(const StepState& step) {
+  std::string_view outermost = step.path;
+  while (is_under_any(parent_path(outermost), outdated_paths_)) {
+    outermost = parent_path(outermost);
+  }
+  const StepUsage* usage = history_.usage_of(step);
+  if (!counted_effects_.insert(outermost).second || usage == nullptr) {
+    return true;
+  }
+  const bool has_changed_input = std::ranges::any_of(
+      usage->inputs, [this](const auto& input) { return declared_files_.contains(input.first); });
+  return has_changed_input ? !applies_declared_input(step) : usage->has_several_effects;
+}
+
+// Steps that each only apply a declared input can be repeated together.
+void OutdatedSteps::note_other_work(const StepState& step, const StepState& earlier) {
+  const bool are_applying = outdated_paths_.contains(step.path) && applies_declared_input(step) &&
+                            applies_declared_input(earlier);
+  if (!are_applying && !is_in_listed_item(step)) {
+    add_doubt(fmt::format("{} has run since. runbook cannot see whether it depends on {}",
+                          quoted_path(step), quoted_path(earlier)));
+  }
+}
+
+void OutdatedSteps::add_doubt(std::string doubt) {
+  if (doubt_.empty()) {
+    doubt_ = std::move(doubt);
+  }
+}
+
+}  // namespace runbook

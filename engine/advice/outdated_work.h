@@ -1,0 +1,64 @@
+#pragma once
+// The steps that a correction has outdated, the work that may depend on them, and the doubts about
+// running them again.
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/journal/records/input_changes.h"
+
+namespace runbook {
+
+/// A snapshot of the records. `state` must outlive it. All lists are in the order of the run, and
+/// omit the steps inside a listed one.
+class OutdatedSteps {
+ public:
+  using Steps = InputHistory::Steps;
+
+  explicit OutdatedSteps(const RunState& state);
+
+  const InputHistory& history() const { return history_; }
+  /// The changes with weak evidence are included only if there are no others.
+  const std::vector<InputChange>& changes() const { return changes_; }
+  /// Includes a failed step that has only applied one of the changed files.
+  const Steps& outdated() const { return outdated_; }
+  /// The other steps since then whose result or finished calls may have the old content.
+  const Steps& later() const { return later_; }
+  /// Whether no step since the first outdated one has had a side effect.
+  bool has_only_read() const { return has_only_read_; }
+  /// Why running the outdated steps again cannot be recommended; empty if it can.
+  const std::string& doubt() const { return doubt_; }
+
+  /// Returns false if the step, or one inside it, has made a once call or has an undo function.
+  bool is_repeatable(const StepState& step) const { return !unrepeatable_.contains(step.path); }
+
+ private:
+  void find_outdated();
+  void find_later_work();
+  bool applies_declared_input(const StepState& step) const;
+  bool has_output(const StepState& step) const;
+  const StepState* earlier_outdated(const StepState& step) const;
+  bool is_in_listed_item(const StepState& step) const;
+  bool has_other_effect(const StepState& step);
+  void note_other_work(const StepState& step, const StepState& earlier);
+  void add_doubt(std::string doubt);
+
+  const RunState& state_;
+  InputHistory history_;
+  std::vector<InputChange> changes_;
+  std::set<std::string> declared_files_;
+  Steps outdated_, later_;
+  std::set<std::string_view> outdated_paths_, enclosing_paths_;
+  std::set<std::string_view> unrepeatable_, with_effects_;  ///< with the paths above them
+  /// The first outdated step with a side effect or a result under each path, and under "".
+  std::map<std::string_view, const StepState*> first_under_;
+  std::set<std::string_view> counted_effects_;  ///< the outdated steps with a side effect so far
+  std::set<std::string> listed_keys_;
+  bool has_only_read_ = true;
+  std::string doubt_;
+};
+
+}  // namespace runbook

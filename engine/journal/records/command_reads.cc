@@ -1,0 +1,85 @@
+#include "engine/journal/records/command_reads.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "engine/base/path.h"
+
+namespace runbook {
+namespace {
+
+bool covers_directory(const CommandReads::Names& directories, std::string_view name) {
+  return directories.contains(name) || directories.contains(CommandReads::kEverywhere);
+}
+
+/// Returns the directories to record instead of their files, so that at most `limit` files remain.
+CommandReads::Names fullest_directories(const CommandReads::Names& files, std::size_t limit) {
+  std::map<std::string_view, std::size_t> counts;
+  for (const std::string& file : files) {
+    ++counts[parent_path(file)];
+  }
+  std::multimap<std::size_t, std::string_view, std::greater<>> by_count;
+  for (const auto& [directory, count] : counts) {
+    by_count.emplace(count, directory);
+  }
+  CommandReads::Names directories;
+  std::size_t left = files.size();
+  for (auto next = by_count.begin(); left > limit; left -= next++->first) {
+    directories.emplace(next->second);
+  }
+  return directories;
+}
+
+}  // namespace
+
+bool CommandReads::has_read(std::string_view file) const {
+  return files.contains(file) || covers_directory(directories, parent_path(file));
+}
+
+bool CommandReads::has_listed(std::string_view directory) const {
+  return covers_directory(listings, directory);
+}
+
+void CommandReads::add(const CommandReads& other) {
+  files.insert(other.files.begin(), other.files.end());
+  directories.insert(other.directories.begin(), other.directories.end());
+  listings.insert(other.listings.begin(), other.listings.end());
+  if (problem.empty()) {
+    problem = other.problem;
+  }
+}
+
+void CommandReads::summarize() {
+  constexpr std::size_t kMostFiles = 200;
+  constexpr std::size_t kMostDirectories = 1'000;
+  if (files.size() > kMostFiles) {
+    directories.merge(fullest_directories(files, kMostFiles));
+    std::erase_if(
+        files, [this](const std::string& file) { return directories.contains(parent_path(file)); });
+  }
+  for (Names* names : {&directories, &listings}) {
+    if (names->size() > kMostDirectories) {
+      *names = {std::string(kEverywhere)};
+    }
+  }
+}
+
+void to_json(Json& json, const CommandReads& reads) {
+  json = {{"files", reads.files},
+          {"directories", reads.directories},
+          {"listings", reads.listings},
+          {"problem", reads.problem}};
+}
+
+void from_json(const Json& json, CommandReads& reads) {
+  json.at("files").get_to(reads.files);
+  json.at("directories").get_to(reads.directories);
+  json.at("listings").get_to(reads.listings);
+  json.at("problem").get_to(reads.problem);
+}
+
+}  // namespace runbook

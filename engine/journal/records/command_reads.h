@@ -1,0 +1,36 @@
+#pragma once
+// The files that the commands of a step have read. Names are relative to the project, may start
+// with "..", and are empty for its root.
+
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "engine/base/json.h"
+
+namespace runbook {
+
+struct CommandReads {
+  using Names = std::set<std::string, std::less<>>;
+  /// In `directories` or `listings`, it stands for all directories.
+  static constexpr std::string_view kEverywhere = "/";
+
+  Names files{};
+  Names directories{};  ///< all of their files count as read
+  Names listings{};
+  std::string problem{};  ///< why reads may be missing
+
+  bool has_read(std::string_view file) const;
+  bool has_listed(std::string_view directory) const;
+  /// Returns whether nothing was read or listed.
+  bool empty() const { return files.empty() && directories.empty() && listings.empty(); }
+  void add(const CommandReads& other);
+  /// Limits the size of a record. Above 200 files, the directories with the most replace theirs.
+  void summarize();
+
+  bool operator==(const CommandReads&) const = default;
+};
+void to_json(Json& json, const CommandReads& reads);
+void from_json(const Json& json, CommandReads& reads);
+
+}  // namespace runbook

@@ -1,0 +1,75 @@
+#pragma once
+// The changes that make finished steps outdated: of their declared inputs, of the files that their
+// commands have read, and of their code.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engine/journal/records/input_records.h"
+
+namespace runbook {
+
+/// The checkout at a time when no step was acting, limited to the files that steps have used.
+struct SourceSnapshot {
+  Sequence sequence = 0;
+  std::string commit{};
+  std::map<std::string, std::string> modified{};  ///< the fingerprints of those that differ from it
+  bool is_partial = false;                        ///< `modified` has reached its limit
+  std::set<std::string> own{};                    ///< those that changed while a session was acting
+  std::int64_t newest = 0;  ///< no used file had a later status change time, in nanoseconds
+};
+void to_json(Json& json, const SourceSnapshot& snapshot);
+void from_json(const Json& json, SourceSnapshot& snapshot);
+
+/// How much a change shows. Only `certain` stops an unattended run, or gets a recommendation.
+enum class ChangeEvidence : std::uint8_t { certain, without_git, weak };
+
+/// A file or directory that has changed after a command read or listed it.
+struct ObservedChange {
+  InputVersions versions{};
+  ChangeEvidence evidence = ChangeEvidence::certain;
+  /// The directory in whose listing it appears; not set if a listing does not count.
+  std::optional<std::string> listed_in{};
+};
+void to_json(Json& json, const ObservedChange& change);
+void from_json(const Json& json, ObservedChange& change);
+
+namespace records {
+
+inline constexpr RunRecord<SourceSnapshot> kSourceSnapshot{"later sources", "sources"};
+inline constexpr RunRecord<ObservedChange> kObservedChange{"later sources", "observed "};
+/// Of a finished step: the event at which a resume found another function for it, and its hash.
+inline constexpr ScopedRecord<std::pair<Sequence, std::int64_t>> kEditedCode{"later sources",
+                                                                             "edited code"};
+
+}  // namespace records
+
+struct InputChange {
+  enum class Cause : std::uint8_t { declared, read, listed, code };
+
+  Cause cause = Cause::declared;
+  ChangeEvidence evidence = ChangeEvidence::certain;
+  std::string file{};
+  InputHistory::Steps steps{};  ///< in their order; never empty
+
+  /// Returns `app.conf has changed since "configure" read it`.
+  std::string text() const;
+};
+
+/// Returns the finished steps that have read the file, or else listed `listed_in`, whatever version
+/// they saw. The result may have no steps.
+InputChange readers_of(const InputHistory& history, const std::string& file,
+                       const ObservedChange& change);
+/// Returns the changes that have outdated steps, the declared inputs first.
+std::vector<InputChange> input_changes(const RunState& state, const InputHistory& history);
+/// Returns a note for each reason why the reads of finished steps are incomplete.
+std::vector<std::string> unobserved_step_notes(const InputHistory& history);
+/// Returns the texts of the first few changes, and the number of the others.
+std::string changes_text(const std::vector<InputChange>& changes);
+
+}  // namespace runbook

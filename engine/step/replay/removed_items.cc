@@ -1,0 +1,108 @@
+#include "engine/step/replay/removed_items.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/path.h"
+#include "engine/journal/records/input_changes.h"
+#include "engine/step/replay/replay_conflicts.h"
+
+namespace runbook {
+namespace {
+
+bool counts_observed_reads(const Session& session) {
+  return must_stop(StopKind::changed_command_input, session.settings.stops);
+}
+
+bool has_finished_work(const RunState& state, const InputHistory& history, const StepState& item) {
+  return std::ranges::any_of(state.steps, [&](const StepState& step) {
+    return is_under(step.path, item.path) &&
+           ((step.state == State::ok && history.may_have_effect(step)) ||
+            has_finished_call(state, step));
+  });
+}
+
+bool was_input_read_again(const Session& session, const InputHistory& history,
+                          const StepState& item, Sequence accepted) {
+  return std::ranges::any_of(session.state().steps, [&](const StepState& step) {
+    const bool is_rerun = step.index < item.index &&
+                          step.started > std::max(item.started, accepted) &&
+                          parent_path(step.path) != parent_path(item.path);
+    const StepUsage* usage = is_rerun ? history.usage_of(step) : nullptr;
+    return usage != nullptr &&
+           (!usage->inputs.empty() || (!usage->reads.empty() && counts_observed_reads(session)));
+  });
+}
+
+/// Returns none if the list has no item that has yet to start.
+InputHistory::Steps find_removed_items(const Session& session, const std::string& loop,
+                                       std::size_t size) {
+  const RunState& state = session.state();
+  const Sequence accepted = records::kRemovalAccepted.find(state, loop).value_or(0);
+  InputHistory::Steps removed;
+  std::size_t known = 0;
+  for (const StepState& step : state.steps) {
+    if (step.state == State::pending || parent_path(step.path) != loop) {
+      continue;
+    }
+    if (session.view.requested.contains(&step, step.path)) {
+      ++known;
+    } else if (step.kind == Kind::item) {
+      removed.push_back(&step);
+    }
+  }
+  if (removed.empty() || known >= size) {
+    return {};
+  }
+  const InputHistory history(state);
+  std::erase_if(removed, [&](const StepState* item) {
+    return !was_input_read_again(session, history, *item, accepted) ||
+           !has_finished_work(state, history, *item);
+  });
+  return removed;
+}
+
+}  // namespace
+
+bool may_have_removed_items(const Session& session, const std::string& loop) {
+  return session.settings.resumed && !session.settings.replay_only && session.dry_run == nullptr &&
+         !is_ending(loop) && session.state().loop_sizes.contains(loop) &&
+         (records::kInputsVerified.exists(session.state()) ||
+          (counts_observed_reads(session) && records::kSourceSnapshot.exists(session.state())));
+}
+
+Task<void> check_removed_items(Session& session, std::string loop, std::size_t size,
+                               OnReplay on_replay) {
+  if (find_removed_items(session, loop, size).empty()) {
+    co_return;
+  }
+  if (session.replayed.next.empty()) {
+    session.replayed.next = loop;
+  }
+  co_await session.prepare_to_act();  // takes the answer, or finds that the file has changed again
+  const InputHistory::Steps removed = find_removed_items(session, loop, size);
+  if (removed.empty()) {
+    co_return;
+  }
+  ReplayConflict conflict;
+  conflict.kind = StopKind::removed_item;
+  conflict.step = removed.front()->path;
+  conflict.text = fmt::format(
+      "the list of \"{}\" no longer has {}, whose work is done. A new item may repeat that work "
+      "under another key",
+      loop, listed_steps(removed));
+  const StopCase found{.on_replay = on_replay,
+                       .is_open_question = !session.settings.open_questions.empty()};
+  if (!must_stop(StopKind::removed_item, session.settings.stops, found)) {
+    session.record_warning(conflict.step, stop_name(conflict.kind), conflict.text);
+    co_return;
+  }
+  Error error(Code::replay_conflict, conflict.text, {}, conflict_fields_json(conflict));
+  error.path = conflict.step;
+  session.open_conflicts.push_back(std::move(conflict));
+  throw SessionStop(RunPhase::unknown, error);
+}
+
+}  // namespace runbook
