@@ -161,6 +161,7 @@ prove_kubernetes_jobs() {
   node tests/modules/psql_test.mjs && sh tests/real/kubelet/cluster.sh \
     node --test tests/modules/kubectl/run_job_test.mjs tests/modules/kubectl/resumed_deployments_test.mjs
 }
+prove_corrections() { offline node tests/engine/inputs/real_tools_test.mjs; }
 prove_reverted_deployments() { offline node tests/crash/replay/reverted_deployments_test.mjs; }
 prove_kubernetes_exec() { sh tests/real/kubelet/cluster.sh node --test tests/modules/kubectl/exec_test.mjs; }
 prove_kubernetes_setup() { on_kubelets kubernetes_setup; }

@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age ansible arm64 aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
-hardhat_deploy2 keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released safe sops ssh
+hardhat_deploy2 keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released rsync safe sops ssh
 terraform terraform012 terraform013 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -226,6 +226,14 @@ fetch_age() {
   ln -sf ../debian/age/usr/bin/age-keygen ../debian/age/usr/bin/age "$cache/bin"
 }
 
+have_rsync() { [ -x "$cache/bin/rsync" ]; }
+fetch_rsync() {
+  unpack rsync rsync libpopt0
+  # shellcheck disable=SC2016  # the wrapper expands it
+  printf '#!/bin/sh\nLD_LIBRARY_PATH=$(echo "%s"/usr/lib/*-linux-*) exec "%s/usr/bin/rsync" "$@"\n' "$there" "$there" >"$cache/bin/rsync"
+  chmod +x "$cache/bin/rsync"
+}
+
 have_cfssl() { [ -x "$cache/bin/cfssl" ]; }
 fetch_cfssl() {
   unpack cfssl golang-cfssl
@@ -323,7 +331,7 @@ fetch_keystone_contracts() {
 
 seconds_for() {
   case $1 in
-    age | cfssl | cgroup_v1 | nginx | nix | registry | ssh) echo 5 ;;
+    age | cfssl | cgroup_v1 | nginx | nix | registry | rsync | ssh) echo 5 ;;
     cast | containerd | docker | eslint | hardhat3 | hardhat_deploy2 | postgres) echo 20 ;;
     ansible | clang | cue | keystone_contracts | pyinfra | safe) echo 40 ;;
     arm64 | browser | debian | debian_image | hardhat) echo 60 ;;

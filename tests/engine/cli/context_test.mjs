@@ -7,7 +7,7 @@ import { expectExit } from '../cluster/manual_cluster.mjs';
 import { serve, startJob, status, writeJob } from '../web/server.mjs';
 
 const COMMIT = 'git -c user.name=a -c user.email=a@b commit --allow-empty -am change';
-const DIFFERENCE = /is now|has changed|changed during|uncommitted|be compared/;
+const DIFFERENCE = /is now|has changed(?! since)|changed during|uncommitted|be compared/;
 
 async function repository(t, env) {
   const project = new Project(t, env);

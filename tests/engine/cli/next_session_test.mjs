@@ -78,18 +78,18 @@ async function failTwice(project) {
 test('a second failure offers the step with the changed file in place of skip', async (t) => {
   const project = projectWith(t, release(`each('warm', { 'a', 'b' }, function() end)`));
   const report = await failTwice(project);
-  assert.deepEqual(verbs(report), ['resume', 'rewind', 'mark']);
+  assert.deepEqual(verbs(report), ['resume', 'resume', 'resume']);
   assert.match(await type(project, 'runbook status', 0), /--to warm --yes/);
-  await finishWith(project, suggestion(report, '--to upload'));
+  await type(project, suggestion(report, '--rerun upload'), 0);
   assert.equal(project.read('incoming'), 'good');
 });
 
 test('a rewind that repeats a finished call names it, asks first, and is not in JSON', async (t) => {
   const project = projectWith(t, release(`step('pay', function() process.run { 'work', 'paid' } end)`));
-  const line = suggestion(await failTwice(project), '--to upload');
+  assert.match(suggestion(await failTwice(project), '--rerun pay'), /repeats .*work paid/);
+  const [line] = /runbook rewind .*--to upload .*/.exec(await type(project, 'runbook status', 0));
   assert.match(line, /repeats .*work paid/);
-  assert.match(await type(project, 'runbook status', 0), /--to upload .*work paid/);
-  assert.doesNotMatch((await status(project)).next.join(), /rewind/);
+  assert.doesNotMatch((await status(project)).next.join(), /rewind|--rerun pay/);
   const terminal = new TerminalRun(project, line.split('#')[0].trim().split(' ').slice(1), null);
   await terminal.expect('Rewind?');
   terminal.press('y', 'Enter');

@@ -148,7 +148,6 @@ output { deployed = p.tag .. ' ' .. p.size }
     return refused.err.substr(at, refused.err.find('\n', at) - at);
   };
   CHECK_THAT(refused.err, !ContainsSubstring("a-long-secret"));
-  CHECK(type(folder.path(), hinted("cancel") + key).exit == 0);
   std::string start = hinted("run");
   const std::size_t hidden = start.find("key=...");
   REQUIRE(hidden != std::string::npos);
@@ -241,7 +240,7 @@ TEST_CASE("no hint puts a secret on the command line that comes from the environ
   CHECK(run_runbook({"run", "pay.lua", "-p", "to=ada"}, folder.path(), key).exit == 1);
   const Ran refused = run_runbook({"resume", "-p", "to=bob"}, folder.path(), key);
   CHECK(refused.exit == 12);
-  CHECK_THAT(refused.err, ContainsSubstring("runbook run pay.lua -p to=bob\n"));
+  CHECK_THAT(refused.err, ContainsSubstring("runbook run pay.lua -p to=bob --restart\n"));
 }
 
 TEST_CASE("runbook alone where there is nothing says how to begin, ready to be pasted", "[cli]") {

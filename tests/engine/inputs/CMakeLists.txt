@@ -1,3 +1,3 @@
-foreach(suite changed_inputs kept_calls open_prompts advice corrections)
+foreach(suite changed_inputs kept_calls open_prompts advice corrections command_inputs outdated_steps)
   runbook_command_test("inputs: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()

@@ -24,39 +24,38 @@ test('a failed command has three choices, which include call-done, and status ha
   assert.deepEqual(project.lines('ledger'), ['paid']);
 });
 
-test('the advice names the step whose argument has changed, and not the preceding ones', async (t) => {
-  const project = new InputProject(t, `step('upload', function() process.run { 'cp', '-rT', 'site/', 'remote', idempotent = true } end)
-    for i = 1, 3 do step('other ' .. i, function() end) end
-    step('migrate', function() change 'grep new remote/m.sql' end)`, { 'site/m.sql': 'old' });
+test('without Git, another failure names the step that has read a changed file, after the resume', async (t) => {
+  const project = new InputProject(t, `step('upload', function() process.run { 'cp', '-rT', 'my site', 'remote', idempotent = true } end)
+    step('migrate', function() change 'grep new remote/m.sql' end)`, { 'my site/m.sql': 'old' });
   await project.failAndCorrect({});
-  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /rewind/);
-  project.write('site/m.sql', 'new');
-  const [, rewind] = advice(await project.exits(1, 'resume'));
-  assert.match(rewind, /--to upload .*# if upload reads site, which has changed/);
-  await project.follow(0, rewind);
+  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun/);
+  await project.sh('sleep 0.02; echo new >"my site/m.sql"');
+  const [, rerun] = advice(await project.exits(1, 'resume'));
+  assert.match(rerun, /--rerun upload .*my site\/m.sql has changed/);
+  await project.follow(0, rerun);
 });
 
-for (const call of ["process.run { 'ls', 'my site', idempotent = true }", `change 'ls "my site"'`]) {
-  test(`an argument may contain a space: ${call}`, async (t) => {
-    const project = new InputProject(t, `step('pack', function() ${call} end) step('s', function() change 'false' end)`, { 'my site/a': 'old' });
-    await project.failAndCorrect({ 'my site/a': 'new' });
-    assert.match(advice(await project.exits(1, 'resume'))[1], /--to pack .*reads my site,/);
-  });
-}
+test('another failure names the step that has listed a directory with a new entry', async (t) => {
+  const project = new InputProject(t, "step('list', function() change 'ls sql >all' end) step('s', function() change 'grep b all' end)", { 'sql/a': '' });
+  await project.failAndCorrect({});
+  await project.sh('sleep 0.02; touch sql/b');
+  await project.follow(0, advice(await project.exits(1, 'resume'))[1]);
+});
 
 test('a subcommand is not taken for a directory', async (t) => {
   const steps = "step('root', function() process.sh 'echo req' end) step('s', function() change 'false' end)";
   const project = await new InputProject(t, steps, { 'req/a': 'old' }).failAndCorrect({ 'req/a': 'new' });
-  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /rewind/);
+  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun/);
 });
 
-test('the item that names the changed file is preferred to a step that names its directory', async (t) => {
+test('the item that has read the changed file is preferred to a step that has listed its directory', async (t) => {
   const project = new InputProject(t, `step('list', function() change 'ls req/' end)
     each('request', { 'a', 'b' }, function(key) process.sh { 'cp "req/$X.cnf" $X', env = { X = key } } end)
     each('sign', { 'a', 'b' }, function(key) process.sh('grep good ' .. key .. ' >>signed') end)`, { 'req/a.cnf': 'good a', 'req/b.cnf': 'bad' });
-  await project.failAndCorrect({ 'req/b.cnf': 'good b' });
+  await project.failAndCorrect({});
+  await project.sh('sleep 0.02; sed -i "s/bad/good b/" req/b.cnf');
   const [, rerun] = advice(await project.exits(1, 'resume'));
-  assert.match(rerun, /--rerun request\/b .*reads req\/b.cnf/);
+  assert.match(rerun, /--rerun request\/b +#.*req\/b.cnf has changed/);
   await project.follow(0, rerun);
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);
 });

@@ -16,14 +16,14 @@ const CHECK = "step('check', verify)";
 const hosts = (project) => ['a', 'b', 'c'].map((host) => project.read(host));
 const corrected = (t, steps, header) => new InputProject(t, steps, undefined, header).failAndCorrect();
 
-test('a resume names the file and its steps, and the recommended rewind updates every host', async (t) => {
+test('a resume names the file and its steps, and the recommended rerun updates every host', async (t) => {
   const project = await corrected(t, CONFIGURE);
   const finding = /conf has changed since "configure\/a", "configure\/b" used it/;
   assert.match(await project.exits(0, 'resume', '--dry-run'), finding);
   await project.exits(11, 'resume');
   const report = await project.exits(11, 'resume');
   assert.match(report, finding);
-  assert.match(advice(report)[0], /rewind .* --to configure --yes +# recommended/);
+  assert.match(advice(report)[0], /--rerun configure +# recommended/);
   await project.follow(0, advice(report)[0]);
   assert.deepEqual(hosts(project), ['new', 'new', 'new']);
 });
@@ -52,20 +52,20 @@ test('without an edition, an unattended resume warns', async (t) => {
   assert.match(JSON.stringify((await status(project)).warnings), /changed_input/);
 });
 
-test('a terminal offers the rewind as a choice', async (t) => {
+test('a terminal offers the rerun as a choice', async (t) => {
   const project = await corrected(t, CONFIGURE, '');
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/rewin\[d\].*recommended/, 'd');
+  await terminal.answer(/\[o\] rerun.*recommended/, 'o');
   await terminal.exits(0);
   assert.deepEqual(hosts(project), ['new', 'new', 'new']);
 });
 
-for (const [answer, expected] of [['rewind', 'new'], ['--reuse', 'old']]) {
+for (const [answer, expected] of [['--rerun', 'new'], ['--reuse', 'old']]) {
   test(`the web UI asks, and takes the answer ${answer}`, async (t) => {
     const project = await corrected(t, CONFIGURE, '');
     const [server, { run }] = [await serve(project), await status(project)];
     await server.submit((await server.form(run, 'resume')).fields);
-    await server.shows(run, /conf has changed[^]*Rewind…[^]*Reuse…/);
+    await server.shows(run, /conf has changed[^]*Rerun…[^]*Reuse…/);
     await server.act(run, 'resume', '', { 'c.1': answer });
     await server.shows(run, /Succeeded/);
     assert.deepEqual(hosts(project), [expected, expected, 'new']);
@@ -134,7 +134,7 @@ const UNSAFE = {
 for (const [name, steps] of Object.entries(UNSAFE)) {
   test(`nothing is recommended: ${name}`, async (t) => {
     const commands = advice(await (await corrected(t, `${steps} ${CHECK}`)).exits(11, 'resume')).join('\n');
-    assert.match(commands, /--reuse[^]*rewind/);
+    assert.match(commands, /--reuse[^]*--rerun/);
     assert.doesNotMatch(commands, /recommended|--yes/);
   });
 }
@@ -228,7 +228,7 @@ test('templates, manifest directories and the inputs of a library are compared',
   esac`);
   await project.failAndCorrect({ conf: 'new', book: 'new', 'manifests/b.yaml': 'kind: B' });
   const report = await project.exits(11, 'resume');
-  assert.match(report, /book has changed since "put"[^]*conf has changed since "render"[^]*manifests has changed since "diff"/);
+  assert.match(report, /book has changed since "put"[^]*conf has changed since "render"[^]*manifests\/\*\S+ has changed since "diff"/);
   await project.follow(0, advice(report)[0]);
 });
 

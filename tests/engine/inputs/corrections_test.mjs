@@ -5,6 +5,7 @@ import { readdirSync } from 'node:fs';
 import test from 'node:test';
 
 import { Random, seed } from '../../support/random.mjs';
+import { checkout } from './checkout.mjs';
 import { advice, InputProject } from './project.mjs';
 
 const CASES = Number(process.env.CASES ?? 40);
@@ -21,6 +22,8 @@ const FUND = `each('@', @, { key = function(row) return row[1] end }, function(r
   if key == 'b' then ? end if key == 'c' then ? end
   process.sh('echo paid ' .. row[2] .. ' >>out/@.' .. key:lower())
 end)`;
+const CAT = "process.sh { 'cat conf', reads = true }.text";
+const ROWS = `process.sh { [[sed -E 's/(.*) (.*)/["\\1", "\\2"]/' list | paste -sd , | sed 's/.*/[&]/']], decode = 'json', reads = true }.value`;
 const USERS = {
   conf: [
     hosts("change('cat >out/@.' .. key, 'conf')"),
@@ -32,11 +35,24 @@ const USERS = {
     "step('@', function() local text = fs.read 'conf' fs.copy('out/live', 'out/@') fs.write('out/live', text) end)",
     "step('upload @', function() fs.copy('conf', '@') end) step('@', function() ? change 'cp @ out/live' end)",
     "step('@', function() process.sh { 'echo paid $(cat) >>out/@', stdin_file = 'conf' } end)",
+    hosts("change('cat conf >out/@.' .. key)"),
+    hosts("step('copy', function() change('cat conf >out/@.' .. key) end)"),
+    `${read(CAT)} ${hosts("change('printf ' .. @ .. ' >out/@.' .. key)")}`,
+    `${read(CAT)} gate('gate @', { show = { @ } }) step('@', function() ? change('printf ' .. @ .. ' >out/@') end)`,
+    "step('@', function() change 'cat conf >out/live' end)",
+    "step('@', function() change 'cp out/live out/@' change 'cat conf >out/live' end)",
+    "step('back up @', function() change 'cat conf; cp out/live out/@' end) step('@', function() change 'cat conf >out/live' ? end)",
+    "step('@', function() change 'cp out/live out/@' step('install', function() change 'cat conf >out/live' end) ? end)",
+    "step('upload @', function() change 'cp conf @' end) step('@', function() ? change 'cp @ out/live' end)",
+    "step('@', function() process.sh 'echo paid $(cat conf) >>out/@' end)",
   ],
   list: [
     `${read("fs.rows 'list'")} ${FUND}`,
     `${read("fs.rows 'list'")} gate 'gate @' ${FUND}`,
     `${read("fs.rows 'list'")} @ = step('filter @', function() return @ end) ${FUND}`,
+    `${read(ROWS)} ${FUND}`,
+    `${read(ROWS)} gate 'gate @' ${FUND}`,
+    `${read(ROWS)} @ = step('filter @', function() return @ end) ${FUND}`,
   ],
 };
 const OTHERS = [
@@ -65,7 +81,7 @@ function outputs(project, kept = []) {
 
 /** Returns the kind of the outcome. */
 async function correctAndFollow(t, { steps, correction, approvals }) {
-  const project = new InputProject(t, steps, FILES);
+  const project = await checkout(t, steps, FILES);
   assert.ok(advice(await project.exits(1, 'run', 'r.lua', ...approvals)).length <= 3);
   project.writeAll({ online: '', ...correction });
   const before = outputs(project);
@@ -73,7 +89,7 @@ async function correctAndFollow(t, { steps, correction, approvals }) {
   assert.ok(commands.length <= 3);
   assert.deepEqual(outputs(project), before);
   if (!commands[0].includes('# recommended')) {
-    assert.match(commands.join(), /--reuse.*rewind/);
+    assert.match(commands.join(), /--reuse.*--rerun/);
     return 'no recommendation';
   }
   let ended = await project.type(commands[0]);
@@ -85,11 +101,11 @@ async function correctAndFollow(t, { steps, correction, approvals }) {
   }
   assert.equal(ended.code, 0, ended.output);
 
-  const baseline = new InputProject(t, steps, { ...FILES, online: '', ...correction });
+  const baseline = new InputProject(t, steps, { ...FILES, online: '', ...correction }, 'edition = 3');
   await baseline.exits(0, 'run', 'r.lua', ...approvals);
   const kept = /keeps (.*)/.exec(commands[0])?.[1].match(/s\d\/\w/g) ?? [];
   assert.deepEqual(outputs(project, kept), outputs(baseline, kept));
-  return commands[0].includes('--rerun') ? 'rerun' : 'rewind';
+  return 'rerun';
 }
 
 test(`a recommended command ends as a first run would (seed ${seed})`, async (suite) => {
@@ -105,5 +121,5 @@ test(`a recommended command ends as a first run would (seed ${seed})`, async (su
     });
   }
   suite.diagnostic(JSON.stringify(counts));
-  assert.ok(counts.rewind > 0 || counts.rerun > 0, 'nothing was recommended');
+  assert.ok(counts.rerun > 0, 'nothing was recommended');
 });

@@ -120,11 +120,10 @@ TEST_CASE("a variable that has changed is named with the way to use it, which th
   CHECK(run.notices.empty());
   ::setenv("RUNBOOK_TEST_RPC", "http://two.test/", 1);
   CHECK(run.session().exit == 10);
-  CHECK(
-      run.notices ==
-      std::vector<std::string>{
-          "rpc keeps its original value although the environment variable RUNBOOK_TEST_RPC has "
-          "changed; to use the new value, resume with --may-change rpc"});
+  CHECK(run.notices ==
+        std::vector<std::string>{
+            "rpc keeps its original value although the environment variable RUNBOOK_TEST_RPC has "
+            "changed; to use the new value, resume with --may-change rpc"});
   run.write(with_parameter("param.url { env = 'RUNBOOK_TEST_RPC', may_change = true }"));
   run.typed = {{"a"}};
   CHECK(run.session().exit == 0);

@@ -154,7 +154,7 @@ test('a changed input names its steps by their titles, in quotes', async (t) => 
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
   assert.match(stop, /app\.conf has changed since "validate inputs", "configure" used it/);
-  assert.match(stop, /lets a resume run "validate inputs", "configure" again/);
+  assert.match(stop, /runs "validate inputs", "configure" again/);
   assert.doesNotMatch(stop.replace(/.*r\.lua:\d+ .*/, ''), /see what was asked|use it/);
 
   const server = await serve(p);

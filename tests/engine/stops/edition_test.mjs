@@ -6,12 +6,12 @@ import { cases, StopProject } from './cases.mjs';
 
 const CHECK = "step('check', verify)";
 
-for (const [fields, hint] of [['edition = 3, future = true', /upgrade runbook/], ["edition = '2'", /edition = 2/], ['edition = 0', /edition = 2/]]) {
+for (const [fields, hint] of [['edition = 4, future = true', /upgrade runbook/], ["edition = '2'", /edition = 3/], ['edition = 0', /edition = 3/]]) {
   test(`${fields} is rejected`, async (t) => {
     const project = new StopProject(t, `recipe { ${fields} }`);
     project.recipe(CHECK);
     const output = await project.exits(3, 'run', 'r.lua');
-    assert.match(output, /supports editions 1 to 2/);
+    assert.match(output, /supports editions 1 to 3/);
     assert.match(output, hint);
   });
 }

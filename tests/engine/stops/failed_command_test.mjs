@@ -124,9 +124,9 @@ test('the mark of one item leaves the others failed', async (t) => {
   assert.equal(project.lines('effects').length, 3);
 });
 
-test('without an edition, an unattended run warns at its end and in JSON', async (t) => {
+test('without an edition, an unattended run warns in its last line and in JSON', async (t) => {
   const project = await failed(t, payment(), "recipe { on_replay = 'ask' }");
-  assert.match(await project.exits(0, ...CONTINUE), /warning: pay: the failed process.sh is repeated.*\nnote: --continue.*\n$/);
+  assert.match(await project.exits(0, ...CONTINUE), /warning: pay: the failed process.sh is repeated.*\n$/);
   assert.deepEqual((await project.json('status')).warnings.map(({ kind }) => kind), ['failed_command']);
 });
 

@@ -1,4 +1,4 @@
-// Without an edition, an unattended run ends as it does with the last release, also if that release has started it.
+// Before edition 3, an unattended run ends as it does with the last release, also if that release has started it.
 // Needs `sh tests/real/setup.sh released`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -17,7 +17,7 @@ async function ending(t, prepare, header, [starter, finisher]) {
 }
 
 for (const [kind, { prepare }] of Object.entries(cases)) {
-  for (const header of ['recipe {}', "recipe { on_replay = 'ask' }"]) {
+  for (const header of ['recipe {}', "recipe { on_replay = 'ask' }", 'recipe { edition = 2 }', "recipe { edition = 2, on_replay = 'repeat' }"]) {
     test(`${kind} with ${header}`, async (t) => {
       const expected = await ending(t, prepare, header, [releasedProgram, releasedProgram]);
       assert.deepEqual(await ending(t, prepare, header, [releasedProgram, runbook]), expected);

@@ -1,4 +1,4 @@
-// In edition 2, every row of the table of stops has the same outcome at a terminal, in a pipe and in CI.
+// In edition 3, every row of the table of stops has the same outcome at a terminal, in a pipe and in CI.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
@@ -7,6 +7,7 @@ import { TerminalRun } from '../../support/terminal_run.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { cases, StopProject } from './cases.mjs';
 
+const LATEST = 'recipe { edition = 3 }';
 const RUN_ID = /\b[0-9a-z]{4}-[a-z]+-[a-z]+\b/;
 
 /** Leaves any question unanswered. */
@@ -33,7 +34,7 @@ function printedAnswers(output) {
 }
 
 async function stop(t, row, mode) {
-  const project = new StopProject(t);
+  const project = new StopProject(t, LATEST);
   const args = await cases[row.kind].prepare(project, true);
   const effects = project.read('effects');
   const { code, output } = await MODES[mode](project, args);
@@ -63,7 +64,7 @@ test('every row has a case', () => {
   assert.deepEqual(Object.keys(cases).sort(), rows.map(({ kind }) => kind).sort());
 });
 
-describe('edition 2', { concurrency: 2 }, () => {
+describe('edition 3', { concurrency: 2 }, () => {
   for (const row of rows.filter(({ kind }) => cases[kind])) {
     const { prepare, answers: expected = [], otherAnswer } = cases[row.kind];
 
@@ -86,7 +87,7 @@ describe('edition 2', { concurrency: 2 }, () => {
 
     test(`${row.kind} has a harmless neighbour that does not stop`, async (t) => {
       for (const [mode, execute] of Object.entries(MODES)) {
-        const project = new StopProject(t);
+        const project = new StopProject(t, LATEST);
         const { code, output } = await execute(project, await prepare(project, false));
         assert.equal(code, 0, `${mode}:\n${output}`);
       }

@@ -52,6 +52,10 @@ for (const options of [`'app'`, `'app', recursive = true`]) {
   });
 }
 
+test('a subdirectory is ignored without recursive', async (t) => {
+  await resumeAfter(await applying(t), 'echo >>app/more/b.yaml', 0);
+});
+
 test('the project root is not an input', async (t) => {
   await resumeAfter(await applying(t, `'.'`), 'echo {} >package.json', 0);
 });
