@@ -185,7 +185,8 @@ void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
   if (answers.empty()) {
     return;
   }
-  const std::string cause = OutdatedSteps(state).changes().front().text();
+  const OutdatedSteps work(state);
+  const InputChange& change = work.changes().front();
   const Suggestion resume = continuation(state, run);
   for (Suggestion& answer : answers) {
     if (answer.command == "resume") {  // the next session only warns, so --reuse is not needed
@@ -193,10 +194,14 @@ void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
       answer.options = resume.with(answer.options).options;
       answer = with_repeated_work(state, answer);
     }
-    answer.meaning += fmt::format(" ({})", cause);
+    answer.meaning += fmt::format(" ({})", change.text());
   }
   // Nor would it stop for a renamed item, so nothing is called recommended.
-  const bool is_first = std::exchange(answers.front().is_recommended, false);
+  bool is_first = std::exchange(answers.front().is_recommended, false);
+  if (is_first && !work.later().empty() && change.cause != InputChange::Cause::declared) {
+    answers.front().meaning += "; a finished item whose key has changed runs again";
+    is_first = false;
+  }
   steps.insert(is_first ? steps.begin() : steps.end(), answers.begin(), answers.end());
 }
 

@@ -13,6 +13,7 @@
 #include "engine/advice/outdated_work.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/stops/edition.h"
 
 namespace runbook {

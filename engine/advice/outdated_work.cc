@@ -125,24 +125,29 @@ void OutdatedSteps::find_outdated() {
         is_under_any(parent_path(step.path), outdated_paths_)) {
       continue;
     }
-    outdated_paths_.insert(step.path);
-    outdated_.push_back(&step);
-    add_with_ancestors(enclosing_paths_, parent_path(step.path));
     if (!is_applying && !certain.contains(step.path)) {
       add_doubt("runbook cannot see whether the change is a correction");
     }
-    if (!is_repeatable(step)) {
-      add_doubt(quoted_path(step) + (step.has_undo
-                                         ? " has an undo, which needs the result of its first run"
-                                         : " has made a non-idempotent call"));
-    }
-    if (has_value(step)) {
-      add_listed_keys(listed_keys_, step.value.parse());
-    }
-    for (std::string_view path = step.path; has_output(step) && !path.empty();) {
-      path = parent_path(path);
-      first_under_.try_emplace(path, &step);
-    }
+    add_outdated(step);
+  }
+}
+
+void OutdatedSteps::add_outdated(const StepState& step) {
+  outdated_paths_.insert(step.path);
+  outdated_.push_back(&step);
+  add_with_ancestors(enclosing_paths_, parent_path(step.path));
+  if (!is_repeatable(step)) {
+    add_doubt(quoted_path(step) + (step.has_undo
+                                       ? " has an undo, which needs the result of its first run"
+                                       : " has made a non-idempotent call"));
+  }
+  has_outdated_effect_ = has_outdated_effect_ || with_effects_.contains(step.path);
+  if (has_value(step)) {
+    add_listed_keys(listed_keys_, step.value.parse());
+  }
+  for (std::string_view path = step.path; has_output(step) && !path.empty();) {
+    path = parent_path(path);
+    first_under_.try_emplace(path, &step);
   }
 }
 
@@ -244,11 +249,12 @@ bool OutdatedSteps::has_other_effect(const StepState& step) {
   return has_changed_input ? !applies_declared_input(step) : usage->has_several_effects;
 }
 
-// Steps that each only apply a declared input can be repeated together.
+// Steps that each only apply a declared input can be repeated together. An outdated side effect
+// may be a backup of the listed items.
 void OutdatedSteps::note_other_work(const StepState& step, const StepState& earlier) {
   const bool are_applying = outdated_paths_.contains(step.path) && applies_declared_input(step) &&
                             applies_declared_input(earlier);
-  if (!are_applying && !is_in_listed_item(step)) {
+  if (!are_applying && (has_outdated_effect_ || !is_in_listed_item(step))) {
     add_doubt(fmt::format("{} has run since. runbook cannot see whether it depends on {}",
                           quoted_path(step), quoted_path(earlier)));
   }

@@ -37,6 +37,7 @@ class OutdatedSteps {
 
  private:
   void find_outdated();
+  void add_outdated(const StepState& step);
   void find_later_work();
   bool applies_declared_input(const StepState& step) const;
   bool has_output(const StepState& step) const;
@@ -58,6 +59,7 @@ class OutdatedSteps {
   std::set<std::string_view> counted_effects_;  ///< the outdated steps with a side effect so far
   std::set<std::string> listed_keys_;
   bool has_only_read_ = true;
+  bool has_outdated_effect_ = false;
   std::string doubt_;
 };
 

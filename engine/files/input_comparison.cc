@@ -6,6 +6,8 @@
 #include <iterator>
 #include <system_error>
 
+#include "engine/base/error.h"
+#include "engine/base/log.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
@@ -83,8 +85,12 @@ bool InputTracker::is_committed(const std::string& file) {
     return false;
   }
   if (!committed_) {
-    committed_ = list_commit(project_.root, GitRefs(project_.root).resolve("HEAD"))
-                     .value_or(SourceVersions());
+    try {
+      committed_ = list_commit(project_.root, GitRefs(project_.root).resolve("HEAD"));
+    } catch (const Error& error) {  // then all fingerprints are slow ones
+      log_debug(error.message);
+    }
+    committed_ = std::move(committed_).value_or(SourceVersions());
   }
   const std::string& version = version_in(*committed_, file);
   std::error_code absent;

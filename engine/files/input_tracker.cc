@@ -78,9 +78,10 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
 
 void InputTracker::add_reads(const StepState& step, CommandReads reads) {
   for (CommandReads::Names* names : {&reads.files, &reads.listings}) {
-    std::erase_if(*names, [this](const std::string& name) {
-      return !is_utf8(name) || vault_.is_masked_in(name);
-    });
+    if (std::erase_if(*names, [](const std::string& name) { return !is_utf8(name); }) > 0) {
+      reads.problem = "a name is not valid UTF-8";
+    }
+    std::erase_if(*names, [this](const std::string& name) { return vault_.is_masked_in(name); });
   }
   if (reads.empty() && reads.problem.empty()) {
     return;

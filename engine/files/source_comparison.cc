@@ -26,6 +26,8 @@ class SourceTracker::Comparison {
       : tracker_(tracker),
         state_(tracker.journal_.state()),
         history_(history),
+        readers_(history),
+        all_reads_(history.all_reads()),
         used_(used),
         checkout_(checkout),
         snapshot_(records::kSourceSnapshot.find(state_).value_or(SourceSnapshot())),
@@ -36,7 +38,11 @@ class SourceTracker::Comparison {
                                                  std::max(step.started, step.finished) >
                                                      snapshot_.sequence;
                                         })),
-        idle_since_(idle_since) {}
+        idle_since_(idle_since),
+        doubt_when_idle_(doubt_about_change(state_, history,
+                                            {snapshot_.sequence, snapshot_.sequence, idle_since})),
+        doubt_otherwise_(
+            doubt_about_change(state_, history, {snapshot_.sequence, snapshot_.sequence, 0})) {}
 
   Notes record_changes() {
     compare_sources();
@@ -52,6 +58,7 @@ class SourceTracker::Comparison {
   }
 
  private:
+  /// Further changes are recorded only if they make another step outdated.
   static constexpr std::size_t kMostChanges = 1'000;
   static constexpr const char* kUntracked = "Git does not track the file";
 
@@ -79,7 +86,7 @@ class SourceTracker::Comparison {
       compare_source(name, version_in(earlier, name));
     }
     sources_ = std::move(names);
-    if (snapshot_.is_partial || count_ > kMostChanges) {
+    if (snapshot_.is_partial) {
       notes_.emplace_back(
           "too many files are modified to check all that commands have read. Commit them before "
           "the next run");
@@ -130,12 +137,12 @@ class SourceTracker::Comparison {
 
   void compare_source(const std::string& name, const std::string& committed) {
     const std::string present = checkout_.version_of(name);
-    if (count_ > kMostChanges || snapshot_.own.contains(name) ||
-        !has_changed(name, committed, present) || !used_.is_compared(name)) {
+    if (snapshot_.own.contains(name) || !has_changed(name, committed, present) ||
+        !used_.is_compared(name)) {
       return;
     }
     ObservedChange change;
-    if (!history_.was_read(name)) {  // as by a warm make or rsync, which only lists it
+    if (!all_reads_.has_read(name)) {  // as by a warm make or rsync, which only lists it
       const auto ancestor = listed_ancestors_.find(name);
       change.listed_in = ancestor == listed_ancestors_.end() ? parent_path(name) : ancestor->second;
     }
@@ -143,11 +150,18 @@ class SourceTracker::Comparison {
     if (change.listed_in && present.empty() && !is_known) {
       return;
     }
+    InputChange found = readers_.find(name, change);
+    if (count_ > kMostChanges && std::ranges::all_of(found.steps, [this](const StepState* step) {
+          return outdated_.contains(step);
+        })) {
+      return;
+    }
     if (const std::string doubt = doubt_about(name); !doubt.empty()) {
       change.evidence = ChangeEvidence::weak;
-      keep(readers_of(history_, name, change), doubt);
+      keep(std::move(found), doubt);
     } else {
-      InputChange waived = readers_of(history_, name, change);
+      outdated_.insert(found.steps.begin(), found.steps.end());
+      InputChange waived = std::move(found);
       std::erase_if(waived.steps, [this](const StepState* step) {
         return !history_.usage_of(*step)->keeps_result;
       });
@@ -168,8 +182,7 @@ class SourceTracker::Comparison {
       return "the run itself also writes this file";
     }
     const bool was_idle = !has_moved_ && time_of(name) / kNanosecondsPerMillisecond > idle_since_;
-    return doubt_about_change(state_, history_,
-                              {snapshot_.sequence, snapshot_.sequence, was_idle ? idle_since_ : 0});
+    return was_idle ? doubt_when_idle_ : doubt_otherwise_;
   }
 
   void compare_other_files() {
@@ -185,7 +198,7 @@ class SourceTracker::Comparison {
       const bool is_asked = !has_git && !is_own && doubt_about(name).empty();
       const ObservedChange change{.evidence = is_asked ? ChangeEvidence::without_git
                                                        : ChangeEvidence::weak};
-      keep(readers_of(history_, name, change),
+      keep(readers_.find(name, change),
            is_own ? "the file also changed while a step was running" : kUntracked);
       add_version(name, change, {}, std::to_string(time));
     }
@@ -209,16 +222,12 @@ class SourceTracker::Comparison {
       const std::string_view directory = parent_path(name);
       if (used_.reads().has_listed(directory) && !sources_.contains(name) &&
           !used_.reads().has_read(name) && time_of(name) > since && used_.is_compared(name)) {
-        keep(readers_of(history_, name, {.listed_in = std::string(directory)}), kUntracked);
+        keep(readers_.find(name, {.listed_in = std::string(directory)}), kUntracked);
       }
     }
   }
 
-  /// A declared input has its own notes.
   void keep(InputChange change, const std::string& reason) {
-    std::erase_if(change.steps, [&](const StepState* step) {
-      return history_.usage_of(*step)->inputs.contains(change.file);
-    });
     if (!change.steps.empty()) {
       kept_[reason].push_back(std::move(change));
     }
@@ -227,7 +236,7 @@ class SourceTracker::Comparison {
   /// `before` is empty for a file whose content is not compared.
   void add_version(const std::string& name, ObservedChange change, const std::string& before,
                    const std::string& present) {
-    if (++count_ > kMostChanges) {
+    if (++count_ > kMostChanges && change.evidence != ChangeEvidence::certain) {
       return;
     }
     const std::optional<ObservedChange> known = records::kObservedChange.find(state_, name);
@@ -246,15 +255,19 @@ class SourceTracker::Comparison {
   SourceTracker& tracker_;
   const RunState& state_;
   const InputHistory& history_;
+  FileReaders readers_;
+  CommandReads all_reads_;
   const UsedSources& used_;
   const Checkout& checkout_;
   SourceSnapshot snapshot_;
   bool has_moved_;
   bool was_killed_;  ///< steps have acted since the snapshot
   Timestamp idle_since_;
+  std::string doubt_when_idle_, doubt_otherwise_;
   std::set<std::string> sources_;
   std::map<std::string, std::string_view> listed_ancestors_;
   std::size_t count_ = 0;
+  std::set<const StepState*> outdated_;
   std::map<std::string, std::vector<InputChange>> kept_;  ///< by reason
   Notes notes_;
 };

@@ -31,13 +31,12 @@ void add_own_file(SourceSnapshot& snapshot, const std::string& name) {
 }
 
 /// Returns a note if the file has changed after a step that read it had finished.
-std::string note_of_own_change(const InputHistory& history, const std::filesystem::path& root,
+std::string note_of_own_change(const FileReaders& readers, const std::filesystem::path& root,
                                const std::string& name) {
   const Timestamp changed = change_time(link_status(root, name)) / kNanosecondsPerMillisecond;
-  InputChange change = readers_of(history, name, {});
-  std::erase_if(change.steps, [&](const StepState* step) {
-    return step->finished_time > changed || history.usage_of(*step)->inputs.contains(name);
-  });
+  InputChange change = readers.find(name, {});
+  std::erase_if(change.steps,
+                [changed](const StepState* step) { return step->finished_time > changed; });
   return change.steps.empty() || holds_state_or_credentials(root / name)
              ? std::string()
              : kept_work_note(change, "this session may have changed it");
@@ -127,9 +126,10 @@ SourceTracker::Notes SourceTracker::record() {
     const std::set<std::string> known = records::kSourceSnapshot.find(state).value().own;
     const SourceSnapshot snapshot =
         take_snapshot(checkout, UsedSources(state, vault_, history, root_), true);
+    const FileReaders readers(history);
     for (const std::string& name : snapshot.own) {
       const bool is_noted = !known.contains(name) && checkout.tracked().contains(name);
-      if (std::string note = is_noted ? note_of_own_change(history, root_, name) : "";
+      if (std::string note = is_noted ? note_of_own_change(readers, root_, name) : "";
           !note.empty()) {
         notes.push_back(std::move(note));
         break;  // a formatter or generator can change many

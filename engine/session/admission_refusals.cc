@@ -56,6 +56,16 @@ std::optional<Error> unknown_or_waiting_error(const RunState& state, const std::
   return std::nullopt;
 }
 
+Error submitted_run_error(const RunRow& run, const std::string& lock, const Json& detail) {
+  return {lock.empty() ? Code::unfinished_run : Code::lock_held,
+          fmt::format(
+              "run {} {}, and is waiting for its job on a cluster", run_with_starter(run),
+              lock.empty() ? "of this recipe is unfinished" : "holds the lock \"" + lock + "\""),
+          fmt::format("check the job:    {}\nor cancel it:     {}",
+                      command_text("status", {run.id}), command_text("cancel", {run.id})),
+          detail};
+}
+
 }  // namespace
 
 std::string run_with_starter(const RunRow& run) {
@@ -71,13 +81,7 @@ Error Rival::refusal(const std::string& start) const {
   }
   const Json detail{{"run", run.id}, {"way_on", way_on}};
   if (driver.pid == 0 && is_submitted(run)) {
-    return {lock.empty() ? Code::unfinished_run : Code::lock_held,
-            fmt::format(
-                "run {} {}, and is waiting for its job on a cluster", run_with_starter(run),
-                lock.empty() ? "of this recipe is unfinished" : "holds the lock \"" + lock + "\""),
-            fmt::format("check the job:    {}\nor cancel it:     {}",
-                        command_text("status", {run.id}), command_text("cancel", {run.id})),
-            detail};
+    return submitted_run_error(run, lock, detail);
   }
   if (driver.pid != 0 && !lock.empty()) {
     return {Code::lock_held,

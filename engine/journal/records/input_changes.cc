@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 
 namespace runbook {
@@ -74,16 +75,40 @@ std::string InputChange::text() const {
              : fmt::format("{} has changed since {} listed its directory", one_line(file), names);
 }
 
-InputChange readers_of(const InputHistory& history, const std::string& file,
-                       const ObservedChange& change) {
+FileReaders::FileReaders(const InputHistory& history) {
+  for (const Group& group : history.observed_steps()) {
+    const auto add = [&group](Index& index, const CommandReads::Names& names) {
+      for (const std::string& name : names) {
+        index.emplace(name, &group);
+      }
+    };
+    add(by_file_, group.first->reads.files);
+    add(by_directory_, group.first->reads.directories);
+    add(by_listing_, group.first->reads.listings);
+  }
+}
+
+InputChange FileReaders::find(const std::string& file, const ObservedChange& change) const {
+  std::set<const Group*> groups;
+  const auto add = [&groups](const Index& index, std::string_view name) {
+    for (auto [next, end] = index.equal_range(name); next != end; ++next) {
+      groups.insert(next->second);
+    }
+  };
+  add(by_file_, file);
+  add(by_directory_, parent_path(file));
+  add(by_directory_, CommandReads::kEverywhere);
+  if (change.listed_in) {
+    add(by_listing_, *change.listed_in);
+    add(by_listing_, CommandReads::kEverywhere);
+  }
   InputChange found{
       .cause = change.listed_in ? InputChange::Cause::listed : InputChange::Cause::read,
       .evidence = change.evidence,
       .file = file};
-  for (const auto& [usage, steps] : history.observed_steps()) {
-    if (usage->reads.has_read(file) ||
-        (change.listed_in && usage->reads.has_listed(*change.listed_in))) {
-      found.steps.insert(found.steps.end(), steps.begin(), steps.end());
+  for (const Group* group : groups) {
+    if (!group->first->inputs.contains(file)) {
+      found.steps.insert(found.steps.end(), group->second.begin(), group->second.end());
     }
   }
   std::ranges::sort(found.steps, {}, &StepState::index);
@@ -95,11 +120,12 @@ std::vector<InputChange> input_changes(const RunState& state, const InputHistory
   for (auto& [file, steps] : history.outdated_steps()) {
     changes.push_back({.file = file, .steps = std::move(steps)});
   }
-  for (const auto& [file, observed] : records::kObservedChange.all(state)) {
-    InputChange change = readers_of(history, file, observed);
-    std::erase_if(change.steps, [&, &versions = observed.versions](const StepState* step) {
-      const StepUsage& usage = *history.usage_of(*step);
-      return usage.keeps_result || usage.inputs.contains(change.file) ||
+  const FileReaders readers(history);
+  for (const auto& entry : records::kObservedChange.all(state)) {
+    const InputVersions& versions = entry.second.versions;
+    InputChange change = readers.find(entry.first, entry.second);
+    std::erase_if(change.steps, [&](const StepState* step) {
+      return history.usage_of(*step)->keeps_result ||
              version_at(versions, history.current_at(*step)) == version_at(versions, state.last);
     });
     changes.push_back(std::move(change));

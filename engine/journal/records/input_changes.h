@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -61,10 +62,22 @@ struct InputChange {
   std::string text() const;
 };
 
-/// Returns the finished steps that have read the file, or else listed `listed_in`, whatever version
-/// they saw. The result may have no steps.
-InputChange readers_of(const InputHistory& history, const std::string& file,
-                       const ObservedChange& change);
+/// Finds the readers of files. `history` must outlive it.
+class FileReaders {
+ public:
+  explicit FileReaders(const InputHistory& history);
+
+  /// Returns the finished steps that have read the file or listed `listed_in`, whatever version
+  /// they saw, unless it is also their declared input. The result may have no steps.
+  InputChange find(const std::string& file, const ObservedChange& change) const;
+
+ private:
+  using Group = std::pair<const StepUsage*, InputHistory::Steps>;
+  using Index = std::multimap<std::string_view, const Group*>;
+
+  Index by_file_, by_directory_, by_listing_;
+};
+
 /// Returns the changes that have outdated steps, the declared inputs first.
 std::vector<InputChange> input_changes(const RunState& state, const InputHistory& history);
 /// Returns a note for each reason why the reads of finished steps are incomplete.

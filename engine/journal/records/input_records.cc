@@ -121,10 +121,15 @@ const std::vector<std::pair<const StepUsage*, InputHistory::Steps>>& InputHistor
   return *observed_;
 }
 
-bool InputHistory::was_read(const std::string& file) const {
-  return std::ranges::any_of(usages_, [&file](const auto& entry) {
-    return entry.second.reads.has_read(file) || entry.second.inputs.contains(file);
-  });
+CommandReads InputHistory::all_reads() const {
+  CommandReads all;
+  for (const auto& [sequence, usage] : usages_) {
+    all.add(usage.reads);
+    for (const auto& input : usage.inputs) {
+      all.files.insert(input.first);
+    }
+  }
+  return all;
 }
 
 InputHistory::Steps InputHistory::users_of(const std::string& file) const {

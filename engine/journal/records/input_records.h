@@ -76,8 +76,8 @@ class InputHistory {
   /// Returns the finished steps of the recipe whose commands have read or listed files, or could
   /// not be observed, grouped by their record.
   const std::vector<std::pair<const StepUsage*, Steps>>& observed_steps() const;
-  /// Returns whether any attempt, even a failed one, has read the file or declared it as an input.
-  bool was_read(const std::string& file) const;
+  /// Returns the files that any attempt, even a failed one, has read or declared as an input.
+  CommandReads all_reads() const;
   /// Returns the finished steps of the recipe that have used the file, in their order.
   Steps users_of(const std::string& file) const;
   /// Returns whether a call of this step, or of a later one, has written the file.

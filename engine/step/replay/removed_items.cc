@@ -6,13 +6,14 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/journal/records/input_changes.h"
+#include "engine/journal/records/input_records.h"
 #include "engine/step/replay/replay_conflicts.h"
 
 namespace runbook {
 namespace {
 
-bool counts_observed_reads(const Session& session) {
+/// From edition 3, the list may also come from a command or from edited code.
+bool checks_any_list(const Session& session) {
   return must_stop(StopKind::changed_command_input, session.settings.stops);
 }
 
@@ -31,8 +32,13 @@ bool was_input_read_again(const Session& session, const InputHistory& history,
                           step.started > std::max(item.started, accepted) &&
                           parent_path(step.path) != parent_path(item.path);
     const StepUsage* usage = is_rerun ? history.usage_of(step) : nullptr;
-    return usage != nullptr &&
-           (!usage->inputs.empty() || (!usage->reads.empty() && counts_observed_reads(session)));
+    if (usage == nullptr) {
+      return false;
+    }
+    // An enclosing step runs again in every resume, and may list only the work that is left.
+    return !usage->inputs.empty() ||
+           (checks_any_list(session) &&
+            (!usage->reads.files.empty() || !is_under(item.path, step.path)));
   });
 }
 
@@ -69,8 +75,7 @@ InputHistory::Steps find_removed_items(const Session& session, const std::string
 bool may_have_removed_items(const Session& session, const std::string& loop) {
   return session.settings.resumed && !session.settings.replay_only && session.dry_run == nullptr &&
          !is_ending(loop) && session.state().loop_sizes.contains(loop) &&
-         (records::kInputsVerified.exists(session.state()) ||
-          (counts_observed_reads(session) && records::kSourceSnapshot.exists(session.state())));
+         (checks_any_list(session) || records::kInputsVerified.exists(session.state()));
 }
 
 Task<void> check_removed_items(Session& session, std::string loop, std::size_t size,

@@ -230,6 +230,13 @@ test('a name with a secret is not recorded', async (t) => {
   assert.doesNotMatch(events, /very-private/);
 });
 
+test('a name that cannot be recorded gets a note', async (t) => {
+  const project = await checkout(t, "step('copy', function() change 'cat odd*' end) step('check', verify)");
+  await project.sh(`touch "odd$(printf '\\377')"`);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /could not see all files that "copy" read, because a name is not valid UTF-8/);
+  await project.sh('rm odd*');
+});
+
 test('after an overflow of the queue, the run continues and says so', async (t) => {
   const flood = 'kill -STOP $PPID; for i in $(seq $(cat /proc/sys/fs/inotify/max_queued_events)); do : <conf; : <r.lua; done; kill -CONT $PPID';
   const project = await checkout(t, `step('copy', function() change '${flood}' end) step('check', verify)`);

@@ -19,9 +19,10 @@ for (const [header, code] of [['edition = 3', 11], ['edition = 2', 1]]) {
   test(`a corrected list is read again, and nobody is paid twice: { ${header} }`, async (t) => {
     const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' }, header);
     await project.failAndCorrect({ payees: 'ada\nbob\n' });
-    const [first] = advice(await project.exits(code, 'resume'));
-    assert.match(first, /--rerun list .*keeps "pay\/ada"/);
-    await project.follow(0, first);
+    // Edition 2 would not stop for a corrected key, so there the rerun is not first.
+    const rerun = advice(await project.exits(code, 'resume'))[code === 11 ? 0 : 1];
+    assert.match(rerun, /--rerun list .*keeps "pay\/ada"/);
+    await project.follow(0, rerun);
     assert.deepEqual(project.lines('paid'), ['ada', 'bob']);
   });
 }
@@ -49,6 +50,10 @@ describe('with a doubt, --reuse is first and nothing is recommended', { concurre
     'a finished call of the failed step': [
       `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" has run/,
       ['--reuse build', '--rerun build', '--rerun build --rerun pay'],
+    ],
+    'a backup of the listed items': [
+      "local keys = step('back up', function() change 'cat conf' return { 'a' } end) each('migrate', keys, function() change ':' end)",
+      /"migrate\/a" has run/,
     ],
     'items that the result does not list': [
       "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) each('put', { 'a', 'b' }, function() change ':' end)",
@@ -162,6 +167,12 @@ describe('edited code', { concurrency: 2 }, () => {
     assert.match(await (await corrected(t, steps, EDIT)).exits(11, 'resume'), /the code of "write\/b" has changed/);
   });
 
+  test('a paid item whose key was edited is not paid again unasked', async (t) => {
+    const project = await corrected(t, `local keys = step('list', function() return { 'one' } end)
+      each('pay', keys, function() process.sh ':' end)`, EDIT);
+    assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/one"/);
+  });
+
   test('edition 2 warns', async (t) => {
     const project = await corrected(t, LOOP, EDIT, undefined, 'edition = 2');
     assert.match(await project.exits(0, 'resume'), /warning: write\/a: the code of/);
@@ -199,6 +210,20 @@ test('many committed inputs have quick fingerprints, and are still compared', as
   assert.match(await project.exits(11, 'resume'), /why +in\/30 has changed since "read" used it\n/);
   await project.sh('git checkout -q in/30');
   await project.exits(1, 'resume');
+});
+
+test('a git that cannot be started only makes the fingerprints slow', async (t) => {
+  const project = await checkout(t, "step('read', function() for i = 1, 20 do pcall(fs.read, 'f' .. i) end fs.read 'conf' end)");
+  project.write('bin/git', '\0', 0o755);
+  await project.exits(0, 'run', 'r.lua');
+});
+
+test('a step is outdated even if 1,000 other changes come first', async (t) => {
+  const project = await checkout(t, `step('first', function() change 'cat a/*' end) step('last', function() change 'cat z' end)
+    step('check', verify)`, Object.fromEntries([['z', ''], ...Array.from({ length: 1010 }, (_, i) => [`a/${i}`, ''])]));
+  await project.failAndCorrect({});
+  await project.sh('echo new | tee a/* z');
+  assert.match(advice(await project.exits(11, 'resume'))[0], /--reuse first --reuse last/);
 });
 
 test('a declared input may be named through a link to the project', async (t) => {
