@@ -176,7 +176,7 @@ class SourceTracker::Comparison {
 
   std::string doubt_about(const std::string& name) const {
     if (holds_state_or_credentials(tracker_.root_ / name)) {
-      return "the file holds state or credentials";
+      return "the file holds a log, state or credentials";
     }
     if (was_killed_ && records::kFileState.exists(state_, name)) {
       return "the run itself also writes this file";

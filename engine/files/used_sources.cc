@@ -65,7 +65,8 @@ void UsedSources::add_terraform_inputs(std::set<std::string>& names) const {
 
 bool holds_state_or_credentials(const std::filesystem::path& path) {
   constexpr std::size_t kSearchedBytes = std::size_t{64} << 10U;
-  if (path.filename().native().find(".tfstate") != std::string::npos) {
+  if (path.extension() == ".log" ||
+      path.filename().native().find(".tfstate") != std::string::npos) {
     return true;
   }
   std::error_code absent;

@@ -36,8 +36,8 @@ class UsedSources {
   CommandReads reads_;
 };
 
-/// Returns whether a file is Terraform's state, or is encrypted by SOPS or Ansible. Such a file
-/// changes without a correction, although Git tracks it.
+/// Returns whether a file is a log or Terraform's state, or is encrypted by SOPS or Ansible. Such a
+/// file changes without a correction, although Git tracks it.
 bool holds_state_or_credentials(const std::filesystem::path& path);
 
 }  // namespace runbook

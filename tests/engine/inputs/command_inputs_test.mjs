@@ -87,6 +87,7 @@ describe('a resume asks nothing', { concurrency: 2 }, () => {
     'a new file is untracked': { steps: LIST, correction: 'touch site/a.log site/c', note: /^site\/c .*listed its directory.*track the file$/ },
     'the run changes the file too': { steps: "step('copy', function() change 'cat conf; echo a >>conf' end)", note: /while a step was running/ },
     'the file is a Terraform state': { files: { 'a.tfstate': '1' }, steps: reading('a.tfstate'), correction: 'echo 2 >a.tfstate', note: /state or credentials/ },
+    'the file is a tracked log': { before: 'touch a.log; git add -f a.log', steps: reading('a.log'), correction: 'echo 2 >a.log', note: /holds a log/ },
     'the file is encrypted': { correction: "echo 'token: ENC[AES256_GCM,data:AA==]' >conf", note: /state or credentials/ },
     "on_replay is 'reuse'": { header: "edition = 3, on_replay = 'reuse'", note: /on_replay/ },
     'a manual step was open': { steps: `${COPY} manual('edit', { text = 'Edit it' })`, code: 10, flags: ['--approve', 'edit'], note: /manual step edit/ },
