@@ -148,6 +148,9 @@ output { deployed = p.tag .. ' ' .. p.size }
     return refused.err.substr(at, refused.err.find('\n', at) - at);
   };
   CHECK_THAT(refused.err, !ContainsSubstring("a-long-secret"));
+  if (starts) {
+    CHECK(type(folder.path(), hinted("cancel") + key).exit == 0);
+  }
   std::string start = hinted("run");
   const std::size_t hidden = start.find("key=...");
   REQUIRE(hidden != std::string::npos);

@@ -34,3 +34,18 @@ test('the last release continues after a failed command that was marked as done'
   await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects'), ['paid', 'receipt']);
 });
+
+for (const [change, code] of [[':', 0], ['echo >>app/a.yaml', 11]]) {
+  test(`a directory of manifests that the last release has applied is still compared: ${change}`, async (t) => {
+    const project = new StopProject(t);
+    project.install('kubectl', `case "$*" in *version*) echo '{"clientVersion":{"gitVersion":"v1.34.3"}}' ;; esac`);
+    project.write('app/a.yaml', 'kind: A');
+    project.program = releasedProgram;
+    await project.fails(`step('deploy', function() require('kubectl').apply { 'app', context = 'test', namespace = 'shop' } end)
+      step('check', verify)`);
+    await project.sh(change);
+    project.program = runbook;
+    await project.exits(code, 'resume');
+    await project.exits(0, 'resume', '--rerun', 'deploy');
+  });
+}

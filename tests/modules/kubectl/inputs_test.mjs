@@ -1,12 +1,9 @@
 // Which files of a manifest directory a resume compares, with a fake kubectl.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { InputProject } from '../../engine/inputs/project.mjs';
-import { recentPrograms } from '../../support/released.mjs';
 
-const V040 = process.env.RUNBOOK_V040 ?? recentPrograms['38e9010f'];
 const FILES = { 'app/a.yaml': 'kind: A', 'app/more/b.yaml': 'kind: B', 'shared.yaml': 'kind: C', 'app/README.md': '' };
 const PATTERN = /app\/(\*\*\/)?\*\.\{json,yaml,yml\} has changed since "deploy"/;
 
@@ -64,16 +61,3 @@ test('a kustomization that names no local file is compared as a whole directory'
   const project = await applying(t, `'app'`, { 'app/kustomization.yaml': 'resources: []' });
   assert.match(await resumeAfter(project, 'echo >>app/README.md', 11), /app has changed since "deploy"/);
 });
-
-for (const [change, code] of [[':', 0], ['echo >>app/a.yaml', 11]]) {
-  test(`a run of version 0.4.0 resumes with code ${code} after "${change}"`, async (t) => {
-    if (!V040 || !existsSync(V040)) return t.skip('needs RUNBOOK_V040, or sh tests/real/setup.sh released');
-    const project = await applying(t);
-    assert.match((await project.start(V040, 'run', 'r.lua').ended).output, /offline/);
-    await project.sh(`touch online; ${change}`);
-    const output = await project.exits(code, 'resume');
-    if (code === 0) return assert.doesNotMatch(output, /has changed since/);
-    assert.match(output, /app has changed since "deploy"/);
-    await project.exits(0, 'resume', '--rerun', 'deploy');
-  });
-}
