@@ -45,8 +45,10 @@ Suggestions start_over(const RunState& state, const std::string& run, const Open
 
 /// From edition 3, one question covers all outdated steps.
 void keep_all_outdated_steps(const RunState& state, Suggestion& reuse) {
-  if (auto options = options_to_keep_work(state);
-      recorded_edition(state) >= 3 && !options.empty()) {
+  if (recorded_edition(state) < 3) {
+    return;
+  }
+  if (auto options = options_to_keep_work(state); !options.empty()) {
     reuse.options = std::move(options);
   }
 }

@@ -93,7 +93,7 @@ class SourceTracker::Comparison {
     }
   }
 
-  /// A listing could not show such a file, but it would have shown the new directory.
+  /// A file in a new directory counts for the steps that have listed a directory above it.
   void add_files_of_new_directories(const SourceVersions& earlier, std::set<std::string>& names) {
     const auto existed = [&earlier](std::string_view directory) {
       const std::string prefix = std::string(directory) + "/";
@@ -161,11 +161,10 @@ class SourceTracker::Comparison {
       keep(std::move(found), doubt);
     } else {
       outdated_.insert(found.steps.begin(), found.steps.end());
-      InputChange waived = std::move(found);
-      std::erase_if(waived.steps, [this](const StepState* step) {
+      std::erase_if(found.steps, [this](const StepState* step) {
         return !history_.usage_of(*step)->keeps_result;
       });
-      keep(std::move(waived), "of its on_replay");
+      keep(std::move(found), "of its on_replay");
     }
     const auto modified = snapshot_.modified.find(name);
     add_version(

@@ -115,9 +115,9 @@ void accept_reused_steps(Session& session, std::vector<InputChange>& changes) {
       if (accepted.insert(step).second) {
         session.journal.append(records::kChangesAccepted.event(session.state().last), step->path);
       }
+      // If the flag names a loop, it must not also answer a conflict in the loop's failed item.
       if (must_stop(StopKind::changed_command_input, session.settings.stops)) {
-        session.used_reuse.insert(
-            *flag);  // it may name a loop, whose failed item it must not answer
+        session.used_reuse.insert(*flag);
       }
       reused.steps.push_back(step);
       return true;
