@@ -14,9 +14,9 @@ foreach(folder lint bench fuzz)
 endforeach()
 runbook_declare_test_units()
 
-# Tests of recipes, which stand beside them: each file is a ctest.
+# Each test file of a recipe is one CTest test.
 file(GLOB recipe_tests RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
-  ${CMAKE_SOURCE_DIR}/examples/*_test.lua ${CMAKE_SOURCE_DIR}/recipes/*/*_test.lua)
+  ${CMAKE_SOURCE_DIR}/examples/*_test.lua ${CMAKE_SOURCE_DIR}/recipes/*/tests/*_test.lua)
 # recipe_test(<what it is> <arguments of runbook test> …)
 function(recipe_test name)
   runbook_command_test("recipes: ${name}" runbook test ${ARGN} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
@@ -57,32 +57,32 @@ set_tests_properties("recipes: a release through crashes" "slow: everyday operat
   "recipes: a tool of one's own through crashes" "slow: releases, infrastructure, jobs and hosts through crashes"
   PROPERTIES FAIL_REGULAR_EXPRESSION "conflict: step")
 crash_test("the public deployment of CoopHive through crashes" 4
-  recipes/coophive/production_test.lua)
+  recipes/coophive/tests/production_test.lua)
 crash_test("contracts and jobs of CRIB through crashes" 3
-  recipes/crib/01_deploy_contracts_test.lua recipes/crib/02_deploy_jobspecs_test.lua)
-crash_test("a Quorum chain through crashes" 3 recipes/kaleido/cluster_test.lua)
+  recipes/crib/tests/01_deploy_contracts_test.lua recipes/crib/tests/02_deploy_jobspecs_test.lua)
+crash_test("a Quorum chain through crashes" 3 recipes/kaleido/tests/cluster_test.lua)
 crash_test("an AWS account for bitte through crashes" 3
-  recipes/bitte/prepare_test.lua)
+  recipes/bitte/tests/prepare_test.lua)
 crash_test("a cluster of bitte through crashes" 2
-  recipes/bitte/bootstrap_test.lua recipes/bitte/troubleshoot_test.lua)
+  recipes/bitte/tests/bootstrap_test.lua recipes/bitte/tests/troubleshoot_test.lua)
 crash_test("two DONs of CRIB through crashes" 2
-  recipes/crib/provision_test.lua)
+  recipes/crib/tests/provision_test.lua)
 crash_test("CoopHive's stack through crashes" 3
-  recipes/coophive/install_test.lua recipes/coophive/boot_test.lua recipes/coophive/services_test.lua
-  recipes/coophive/run_job_test.lua recipes/coophive/clean_test.lua)
+  recipes/coophive/tests/install_test.lua recipes/coophive/tests/boot_test.lua recipes/coophive/tests/services_test.lua
+  recipes/coophive/tests/run_job_test.lua recipes/coophive/tests/clean_test.lua)
 crash_test("environments of Plutus through crashes" 3
-  recipes/plutus/adhoc_environment_test.lua recipes/plutus/autodeploy_test.lua recipes/plutus/deploy_job_test.lua
-  recipes/plutus/remove_environment_test.lua recipes/plutus/update_revisions_test.lua recipes/bitte/jobs_test.lua)
+  recipes/plutus/tests/adhoc_environment_test.lua recipes/plutus/tests/autodeploy_test.lua recipes/plutus/tests/deploy_job_test.lua
+  recipes/plutus/tests/remove_environment_test.lua recipes/plutus/tests/update_revisions_test.lua recipes/bitte/tests/jobs_test.lua)
 crash_test("a release of Teranode through crashes" 2
-  recipes/teranode/release_test.lua)
+  recipes/teranode/tests/release_test.lua)
 
 crash_test("Teranode's nodes through crashes" 2
-  recipes/teranode/binary_test.lua)
+  recipes/teranode/tests/binary_test.lua)
 crash_test("Teranode on Kubernetes through crashes" 2
-  recipes/teranode/environment_test.lua recipes/teranode/afterwards_test.lua recipes/teranode/infrastructure_test.lua
-  recipes/teranode/mainnet_test.lua)
+  recipes/teranode/tests/environment_test.lua recipes/teranode/tests/afterwards_test.lua recipes/teranode/tests/infrastructure_test.lua
+  recipes/teranode/tests/mainnet_test.lua)
 crash_test("Teranode in containers through crashes" 2
-  recipes/teranode/single_node_test.lua recipes/teranode/three_nodes_test.lua recipes/teranode/onboard_test.lua)
+  recipes/teranode/tests/single_node_test.lua recipes/teranode/tests/three_nodes_test.lua recipes/teranode/tests/onboard_test.lua)
 
 runbook_command_test("recipes: replay" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/replay_test.mjs)
 

@@ -3,9 +3,7 @@ include(GNUInstallDirs)
 set(documents ${CMAKE_INSTALL_DATADIR}/doc/runbook)
 
 install(TARGETS runbook)
-install(DIRECTORY ${CMAKE_SOURCE_DIR}/recipes DESTINATION ${CMAKE_INSTALL_DATADIR}/runbook
-  PATTERN "*_test.lua" EXCLUDE
-  PATTERN "*for_tests.lua" EXCLUDE)
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/recipes DESTINATION ${CMAKE_INSTALL_DATADIR}/runbook PATTERN tests EXCLUDE)
 
 # `runbook demo`: its scripts and data, the file that pins anvil, and the mock Chainlink node.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/examples/demo DESTINATION ${CMAKE_INSTALL_DATADIR}/runbook/examples

@@ -3,6 +3,7 @@
 
 # main_cases(<PROJECT/NAME> <text in the names of the cases> …)
 function(main_cases name)
+  string(REPLACE "/" "/tests/" name ${name})
   set("main_cases_recipes/${name}_test.lua" "${ARGN}" PARENT_SCOPE)
 endfunction()
 

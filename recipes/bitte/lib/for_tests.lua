@@ -1,1 +1,0 @@
-../../../examples/demo/bitte/lib/for_tests.lua

@@ -1,1 +1,0 @@
-../../../examples/demo/bitte/lib/machines_for_tests.lua

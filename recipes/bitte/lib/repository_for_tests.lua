@@ -1,1 +1,0 @@
-../../../examples/demo/bitte/lib/repository_for_tests.lua

@@ -1,0 +1,104 @@
+-- The order of a cluster's first start, Consul's ACLs and its intentions.
+local bitte = require 'for_tests'
+local fs = require 'fs'
+local test = require 'test'
+
+local CLUSTER_FILE = '/infra-ops/clusters/infra/production/default.nix'
+
+local function generation_c()
+  local options = bitte.bootstrap { repository = bitte.repository { backend = 'http' } }
+  options.params.backend = 'local'
+  return options
+end
+
+local function run_again(run, options)
+  return test.run('../bootstrap.lua', { after = run, params = options.params, answers = options.answers })
+end
+
+--- Replaces the ACL setting in the cluster's file, or the comment that stands for it.
+local function set_acl_line(run, line)
+  local text = fs.read(run.folder .. CLUSTER_FILE):gsub('services%.consul%.acl[^\n]*', '# no ACLs')
+  fs.write(run.folder .. CLUSTER_FILE, (text:gsub('# no ACLs', line)))
+end
+
+--- Runs until the gate, removes the ACL setting, and resumes.
+local function remove_acls_at(gate_name, options)
+  options.answers[gate_name] = nil
+  local run = test.run('../bootstrap.lua', options)
+  set_acl_line(run, '# no ACLs')
+  options.answers[gate_name] = true
+  return run:resume { answers = options.answers }
+end
+
+test('a repository without Consul ACLs stops before its servers exist, and the hint corrects it', function()
+  local options = generation_c()
+  local run = remove_acls_at('approve network', options)
+  test.equal({ run.exit, run.steps['apply core'] }, { 12 })
+  set_acl_line(run, run.error.hint:match 'services%.consul[^\n]*')
+  test.equal(run:resume({ answers = options.answers }).status, 'ok')
+end)
+
+test('servers that run without Consul ACLs are switched, also by a new run', function()
+  local options = generation_c()
+  local run = remove_acls_at('approve core', options)
+  test.equal(run.exit, 12)
+  set_acl_line(run, run.error.hint:match 'services%.consul[^\n]*')
+  run:cancel()
+  run = run_again(run, options)
+  test.equal(run.status, 'ok')
+  assert(run.steps['enable the Consul ACLs/set up/core-3'])
+end)
+
+test('a cluster whose servers have ACLs does not need the setting', function()
+  local options = generation_c()
+  local run = test.run('../bootstrap.lua', options)
+  set_acl_line(run, '# no ACLs')
+  test.equal(run_again(run, options).status, 'ok')
+end)
+
+test('the other machines start after Vault, and a missing public certificate is reported', function()
+  local options = generation_c()
+  options.calls[6]['vault.list'] = {}
+  local run, is_vault_ready = test.run('../bootstrap.lua', options), false
+  for _, call in ipairs(run.calls) do
+    is_vault_ready = is_vault_ready or call.step == 'keep the root token of vault'
+    assert(is_vault_ready or not (call.step or ''):find 'set up/monitoring', 'monitoring was switched too early')
+  end
+  test.equal(run.status, 'ok')
+  assert(table.concat(run.log, '\n'):find 'Vault has no public certificate.*vault kv put')
+end)
+
+test('a system that cannot be built or uploaded stops the run before anything is applied', function()
+  for name, pattern in pairs { ['nix.build'] = 'monitoring', ['process.run'] = 's3://' } do
+    local options = bitte.bootstrap()
+    local repository, terraform = options.calls[3], options.calls[4]
+    local original = repository[name]
+    repository[name] = function(call)
+      local fails = (call.attribute or table.concat(call.argv, ' ')):find(pattern)
+      return fails and test.failure('RB0612', 'nix failed') or original(call)
+    end
+    test.equal({ test.run('../bootstrap.lua', options).status, terraform.state() }, { 'failed', {} })
+  end
+end)
+
+test("bitte's sample intentions are not applied", function()
+  local options = bitte.bootstrap { repository = bitte.repository { only_samples = true } }
+  test.equal(test.run('../bootstrap.lua', options).status, 'ok')
+  test.equal(options.calls[4].state(), { 'network', 'core', 'clients' })
+end)
+
+test("the removal of the cluster's last own intention is applied", function()
+  local settings = {}
+  local options = bitte.bootstrap { repository = bitte.repository(settings) }
+  local run = test.run('../bootstrap.lua', options)
+  settings.only_samples = true
+  assert(run_again(run, options).steps['apply consul'])
+end)
+
+test('a failed untaint stops the run', function()
+  local options = bitte.bootstrap()
+  options.calls[4]['terraform.run'] = function(call)
+    return call.check == false and { code = 1, stderr = 'locked' } or test.failure('RB0612', 'the state is locked')
+  end
+  test.equal(test.run('../bootstrap.lua', options).error.path, 'plan core')
+end)

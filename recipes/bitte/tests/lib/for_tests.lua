@@ -1,0 +1,1 @@
+../../../../examples/demo/bitte/lib/for_tests.lua

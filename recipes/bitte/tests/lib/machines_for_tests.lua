@@ -1,0 +1,1 @@
+../../../../examples/demo/bitte/lib/machines_for_tests.lua

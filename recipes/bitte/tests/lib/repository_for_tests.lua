@@ -1,0 +1,1 @@
+../../../../examples/demo/bitte/lib/repository_for_tests.lua

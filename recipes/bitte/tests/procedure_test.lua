@@ -1,0 +1,49 @@
+-- The token wait of bootstrap, and the hints of its failures.
+local bitte = require 'for_tests'
+local test = require 'test'
+
+local function run_generation_c()
+  local options = bitte.bootstrap { repository = bitte.repository { backend = 'http', pages = true } }
+  options.params.state_url = 'https://state.example.org'
+  options.answers['make the login of the pages at Google'] = { client_id = '1-a', client_secret = 'correct-horse' }
+  local run = test.run('../bootstrap.lua', options)
+  test.equal(run.status, 'ok')
+  return run
+end
+
+test('in generation C the token wait is disabled for the first start, and then restored', function()
+  local run = run_generation_c()
+  local written, removed = 0, 0
+  for _, call in ipairs(run.calls) do
+    if call.name == 'ssh.write' and call.step == 'let consul and vault start without each other' then
+      written = written + 1
+    elseif call.step == 'have them wait for each other again' and call.options.list[1] == 'rm' then
+      removed = removed + 1
+    end
+  end
+  test.equal({ written, removed }, { 6, 6 }) -- consul and vault on three servers
+end)
+
+test('the hint of a failed plan rebuilds the configuration', function()
+  local options = bitte.bootstrap()
+  options.calls['terraform.plan'] = test.failure('RB0612', 'Instance cannot be destroyed')
+  local run = test.run('../bootstrap.lua', options)
+  test.equal({ run.error.path, run.error.hint:match 'runbook resume %-%-rerun .*' },
+    { 'plan network', "runbook resume --rerun 'configure network'" })
+end)
+
+test('an organisation without an e-mail address is explained, and the hint leads to a new run', function()
+  local options = bitte.bootstrap()
+  options.answers, options.params.email = {}, nil
+  local cloud = options.calls[2]
+  local post = cloud['http.post']
+  cloud['http.post'] = function(call)
+    return call.json.data.attributes.email and post(call) or { status = 422, value = {} }
+  end
+  local run = test.run('../bootstrap.lua', options)
+  test.equal(run.error.hint, 'runbook cancel @last; then start a new run with -p email=ADDRESS')
+  run:cancel()
+  options.params.email = 'ada@example.org'
+  run = test.run('../bootstrap.lua', { after = run, params = options.params, answers = {} })
+  test.equal(run.error.path, 'approve the repository')
+end)

@@ -1,0 +1,108 @@
+-- Which node runs the local chain: machines without Docker, and parameters that change on resume.
+local test = require 'test'
+local coophive = require 'for_tests'
+
+local CHECKOUT = { coophive = 'coophive' }
+local APPROVED = { ['remove the chain'] = true }
+
+--- A fake Docker. While `is_up` is false, every call fails.
+local function docker(is_up)
+  local fake = { is_up = is_up }
+  local containers = {}
+  local function when_up(mock)
+    return function(call)
+      return fake.is_up and mock(call) or test.failure('RB0612', 'the Docker daemon is not reachable')
+    end
+  end
+  fake.containers = containers
+  fake.calls = {
+    ['docker.command'] = when_up(function()
+      return { text = '172.17.0.1 172.17.0.0/16' }
+    end),
+    ['docker.up'] = when_up(function(call)
+      containers[call.name] = call.ports
+      return { name = call.name }
+    end),
+    ['docker.remove'] = when_up(function(call)
+      containers[call.list[1]] = nil
+      return {}
+    end),
+  }
+  return fake
+end
+
+--- Returns the options of a boot with this node, and the fake supervisor.
+local function boot_with(node, daemon, cut)
+  local options, supervisor = coophive.boot(coophive.chain(), cut), coophive.supervisor()
+  options.params.node = node
+  options.calls['service.status'], options.calls['process.run'] = nil, {}
+  options.calls[2], options.calls[3] = supervisor, daemon.calls
+  return options, supervisor
+end
+
+test('a boot without Docker continues with anvil, and stop and clean need no Docker', function()
+  local options, supervisor = boot_with('docker', docker(false))
+  local run = test.run('../boot.lua', options)
+  assert(run.error.hint:find('runbook resume -p node=anvil', 1, true), run.error.hint)
+  run = run:resume { params = { node = 'anvil' } }
+  test.equal({ run.status, supervisor.state().order }, { 'ok', { 'chain' } })
+  test.equal(test.run('../stop.lua', { after = run }).status, 'ok')
+  local clean = test.run('../clean.lua', { after = run, params = CHECKOUT, answers = APPROVED })
+  test.equal({ clean.status, supervisor.state().runs }, { 'ok', {} })
+  test.equal(table.concat(clean.log):find 'warning', nil)
+end)
+
+test('a boot without Docker leaves a running anvil chain alone', function()
+  local options, supervisor = boot_with('anvil', docker(false))
+  local run = test.run('../boot.lua', options)
+  local again = test.run('../boot.lua', { after = run, params = CHECKOUT })
+  test.equal({ again.error.path, supervisor.state().runs }, { 'start the chain', { chain = {} } })
+end)
+
+test('a boot that is resumed after Docker was started publishes the chain on the bridge', function()
+  local daemon = docker(false)
+  local run = test.run('../boot.lua', (boot_with('docker', daemon)))
+  daemon.is_up = true
+  test.equal(run:resume().status, 'ok')
+  test.equal(daemon.containers['coophive-geth'][3], '172.17.0.1:8545:8545')
+end)
+
+test('a container that Docker has started is not forgotten while Docker is down', function()
+  local daemon = docker(true)
+  local run = test.run('../boot.lua', (boot_with('docker', daemon)))
+  daemon.is_up = false
+  assert(test.run('../status.lua', { after = run }).outputs.programs:find 'chain +unknown')
+  local stop = test.run('../stop.lua', { after = run })
+  assert(stop.error.hint:find('runbook state remove coophive/running/chain', 1, true), stop.error.hint)
+  daemon.is_up = true
+  test.equal({ stop:resume().status, daemon.containers }, { 'ok', {} })
+end)
+
+test('node cannot change after the chain has started', function()
+  local daemon = docker(true)
+  local cut = { after = 3 }
+  local options, supervisor = boot_with('anvil', daemon, cut)
+  local run = test.run('../boot.lua', options)
+  for _, node in ipairs { 'docker', 'geth', 'running' } do
+    run = run:resume { params = { node = node } }
+    test.equal({ run.status, run.exit }, { 'failed', 2 })
+    assert(run.error.hint:find('runbook resume -p node=anvil', 1, true), run.error.hint)
+  end
+  test.equal({ supervisor.state().runs, daemon.containers }, { { chain = {} }, {} })
+  cut.after = nil
+  test.equal(run:resume({ params = { node = 'anvil' } }).status, 'ok')
+end)
+
+test('a wrong chain_id can be corrected on resume', function()
+  local options = coophive.boot(coophive.chain())
+  options.params.chain_id = 5
+  local run = test.run('../boot.lua', options)
+  test.equal(run.error.code, 'RB1016')
+  test.equal(run:resume({ params = { chain_id = 1337 } }).status, 'ok')
+end)
+
+test('a hint to boot again names the node of the last boot', function()
+  local run = test.run('../boot.lua', (boot_with('anvil', docker(false))))
+  local balances = test.run('../balances.lua', { after = run, params = CHECKOUT, calls = { ['eth.code'] = '0x' } })
+  assert(balances.error.hint:find '^runbook run recipes/coophive/boot .*%-p node=anvil', balances.error.hint)
+end)
