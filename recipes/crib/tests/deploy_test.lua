@@ -16,7 +16,7 @@ local function run(recipe, answers, params, more)
   for name, value in pairs(more or {}) do
     options[name] = value
   end
-  return test.run(recipe .. '.lua', options)
+  return test.run('../' .. recipe .. '.lua', options)
 end
 
 local function label_of(pods, space)

@@ -358,7 +358,7 @@ function M.test(name, work)
     local servers = {}
     local at = setmetatable({
       url = start(servers, { binary, '--port', '{port}', '--silent', '--timestamp', GENESIS }), servers = servers,
-      calls = {}, recipes = '', left = {}, write_target = 'write_31337@1.0.0',
+      calls = {}, recipes = '../', left = {}, write_target = 'write_31337@1.0.0',
       files = { ['ocr_config.json'] = fs.read(DATA .. 'ocr_config.json') },
     }, Project)
     at.env = { KEYSTONE_ACCOUNT_KEY = KEY, KEYSTONE_ETH_HTTP_URL = at.url, DEVSPACE_NAMESPACE = 'crib-test' }

@@ -1,1 +1,1 @@
-../../../../recipes/crib/lib/for_tests.lua
+../../../../recipes/crib/tests/lib/for_tests.lua
