@@ -2,7 +2,6 @@
 -- ID without an error, but never runs it.
 
 local json = require 'json'
-local registry = require 'registry'
 
 local capability_ids = {}
 
@@ -80,7 +79,7 @@ function capability_ids.resolve(p, list, chain, address)
     return p.dons
   end
   local registered, is_registered = { capabilities = {} }, {}
-  for index, capability in ipairs(address and registry.read(chain, address).capabilities or {}) do
+  for index, capability in ipairs(address and require('registry').read(chain, address).capabilities or {}) do
     local id = ('%s@%s'):format(capability.labelledName, capability.version)
     registered.capabilities[index], is_registered[id] = { id = id }, true
   end

@@ -7,7 +7,6 @@ local configuration = require 'configuration'
 local deployed = require 'deployed'
 local dons = require 'dons'
 local eth = require 'eth'
-local forwarder = require 'forwarder'
 local fs = require 'fs'
 local funding = require 'funding'
 local node_keys = require 'node_keys'
@@ -276,7 +275,7 @@ end
 --- @param don_id? number default: the parameter don_id, else the ID of the workflow DON
 function Steps:configure_forwarder(don_id)
   local existing = self.found.forwarder
-  local was_sent = forwarder.configure(self.chain, self.place, {
+  local was_sent = require('forwarder').configure(self.chain, self.place, {
     contract = self.addresses.forwarder,
     since = existing and existing.block,
     new = existing == nil,

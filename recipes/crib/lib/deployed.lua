@@ -2,7 +2,6 @@
 -- still; deployed_contracts.json is a copy. Where these disagree somebody has to choose.
 
 local artefact = require 'artefact'
-local bytecode = require 'keystone_bytecode'
 local crypto = require 'crypto'
 local eth = require 'eth'
 local jobs = require 'jobs'
@@ -231,7 +230,7 @@ function deployed.is_first_era(chain, place, folder)
   if not address then
     return false
   end
-  local era = bytecode.era(chain:code(address), 'ocr3')
+  local era = require('keystone_bytecode').era(chain:code(address), 'ocr3')
   if era then
     return era == '2024-06'
   end
@@ -267,6 +266,7 @@ end
 --- Rejects a bytecode file that is missing, contains another kind of contract, or does not have the pinned hash.
 --- @param p table parameters <kind>_bytecode_file and <kind>_bytecode_sha256
 function deployed.check_bytecode(p, kind)
+  local bytecode = require 'keystone_bytecode'
   local file, pinned = p[kind .. '_bytecode_file'], p[kind .. '_bytecode_sha256']
   if not file then
     fail {
@@ -332,7 +332,7 @@ function deployed.deploy(chain, place, kind, bytecode_file, owner)
     hint = 'the RPC nodes that serve rpc_url are out of sync. Wait until they have caught up, then resume',
   }
   if not is_kind(kind, found.type) then
-    if not bytecode.era(chain:code(found.address), kind) then
+    if not require('keystone_bytecode').era(chain:code(found.address), kind) then
       state.put(place.prefix .. kind, false)
       fail {
         ('%s does not contain the %s: the contract that it created at %s reports type "%s"'):format(

@@ -3,14 +3,11 @@
 --       capabilities = { { id, type }, … } }
 
 local artefact = require 'artefact'
-local capabilities = require 'capabilities'
 local data = require 'data'
 local deployed = require 'deployed'
 local jobs = require 'jobs'
 local node_keys = require 'node_keys'
 local nodes = require 'nodes'
-local overrides = require 'overrides'
-local registry = require 'registry'
 local state = require 'state'
 
 --- The two of keystone: one runs workflows and writes what they say, one watches prices.
@@ -48,6 +45,7 @@ local function is_whole(value, from, to)
 end
 
 local function problems_of(don)
+  local capabilities = require 'capabilities'
   local found = {}
   local function expect(holds, sentence, ...)
     if not holds then
@@ -225,7 +223,7 @@ function dons.overrides(list, keys, options)
       accepts_workflows = don.accepts_workflows,
     }
   end
-  return overrides.late_post {
+  return require('overrides').late_post {
     dons = described,
     registry = options.registry,
     forwarder = options.forwarder,
@@ -247,7 +245,7 @@ local function bootstrap_of(members, ids)
   local known, silent = jobs.set_of(ids), nil
   for position, node in ipairs(members) do
     local id = nodes.if_it_answers(function()
-      return capabilities.p2p_id(node_keys.peer_id(node))
+      return require('capabilities').p2p_id(node_keys.peer_id(node))
     end)
     if id and not known[id] then
       return position
@@ -261,7 +259,7 @@ end
 --- @param everybody table nodes of nodes.of
 local function of_registry(held, everybody)
   local types, known, list, used = {}, {}, {}, 0
-  for name, number in pairs(capabilities.TYPES) do
+  for name, number in pairs(require('capabilities').TYPES) do
     types[number] = name
   end
   for _, capability in ipairs(held.capabilities) do
@@ -326,7 +324,7 @@ function dons.known(p, chain, place, everybody)
       return nil -- of another chain: not ours
     end
     local contract = deployed.look_for(chain, place, 'registry', file)
-    local list = contract and of_registry(registry.read(chain, contract.address), everybody) or {}
+    local list = contract and of_registry(require('registry').read(chain, contract.address), everybody) or {}
     if #list == 0 and not deployed.is_known(place, file) then
       check_jobs(p.artefacts, everybody)
     end

@@ -3,11 +3,7 @@
 
 local at_every_start = require 'at_every_start'
 local data = require 'data'
-local job_format = require 'job_format'
-local jobspecs = require 'jobspecs'
-local metrics = require 'metrics'
 local nodes = require 'nodes'
-local restarts = require 'restarts'
 local state = require 'state'
 
 local jobs = {}
@@ -26,9 +22,9 @@ end
 --- @param role string 'bootstrap', 'oracle' or 'workflow'
 --- @return table { external_id, text, name, type, contract }
 function jobs.wanted(text, peer_id, role)
-  text = job_format.apply(text) -- a project's older copy of jobspecs.lua does not apply it
+  text = require('job_format').apply(text) -- a project's older copy of jobspecs.lua does not apply it
   return {
-    external_id = jobspecs.external_job_id { peer_id = peer_id, role = role, text = text },
+    external_id = require('jobspecs').external_job_id { peer_id = peer_id, role = role, text = text },
     text = text,
     name = field(text, 'name'),
     type = field(text, 'type'),
@@ -67,6 +63,7 @@ end
 --- Records the restart that replacing an oracle job requires. A node that already needs one would delete the old job
 --- and then fail to create the new one.
 local function prepare_replacement(node, job)
+  local restarts = require 'restarts'
   if not restarts.is_oracle_job(node, job.id) then
     return
   elseif restarts.status(node) == 'needed' then
@@ -90,7 +87,7 @@ function jobs.put(place, node, wanted)
     if state.get(key) then
       state.put(key, 0) -- whatever was replayed for a job of this id, the new one has not seen it
     end
-    local text = jobspecs.posted(wanted.text, wanted.external_id)
+    local text = require('jobspecs').posted(wanted.text, wanted.external_id)
     if other then
       prepare_replacement(node, other)
       job, done = api:replace_job { id = other.id, toml = text }, 'replaced'
@@ -174,7 +171,7 @@ end
 --- An oracle job records this error while its node needs a restart, and keeps it afterwards.
 local function is_resolved(node, job, problem)
   return tostring(problem.description):find '^runWithContractConfig: '
-    and (metrics.committed_round(node, job.name) or 0) > 0
+    and (require('metrics').committed_round(node, job.name) or 0) > 0
 end
 
 --- What went wrong in jobs, a sentence for each error.
@@ -255,6 +252,7 @@ end
 --- @return table names of what was deleted by name of the node
 --- @return number how many
 function jobs.delete(list, is_meant)
+  local restarts = require 'restarts'
   local deleted = each('delete the jobs on', list, { key = 'name', jobs = 8, keep_going = true }, function(node)
     local api, gone = nodes.api(node), {}
     local meant = step('see which are meant', function()

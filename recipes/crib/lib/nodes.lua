@@ -3,8 +3,6 @@
 local at_every_start = require 'at_every_start'
 local chainlink = require 'chainlink'
 local kubectl = require 'kubectl'
-local kubernetes_nodes = require 'kubernetes_nodes'
-local node_list = require 'node_list'
 local time = require 'time'
 
 local nodes = {}
@@ -29,7 +27,10 @@ end
 --- @param cluster? kubectl.Cluster where no file lists them
 --- @return table list as of nodes.of, without bootstrap
 function nodes.read(p, cluster)
-  return p.node_list and node_list.read(p.node_list) or kubernetes_nodes.read(cluster, p.namespace)
+  if p.node_list then
+    return require('node_list').read(p.node_list)
+  end
+  return require('kubernetes_nodes').read(cluster, p.namespace)
 end
 
 --- The nodes, looked up anew in each session: a resume sees the passwords and addresses of now, and the journal

@@ -2,7 +2,6 @@
 -- such a job registered until it restarts. Until then its next oracle job cannot run, and reports no error.
 
 local kubectl = require 'kubectl'
-local kubernetes_nodes = require 'kubernetes_nodes'
 local metrics = require 'metrics'
 local node_keys = require 'node_keys'
 local nodes = require 'nodes'
@@ -70,7 +69,7 @@ end
 --- @param node table
 --- @return string? object nil for a pod without a controller
 local function workload_of(cluster, node)
-  for _, workload in ipairs(kubernetes_nodes.workloads(cluster)) do
+  for _, workload in ipairs(require('kubernetes_nodes').workloads(cluster)) do
     if workload.instance == node.name then
       return workload.object
     end
