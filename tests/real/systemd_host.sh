@@ -2,7 +2,8 @@
 # Boots the installed systemd on an empty root, until it is told to end (server.sh). Needs root and a cgroup2 hierarchy.
 #   sh tests/real/systemd_host.sh FOLDER
 #   nsenter --all --target "$(cat FOLDER/pid)" systemctl status
-# It has its own namespaces and no network. Of this machine's files it sees only FOLDER and, read-only, /usr.
+# It has its own namespaces and no network. Of this machine's files it sees only FOLDER and, read-only, /usr and
+# the space-separated directories in SHARED_FOLDERS.
 # Only journald runs. `systemctl start user-manager` starts the service manager of the user "deploy".
 set -eu
 script=$(realpath "$0")
@@ -22,6 +23,7 @@ mount_file_systems() {
   mount -t tmpfs -o mode=755 dev dev
   cp -a /dev/null /dev/zero /dev/random /dev/urandom dev
   ln -s /proc/self/fd dev/fd
+  for shared in ${SHARED_FOLDERS:-}; do mount --mkdir --rbind -o ro "$shared" ".$shared"; done
 }
 
 write_configuration() {

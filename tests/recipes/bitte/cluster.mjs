@@ -21,8 +21,8 @@ export const answers = [
   ...Object.entries(google).flatMap((pair) => ['--answer', `make the login of the pages at Google.${pair.join('=')}`]),
 ];
 
-/// An AWS account with a key, images and two admins, a skeleton that belongs to others, and the machines that terraform makes.
-export async function makeSite(t, settings, terraform = 'terraform-0.13') {
+/// An AWS account with a key, images and two admins, and a skeleton that belongs to others.
+export async function makeSiteWithoutMachines(t, settings, terraform = 'terraform-0.13') {
   const aws = await Started.begin(t, 'aws/aws.mjs');
   const states = await Started.begin(t, 'hashicorp_cloud/hashicorp_cloud.mjs');
   const variables = { ...aws.environment, ...states.environment, AWS_PROFILE: 'cluster', AWS_REGION: 'eu-central-1' };
@@ -38,6 +38,12 @@ export async function makeSite(t, settings, terraform = 'terraform-0.13') {
   site.states = states;
   await site.must('git config --global user.name Ada && git config --global user.email ada@example.com', site.folder);
   site.ours = join(site.folder, 'ours');
+  return site;
+}
+
+/// The same, with a fake for each machine that terraform creates.
+export async function makeSite(...options) {
+  const site = await makeSiteWithoutMachines(...options);
   site.start(process.execPath, join(top, 'tests/fakes/bitte/machines.mjs'), site.cloud);
   return site;
 }
