@@ -6,6 +6,7 @@
 
 local administrators = require 'administrators'
 local aws = require 'aws'
+local bootstrap_tokens = require 'bootstrap_tokens'
 local certificates = require 'certificates'
 local clients = require 'clients'
 local clusters = require 'clusters'
@@ -22,6 +23,7 @@ local repository = require 'repository'
 local services = require 'services'
 local state = require 'state'
 local cloud = require 'terraform_cloud'
+local vault_registration = require 'vault_registration'
 local workspaces = require 'workspaces'
 
 local p = recipe {
@@ -211,6 +213,7 @@ local servers = machines.servers(all_machines)
 -- 9. Provision the new machines. Consul's initial tokens expire after an hour, so there is no gate before section 12.
 machines.wait_for_ssh(cluster, all_machines)
 local new_machines = machines.find_new(all_machines)
+step('restore the tokens of core-1', function() bootstrap_tokens.restore(cluster, servers, new_machines) end)
 if is_generation_c then
   step('let consul and vault start without each other', function()
     services.disable_token_wait(machines.servers(new_machines))
@@ -229,6 +232,11 @@ if is_generation_c then
   step('have them wait for each other again', function() services.restore_token_wait(servers) end)
 end
 step('keep the root token of vault', function() encrypted.save_root_token(cluster, servers[1]) end)
+step('save the Nomad token', function() bootstrap_tokens.save_nomad_token(cluster, servers[1]) end)
+local consul_token = proof.read_consul_token(cluster)
+if flake.registers_early then
+  vault_registration.repair(servers, consul_token)
+end
 if later_machines[1] then
   group('start the other machines', function() machines.bitte_rebuild(cluster, later_machines) end)
 end
@@ -250,6 +258,9 @@ for _, machine in ipairs(all_machines) do
     services.wait(servers)
   end)
 end
+if not flake.registers_early then -- an older run must first finish an interrupted switch
+  vault_registration.repair(servers, consul_token)
+end
 if is_generation_c then
   step('check the public certificate', function()
     first_start.check_public_certificate(cluster, tunnels.vault, user)
@@ -257,7 +268,6 @@ if is_generation_c then
 end
 
 -- 12. `bitte terraform consul`, if the cluster has its own intentions.
-local consul_token = proof.read_consul_token(cluster)
 local applies_consul = flake.has.consul
 if applies_consul and flake.builds_early then
   applies_consul = step('check the Consul intentions', function() return intentions.are_managed(cluster) end)
@@ -272,6 +282,6 @@ step('cache the client systems', { timeout = '12h' }, function() clients.cache_s
 workspaces.bitte_terraform(cluster, 'clients')
 
 -- 14. Wait until the cluster is healthy.
-proof.wait_until_healthy(cluster, servers, tunnels, evaluated.clients, consul_token)
+proof.wait_until_healthy(cluster, servers, tunnels, evaluated.clients, consul_token, vault_registration.problem)
 
 output { consul = 'https://consul.' .. domain, nomad = 'https://nomad.' .. domain, vault = 'https://vault.' .. domain }

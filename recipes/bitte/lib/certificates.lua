@@ -77,7 +77,7 @@ function certificates.bitte_certs(c, address, user)
   -- Secrets are compared by their hashes: put together from parts, one is not written as the whole is.
   if not fs.exists(folder .. 'full.pem') or crypto.sha256(fs.read(folder .. 'full.pem')) ~= crypto.sha256(full) then
     local file = c.folder .. '/encrypted/cert.json'
-    local own = sops.decrypt(file, { env = c.env() })
+    local own = sops.decrypt(file, { env = c.env(), plain = encrypted.PUBLIC_FIELDS })
     own.full = full
     sops.encrypt(file, own, { env = c.env(), kms = c.kms })
     fs.write(folder .. 'full.pem', full, { mode = '0600' }) -- last: it says that the encrypted one is as new

@@ -12,6 +12,9 @@ local sops = require 'sops'
 
 local encrypted = {}
 
+-- The fields of the generated files that hold certificates and public keys.
+encrypted.PUBLIC_FIELDS = { 'ca', 'cert', 'csr', 'full', 'public' }
+
 -- The secret half comes last: where it is, both are, and before that nobody uses the public one. So it may run again.
 local NEW_KEY = [[set -eu
 nix-store --generate-binary-cache-key "$0" new-key new-key.pub
@@ -61,7 +64,7 @@ function encrypted.make_cache_key(c, env)
       and (not is_used or fs.read(plain .. 'nix-public-key-file') == fs.read(public))
   end
   if not is_ours() and is_kept(c, 'nix-cache.json') then
-    local pair = sops.decrypt(c.folder .. '/encrypted/nix-cache.json', { env = env() })
+    local pair = sops.decrypt(c.folder .. '/encrypted/nix-cache.json', { env = env(), plain = encrypted.PUBLIC_FIELDS })
     fs.write(plain .. 'nix-secret-key-file', pair.private, { mode = '0600' })
     fs.copy(public, plain .. 'nix-public-key-file')
   elseif not is_ours() and is_used then
@@ -97,7 +100,7 @@ local function complete(c)
   local plain, folder = c.folder .. '/secrets/', c.folder .. '/encrypted/'
   local options = { env = c.env(), kms = c.kms }
   if is_kept(c, 'ca.json') then
-    local ca = sops.decrypt(folder .. 'ca.json', { env = c.env() })
+    local ca = sops.decrypt(folder .. 'ca.json', { env = c.env(), plain = encrypted.PUBLIC_FIELDS })
     write_missing(plain, { ['ca.pem'] = ca.cert, ['ca-key.pem'] = ca.key, ['ca.csr'] = ca.csr })
   elseif has(plain .. 'ca.pem') and has(plain .. 'ca-key.pem') then
     sops.encrypt(folder .. 'ca.json', {
@@ -106,7 +109,7 @@ local function complete(c)
     }, options)
   end
   if is_kept(c, 'cert.json') then
-    local own = sops.decrypt(folder .. 'cert.json', { env = c.env() })
+    local own = sops.decrypt(folder .. 'cert.json', { env = c.env(), plain = encrypted.PUBLIC_FIELDS })
     write_missing(plain, {
       ['cert.pem'] = own.cert, ['cert-key.pem'] = own.key, ['cert.csr'] = own.csr, ['full.pem'] = own.full,
     })
@@ -176,7 +179,7 @@ function encrypted.verify(c)
   encrypted.restore(c)
   for _, name in ipairs(MADE) do
     local file = ('%s/encrypted/%s.json'):format(c.folder, name)
-    local gap = fs.exists(file) and gap_in(sops.decrypt(file, { env = c.env() }))
+    local gap = fs.exists(file) and gap_in(sops.decrypt(file, { env = c.env(), plain = encrypted.PUBLIC_FIELDS }))
     if gap then
       fail {
         ('%s in encrypted/%s.json is empty: the program that generates it failed'):format(gap, name),
@@ -185,7 +188,7 @@ function encrypted.verify(c)
       }
     end
   end
-  local kept = sops.decrypt(c.folder .. '/encrypted/ca.json', { env = c.env() }).cert
+  local kept = sops.decrypt(c.folder .. '/encrypted/ca.json', { env = c.env(), plain = encrypted.PUBLIC_FIELDS }).cert
   local here = fs.read(c.folder .. '/secrets/ca.pem')
   if crypto.sha256(kept) ~= crypto.sha256(here) or not encrypted.is_signed(c, 'secrets/cert.pem') then
     fail {

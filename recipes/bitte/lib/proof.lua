@@ -25,7 +25,8 @@ end
 --- @param at table<string, string> addresses of the first server's ports: consul, vault, nomad
 --- @param clients integer how many machines have to be ready for jobs
 --- @param management string consul's management token
-function proof.wait_until_healthy(c, servers, at, clients, management)
+--- @param find_problem? fun(servers: table[], management: string): string? a further check
+function proof.wait_until_healthy(c, servers, at, clients, management, find_problem)
   local reason
   local function is(name, found, wanted)
     reason = found ~= wanted and ('%s: %s, expected %s'):format(name, tostring(found), tostring(wanted)) or nil
@@ -36,6 +37,10 @@ function proof.wait_until_healthy(c, servers, at, clients, management)
     return servers[1].host:run({ 'cat', '/var/lib/nomad/bootstrap.token', reads = true, keep = 'nomad token' }).text
   end)
   wait_until('the cluster is whole', { timeout = '20m', every = '10s', why = function() return reason end }, function()
+    reason = find_problem and find_problem(servers, management)
+    if reason then
+      return false
+    end
     local health = consul.health { address = 'http://' .. at.consul }
     local members = consul.run('GET', '/v1/agent/members', {
       address = 'http://' .. at.consul, token = management, public = true, reads = true,

@@ -24,6 +24,7 @@ local repository = {}
 --- @field gates? integer version of the gates' content. A run that began without it keeps the old content, because
 ---   any change would discard its recorded approvals
 --- @field builds_early? boolean absent in runs of version 0.3 and earlier, which keep their order of steps
+--- @field registers_early? boolean absent in runs of version 0.4 and earlier
 
 --- @class bitte.Copy: bitte.Flake
 --- @field tree string git tree of the unedited copy
@@ -95,7 +96,10 @@ local function inspect_flake(options, name)
       exit = 12, final = true,
     }
   end
-  return { name = name or all[1], backend = found.backends[1], has = has, gates = GATES, builds_early = true }
+  return {
+    name = name or all[1], backend = found.backends[1], has = has, gates = GATES, builds_early = true,
+    registers_early = true,
+  }
 end
 
 --- The generation of bitte that a flake uses. B (until March 2021) stores terraform's state in Terraform Cloud, and C
@@ -238,7 +242,7 @@ end
 function repository.inspect_skeleton(c, place)
   if place == c.folder then
     local copied = json.decode(fs.read(mark_of(place)))
-    copied.gates, copied.builds_early = GATES, true
+    copied.gates, copied.builds_early, copied.registers_early = GATES, true, true
     return copied
   end
   local path = process.run({ 'realpath', '--', place, reads = true }).text

@@ -7,7 +7,7 @@ local services = {}
 
 services.ORDER = {
   'consul', 'consul-policies', 'consul-initial-tokens', 'vault-consul-token', 'vault', 'vault-bootstrap', 'vault-setup',
-  'vault-agent', 'nomad', 'nomad-bootstrap', 'nomad-namespaces',
+  'vault-agent', 'nomad', 'nomad-bootstrap', 'nomad-namespaces', 'nomad-acl', 'vault-acl',
 }
 
 -- What the first start of vault and of nomad leaves behind, on the first server alone.
@@ -42,29 +42,36 @@ function services.missing(machine)
   return found
 end
 
---- What the servers wait for; nil if all runs, and the first server has set up vault and nomad.
-local function reason_of(servers)
-  for _, machine in ipairs(servers) do
-    local first = services.missing(machine)[1]
-    if first then
-      local hint = first.needs_help and '; in another terminal: ' .. machine.troubleshoot or ''
-      return ('%s on %s is %s%s'):format(first.service, first.machine, first.state, hint)
-    end
-  end
-  for _, mark in ipairs(MARKS) do
-    if servers[1].host:run({ 'test', '-e', mark, reads = true, check = false }).code ~= 0 then
-      return ('%s has not written %s yet'):format(servers[1].name, mark)
-    end
-  end
-end
+-- At the first start, bitte's units fail and retry for about four minutes by design.
+local STALLED_POLLS = 30 -- five minutes
 
---- Waits until all services of the servers run.
+--- Waits until all services of the servers run, and the first server has set up vault and nomad. Recommends the
+--- troubleshoot recipe if no further service has started for several minutes.
 --- @param servers table[]
 function services.wait(servers)
-  local reason
+  local reason, fewest, stalled = nil, math.huge, 0
   wait_until('the servers work', { timeout = '30m', every = '10s', why = function() return reason end }, function()
-    reason = reason_of(servers)
-    return not reason
+    local first, count = nil, 0
+    for _, machine in ipairs(servers) do
+      local missing = services.missing(machine)
+      first, count = first or missing[1], count + #missing
+    end
+    stalled = count < fewest and 0 or stalled + 1
+    fewest = math.min(fewest, count)
+    if first then
+      reason = ('%s on %s is %s'):format(first.service, first.machine, first.state)
+      if first.needs_help and stalled >= STALLED_POLLS then
+        reason = reason .. '; in another terminal: ' .. servers[1].troubleshoot
+      end
+      return false
+    end
+    for _, mark in ipairs(MARKS) do
+      if servers[1].host:run({ 'test', '-e', mark, reads = true, check = false }).code ~= 0 then
+        reason = ('%s has not written %s yet'):format(servers[1].name, mark)
+        return false
+      end
+    end
+    return true
   end)
 end
 

@@ -6,8 +6,16 @@ local M = {}
 
 -- Patterns of the commands that succeed without changing the mock's state.
 local ACCEPTED = {
-  '^true$', '^nix%-env %-p %S+ %-%-set ', '^test %-e %S+/%.bootstrap%-done$', '^mkdir %-p /run/systemd/',
+  '^true$', '^nix%-env %-p %S+ %-%-set ', '^mkdir %-p /var/lib/', '^mkdir %-p /run/systemd/',
   '^rm %-f /run/systemd/', '^systemctl daemon%-reload$', '^systemctl start %-%-no%-block s3%-upload$',
+}
+
+local CORE_1 = '198.51.0.10'
+
+-- What the first start of a cluster leaves on core-1.
+local BOOTSTRAP_FILES = {
+  ['/var/lib/vault/vault.enc.json'] = '{"root_token":"root-of-vault"}', ['/var/lib/vault/.bootstrap-done'] = '',
+  ['/var/lib/nomad/bootstrap.token'] = 'root-of-nomad\n', ['/var/lib/nomad/.bootstrap-done'] = '',
 }
 
 local function accept(command)
@@ -22,10 +30,20 @@ end
 --- The machines. Their services fail so often before they run, or are stopped until somebody starts them.
 --- @param failures? table<string, integer|string> "consul 198.51.1.10" = 2, or = "stopped"
 --- @param there? table<string, string> addresses of those that are set up already
+--- @return table mock
+--- @return table cluster for tests to change: `files`, `registered` (Vault, by address), and `replace(address)`
 function M.machines(failures, there)
   local systems, switched, files, restarted, fails = {}, {}, {}, {}, failures or {}
   for _, ip in pairs(there or {}) do
     systems[ip], switched[ip] = '/nix/store/there', '/nix/store/there'
+  end
+  local registered, is_bootstrapped = { [CORE_1] = true }, false
+  local function replace(host)
+    systems[host], switched[host] = nil, nil
+    is_bootstrapped = is_bootstrapped and next(systems) ~= nil
+    for path in pairs(BOOTSTRAP_FILES) do
+      files[host .. path] = nil
+    end
   end
   local function host_of(call)
     return type(call.host) == 'table' and call.host.name or call.host
@@ -66,11 +84,25 @@ function M.machines(failures, there)
       elseif words[1]:find 'switch%-to%-configuration$' then
         systems[host] = words[1]:match '^(.*)/bin/'
         files[host .. '/etc/ssl/certs/full.pem'] = repository.certificate(call)
+        if host == CORE_1 and not is_bootstrapped then
+          is_bootstrapped = true
+          for path, content in pairs(BOOTSTRAP_FILES) do
+            files[host .. path] = content
+          end
+        end
         return { code = 4 } -- some service always fails at the first start
-      elseif words[1] == 'cat' and words[2]:find 'vault' then
-        return { stdout = '{"root_token":"encrypted"}' }
-      elseif words[1] == 'cat' and words[2] == '/var/lib/nomad/bootstrap.token' then
-        return { text = 'correct-horse', stdout = 'correct-horse\n' }
+      elseif words[1] == 'test' then
+        return { code = files[host .. words[3]] and 0 or 1 }
+      elseif words[1] == 'touch' then
+        files[host .. words[2]] = ''
+        return {}
+      elseif words[1] == 'cat' then
+        local content = files[host .. words[2]]
+        return content and { stdout = content, text = content:match '[^\n]*' } or { code = 1 }
+      elseif words[1] == 'curl' and words[#words]:find '/service/name/vault$' then
+        return { text = registered[host] and '200' or '404' }
+      elseif words[1] == 'curl' and words[#words]:find '^https:' then -- Vault and Nomad
+        return { text = is_bootstrapped and '200' or '501' }
       elseif words[1] == 'curl' and words[#words]:find '/v1/acl/' then
         return { text = systems[host]:find '%-acl$' and '403' or '401' }
       elseif words[1] == 'curl' and words[#words]:find '/v1/status/leader$' then
@@ -79,19 +111,23 @@ function M.machines(failures, there)
       return accept(table.concat(words, ' '))
     end,
     ['ssh.read'] = function(call) return files[host_of(call) .. call.path] end,
-    ['ssh.write'] = function(call) return call.path end,
+    ['ssh.write'] = function(call)
+      files[host_of(call) .. call.path] = call.content
+      return call.path
+    end,
     ['ssh.forward'] = function(call) return { address = '127.0.0.1:' .. call.remote_port, name = call.name } end,
     ['service.stop'] = {},
     ['systemd.status'] = status,
     ['systemd.restart'] = function(call)
       local name = ('%s %s'):format(call.name, host_of(call))
       restarted[#restarted + 1] = name
+      registered[host_of(call)] = registered[host_of(call)] or call.name == 'vault'
       fails[name] = math.max((tonumber(fails[name]) or 0) - 1, 0)
       return status(call)
     end,
     ['systemd.logs'] = { 'no leader' },
     state = function() return { systems = systems, restarted = restarted } end,
-  }
+  }, { files = files, registered = registered, replace = replace }
 end
 
 --- Vault, consul and nomad, which are well. `state` has the authorities that vault was given.

@@ -216,7 +216,10 @@ function M.repository(told)
       return '/nix/store/' .. crypto.sha256(call.attribute .. certificate):sub(1, 8)
         .. (M.enables_acls(call) and '-acl' or '')
     end),
-    ['sops.decrypt'] = function(call) return read(at(call, call.file)) end,
+    ['sops.decrypt'] = function(call)
+      local values = read(at(call, call.file))
+      return call.key and values[call.key] or values
+    end,
     ['sops.encrypt'] = function(call)
       write(at(call, call.file), call.data)
       return call.file
