@@ -175,9 +175,11 @@ if edit ~= '' then
       unbuilt[key] = found.checks
     end
   end
+  -- Showing other values would reopen an approval from an earlier release.
+  local shown = (next(unbuilt) or not branch.omits_empty_table) and unbuilt or nil
   branches.approve(edit, next(unbuilt)
     and 'Push these edits? Some revisions are not built yet: the first deployment takes an hour, and may fail.'
-    or 'Push these edits, and ask for their merge?', unbuilt)
+    or 'Push these edits, and ask for their merge?', shown)
 end
 local cluster = jobs.cluster(p)
 local function make_namespace()
@@ -206,7 +208,7 @@ core.deploy(p, cluster, branch, not has_namespace, 'make the namespace ' .. p.en
 core.wait(cluster, p.environment)
 
 -- A resume keeps the rendered jobs. Until the first one is deployed, it is enough to render the merged files again.
-local start_over = 'cancel this run with `runbook cancel RUN_ID`, and start a new run, which will include the later '
+local start_over = 'cancel this run with `runbook cancel @last`, and start a new run, which will include the later '
   .. 'merges'
 local render_again = start_over
 if edit ~= '' then

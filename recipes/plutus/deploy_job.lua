@@ -5,6 +5,7 @@
 local jobs = require 'jobs'
 local leftovers = require 'leftovers'
 local parameters = require 'parameters'
+local rendering = require 'rendering'
 
 local p = recipe {
   name = 'plutus/deploy_job',
@@ -16,14 +17,12 @@ local p = recipe {
 }
 
 --- A resume keeps the rendered jobs and their plans, so a corrected job needs a new run.
-local START_OVER = 'then cancel this run with `runbook cancel RUN_ID`, and start a new run'
+local START_OVER = 'then cancel this run with `runbook cancel @last`, and start a new run'
 
 local cluster = jobs.cluster(p)
-local tools = jobs.tools(p.ops)
-local rendered = step('render', { timeout = '10m' }, function()
-  return jobs.of(p.ops, tools, p.environment, p.job)
-end)
+local rendered, check_current = rendering.run(p)
 local plans = each('plan', rendered, function(job)
+  check_current()
   return jobs.plan(cluster, job, START_OVER)
 end)
 
@@ -38,6 +37,7 @@ if changes[1] then
 end
 -- Unchanged jobs are included: a failed one is retried, and a running one is left alone.
 local done = each('deploy', rendered, { jobs = 4, keep_going = true }, function(job, name)
+  check_current()
   local plan_again = ("runbook resume --rerun 'plan/%s'"):format(name)
   if changes[1] then
     -- Once a deployment has started, the recorded approval is reused even if the plan changes, so rerun the gate too.

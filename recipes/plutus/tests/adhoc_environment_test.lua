@@ -129,7 +129,7 @@ test('a job that somebody has deployed since is not taken back, unless it is the
   told.fails, told.changed = nil, true
   run = run:resume()
   test.equal(run.steps['deploy/play'].error.hint,
-    'review the other change; then cancel this run with `runbook cancel RUN_ID`, and start a new run, which will '
+    'review the other change; then cancel this run with `runbook cancel @last`, and start a new run, which will '
       .. 'include the later merges')
   local other, _, nomad
   other, _, nomad = world {
@@ -152,7 +152,8 @@ test('a namespace that core-1 has deleted before the merge is made again', funct
       end,
     },
   }
-  test.equal({ test.run('../adhoc_environment.lua', options).status, nomad.state().spaces['erin-test'] }, { 'ok', true })
+  test.equal({ test.run('../adhoc_environment.lua', options).status, nomad.state().spaces['erin-test'] },
+    { 'ok', true })
 end)
 
 test('ports that were taken twice are corrected in what was merged, and the run goes on', function()

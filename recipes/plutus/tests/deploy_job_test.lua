@@ -1,4 +1,5 @@
 -- Jobs of an environment: shown, approved and run; and all of them, for CI.
+local fs = require 'fs'
 local plutus = require 'for_tests'
 local test = require 'test'
 
@@ -82,7 +83,7 @@ test('the hint for an invalid job does not suggest a resume, which would submit 
   options.params.environment = 'staging'
   nomad['nomad.plan'] = test.failure('RB3605', 'the job is invalid')
   test.equal(test.run('../deploy_job.lua', options).error.hint,
-    'fix the job in plutus-ops; then cancel this run with `runbook cancel RUN_ID`, and start a new run')
+    'fix the job in plutus-ops; then cancel this run with `runbook cancel @last`, and start a new run')
 end)
 
 test('the hint of the nomad module stays if the type of a job has changed', function()
@@ -138,4 +139,26 @@ test('jobs that the checkout does not define are reported, and keep running', fu
   test.equal(reported '../deploy_job.lua', { 'staging old' })
   nomad['nomad.run'] = test.failure('RB3603', 'permission denied')
   test.equal(reported '../deploy_job.lua', { 'cannot check' })
+end)
+
+test('a job that is corrected before the approval fails the run from edition 3, and other edits do not', function()
+  for _, case in ipairs {
+    { edition = 3, port = '1787', status = 'failed' },
+    { edition = 1, port = '1787', status = 'ok', warns = true },
+    { edition = 3, port = '1820', status = 'ok' }, -- of another environment
+  } do
+    local options, nomad = world()
+    options.params.environment, options.answers, options.edition = 'staging', {}, case.edition
+    local run, original = test.run('../deploy_job.lua', options), options.files['ops/deploy.cue']
+    assert(original:find(case.port))
+    fs.write(run.folder .. '/ops/deploy.cue', (original:gsub(case.port, '1999')))
+    run = run:resume { answers = { approve = true } }
+    test.equal({ run.status, nomad.state().running.staging ~= nil }, { case.status, case.status == 'ok' })
+    test.equal(table.concat(run.log):find 'warning: the jobs in the checkout have changed' and true, case.warns)
+    if run.status == 'failed' then
+      assert(run.error.message:find 'the jobs in the checkout have changed', run.error.message)
+      fs.write(run.folder .. '/ops/deploy.cue', original)
+      test.equal(run:resume().status, 'ok')
+    end
+  end
 end)

@@ -65,7 +65,8 @@ test('a commit that is not built is asked about, and one that is not there refus
   test.equal(test.run('../update_revisions.lua', (world { unbuilt = true })).status, 'waiting')
   local options = world()
   options.params.revisions = { marlowe = 'nowhere' }
-  test.equal(test.run('../update_revisions.lua', options).error.message, 'example/marlowe-cardano has no commit nowhere')
+  test.equal(test.run('../update_revisions.lua', options).error.message,
+    'example/marlowe-cardano has no commit nowhere')
   options.params.revisions = { marlow = 'main' }
   test.equal(test.run('../update_revisions.lua', options).error.message, 'no job uses the revision marlow')
   for typed, shown in pairs { [1234567] = '1234567', [''] = '""', ['../pulls'] = '"../pulls"' } do
