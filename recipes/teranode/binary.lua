@@ -5,6 +5,7 @@
 
 local configuration = require 'configuration'
 local dependencies = require 'dependencies'
+local final_check = require 'final_check'
 local folder = require 'folder'
 local node = require 'node'
 local order = require 'order'
@@ -145,5 +146,6 @@ end
 starting.all(nodes, order.stages(config.services), p.patience)
 local is_unchanged = stamps and stamps == step('check for changes', read_stamps)
 starting.wait_for_blocks(nodes, p.patience, is_unchanged)
+final_check.nodes(nodes, p.patience)
 
 output(node.addresses(nodes[1]))

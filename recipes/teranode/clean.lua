@@ -4,6 +4,7 @@
 
 local fs = require 'fs'
 local node = require 'node'
+local teardown = require 'teardown'
 local ways = require 'ways'
 
 local p = recipe {
@@ -33,6 +34,7 @@ end
 
 each('remove', nodes, { key = 'name' }, function(one)
   ways.stop(one)
+  teardown.check_unused(one)
   ways[one.way].remove(one)
   fs.remove(one.folder, { recursive = true })
 end)

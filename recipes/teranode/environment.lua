@@ -7,6 +7,7 @@ local cluster = require 'cluster'
 local cluster_services = require 'cluster_services'
 local configuration = require 'configuration'
 local definitions = require 'definitions'
+local final_check = require 'final_check'
 local helm = require 'helm'
 local hints = require 'hints'
 local miner = require 'miner'
@@ -170,6 +171,7 @@ local is_unchanged = step('check for changes', function()
   return read_deployments() == place.deployments
 end)
 starting.wait_for_blocks(miners, p.patience, is_unchanged)
+final_check.miners(miners, p.patience)
 output {
   miners = table.concat(names, ', '),
   dashboard = 'kubectl --namespace miner1 port-forward service/asset 8090, then http://localhost:8090',

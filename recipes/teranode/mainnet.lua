@@ -8,6 +8,7 @@ local cluster = require 'cluster'
 local cluster_services = require 'cluster_services'
 local configuration = require 'configuration'
 local definitions = require 'definitions'
+local final_check = require 'final_check'
 local helm = require 'helm'
 local looking = require 'looking'
 local miner = require 'miner'
@@ -208,3 +209,4 @@ else
     announces = is_public and 'its blocks' or 'nothing: set public_url and public_address',
   }
 end
+final_check.miners({ one }, p.patience)

@@ -7,6 +7,7 @@ local compose = require 'compose'
 local configuration = require 'configuration'
 local containers = require 'containers'
 local dashboard = require 'dashboard'
+local final_check = require 'final_check'
 local fs = require 'fs'
 local machine = require 'machine'
 local node = require 'node'
@@ -97,6 +98,7 @@ if not second.miner:find(told.text, 1, true) then
   }
 end
 log(('Block %d contains "%s": %s'):format(second.height, second.miner, dashboard.page(one, second)))
+final_check.nodes({ one }, p.patience)
 
 local found = node.addresses(one)
 found.next = found.next .. '; then logs, stop and clean'

@@ -152,6 +152,11 @@ local function checksums(built)
   return files
 end
 
+--- Reads the tags again, because a newer version may have been released during the build or before a resume.
+local function is_still_newest()
+  return tag.is_newest and tags.find(p.source, scheme, version).is_newest
+end
+
 if not published then
   local who = builders.find(p, folder)
   if p.approve then
@@ -186,11 +191,14 @@ if not published then
   end)
   published = step('publish the page', function()
     tags.refuse_moved(p.source, p.tag, tag.commit)
-    return release_page.publish(github, { id = page.id, tag_name = p.tag }, version.is_preview, tag.is_newest)
+    return release_page.publish(github, { id = page.id, tag_name = p.tag }, version.is_preview, is_still_newest())
   end)
 end
 if tag.is_newest then
   step('make its image the latest', function()
+    if not is_still_newest() then
+      return log(('a newer version has been tagged, so %s does not become latest'):format(p.tag))
+    end
     images.tag(p.image, 'latest', images.find(image))
   end)
 end

@@ -6,6 +6,7 @@ local cluster = require 'cluster'
 local helm = require 'helm'
 local miner = require 'miner'
 local operator = require 'operator'
+local teardown = require 'teardown'
 
 local p = recipe {
   name = 'teranode/remove_miner',
@@ -19,6 +20,12 @@ local p = recipe {
 local home = miner.home(p)
 local releases = helm.cluster { kubeconfig = p.kubeconfig, context = p.context, namespace = miner.HOME }
 local one = miner.choose(miner.find(home), { p.miner })[1]
+local name = cluster.KIND .. '/' .. one.name
+
+local function read_uid()
+  local object = one.place:get(name)
+  return object and object.metadata.uid
+end
 
 local lost = step('see what would be lost', function()
   local disks = {}
@@ -28,10 +35,10 @@ local lost = step('see what would be lost', function()
   local namespace = home:get('namespace/' .. one.name)
   return {
     disks = table.concat(disks, ', '),
+    uid = read_uid(),
     is_ours = (namespace.metadata.labels or {})['app.kubernetes.io/managed-by'] == 'runbook',
   }
 end)
-local name = cluster.KIND .. '/' .. one.name
 local is_agreed, problem = pcall(gate, 'remove ' .. one.name, {
   text = ([[
 %s of the network %s is removed, and with it its disks: %s. So is the key to what it has earned. To keep that, first
@@ -46,6 +53,7 @@ if not is_agreed then
 end
 
 step('remove its services and its disk', { timeout = '20m' }, function()
+  teardown.check_same_miner(one, lost.uid, read_uid())
   one.place:delete(name)
   for _, its in ipairs(one.list) do -- they go after it
     one.place:wait { 'deployment/' .. its.kubernetes.deployment, deleted = true }
@@ -66,5 +74,6 @@ step('remove its stores and secrets', { timeout = '20m' }, function()
       one.place:delete(object)
     end
     log(('keeping the namespace %s, which existed before the miner'):format(one.name))
+    teardown.report_volumes(one)
   end
 end)

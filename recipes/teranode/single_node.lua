@@ -5,6 +5,7 @@
 
 local configuration = require 'configuration'
 local containers = require 'containers'
+local final_check = require 'final_check'
 local node = require 'node'
 local services = require 'services'
 
@@ -54,5 +55,6 @@ if p.images then
 end
 local nodes = containers.write(its, configuration.services_for_copy(containers, its))
 containers.up(its, nodes)
+final_check.nodes(nodes, p.patience)
 
 output(node.addresses(nodes[1]))

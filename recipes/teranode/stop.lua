@@ -3,6 +3,7 @@
 --   runbook run recipes/teranode/stop
 
 local node = require 'node'
+local teardown = require 'teardown'
 local ways = require 'ways'
 
 local p = recipe {
@@ -18,4 +19,10 @@ local p = recipe {
   end,
 }
 
-each('stop', node.find(p.folder, p.node), { key = 'name', jobs = 3 }, ways.stop)
+local nodes = node.find(p.folder, p.node)
+each('stop', nodes, { key = 'name', jobs = 3 }, ways.stop)
+step('verify the stop', function()
+  for _, one in ipairs(nodes) do
+    teardown.check_stopped(one)
+  end
+end)

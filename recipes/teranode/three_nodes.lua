@@ -5,6 +5,7 @@
 
 local configuration = require 'configuration'
 local containers = require 'containers'
+local final_check = require 'final_check'
 local machine = require 'machine'
 local node = require 'node'
 local services = require 'services'
@@ -45,6 +46,7 @@ if p.images then
 end
 local nodes = containers.write(its, configuration.services_for_copy(containers, its))
 containers.up(its, nodes)
+final_check.nodes(nodes, p.patience)
 
 local found = { next = 'runbook run recipes/teranode/status' }
 for _, one in ipairs(nodes) do

@@ -2,6 +2,7 @@
 -- of all others. A miner that fails these checks is rolled back, and the remaining miners are left unchanged.
 
 local cluster = require 'cluster'
+local final_check = require 'final_check'
 local hints = require 'hints'
 local json = require 'json'
 local miner = require 'miner'
@@ -263,6 +264,7 @@ function upgrading.run(all, chosen, image_of, p, undone)
     finish_rollouts(unchanged, p.patience)
   end
   transactions.check(chosen, p.patience)
+  final_check.miners(chosen, p.patience, image_of)
 end
 
 return upgrading

@@ -243,7 +243,8 @@ test('a health page is ready only with HTTP status 200 and a body that reports i
     { 200, '{"status": "200", "message": "an "unescaped" quote"}', 'ready' },
   } do
     local status, body, expected = unpack(case)
-    local shown = test.run('../status.lua', { after = run, calls = { ['http.get'] = { status = status, value = body } } })
+    local shown = test.run('../status.lua',
+      { after = run, calls = { ['http.get'] = { status = status, value = body } } })
     test.equal(shown.steps['look at/regtest'].result.text:match '\n   asset +([^\n]+)', expected)
     test.equal(shown.exit, expected == 'ready' and 0 or 1)
   end
@@ -275,8 +276,9 @@ services:
   assert(shown:find 'validator +ready', shown)
 end)
 
-test('a resumed run keeps the overrides that it started with', function()
+test('without an edition, a resumed run keeps the overrides that it started with', function()
   local given = options(machine())
+  given.edition = 1
   given.files['teranode.yaml'] = 'settings: { logLevel: DEBUG }'
   given.calls['process.run'] = test.failure('RB0612', 'realpath failed')
   local run = test.run('../binary.lua', given)
@@ -325,7 +327,8 @@ test('a node whose CLI times out is reported and removed', function()
       return call.argv[2] == hanging and test.failure('RB0613', 'timed out') or command(call)
     end
     if hanging == 'getfsmstate' then
-      test.equal(test.run('../status.lua', { after = run }).error.message, 'the state machine of regtest does not respond')
+      test.equal(test.run('../status.lua', { after = run }).error.message,
+        'the state machine of regtest does not respond')
     end
     run = test.run('../clean.lua', { after = run, answers = { ['remove the nodes'] = true } })
     test.equal({ run.status, its.state().alive }, { 'ok', {} })

@@ -70,7 +70,8 @@ test("the operator's chart is installed without the deleted proxy image", functi
   local chart = first_call(run, 'helm.upgrade').chart
   test.equal(fs.read(('%s/%s/templates/deployment.yaml'):format(run.folder, chart)),
     'image: registry.k8s.io/kubebuilder/kube-rbac-proxy:v0.15.0')
-  run = test.run('../environment.lua', { calls = miners.cluster({ proxy = 'quay.io/proxy:v1' }).calls, params = params })
+  run = test.run('../environment.lua',
+    { calls = miners.cluster({ proxy = 'quay.io/proxy:v1' }).calls, params = params })
   test.equal(first_call(run, 'helm.upgrade').chart, 'oci://ghcr.io/bsv-blockchain/helm/teranode-operator')
 end)
 
@@ -200,9 +201,11 @@ end)
 test('a rerun generates a block only if it changes a deployment', function()
   local played, params = miners.cluster(), { miners = 1, services = { 'blockchain', 'blockassembly', 'rpc' } }
   local run = test.run('../environment.lua', { calls = played.calls, params = params })
-  test.equal({ test.run('../environment.lua', { after = run, params = params }).status, played.world.blocks }, { 'ok', 1 })
+  test.equal({ test.run('../environment.lua', { after = run, params = params }).status, played.world.blocks },
+    { 'ok', 1 })
   params.miners = 2
-  test.equal({ test.run('../environment.lua', { after = run, params = params }).status, played.world.blocks }, { 'ok', 2 })
+  test.equal({ test.run('../environment.lua', { after = run, params = params }).status, played.world.blocks },
+    { 'ok', 2 })
 end)
 
 test('every run reports new settings until the pods have restarted', function()

@@ -318,3 +318,11 @@ test('a cluster with only a production node is rejected before anything is built
   local run = test.run('../release.lua', options)
   test.equal({ run.exit, run.error.path }, { 40, 'see that there is a testing environment' })
 end)
+
+test('a resumed release does not become latest if a newer version has been tagged since', function()
+  local options, place, github = world { arm64 = 'exit 3' }
+  local run = test.run('../release.lua', options)
+  process.sh { 'git tag v0.3.0', cwd = place .. '/bsv/teranode', idempotent = true }
+  test.equal(run:resume({ params = { arm64 = BUILD } }).status, 'ok')
+  test.equal({ github.state()[1].make_latest, fs.exists(place .. '/tag-latest') }, { 'false', false })
+end)

@@ -7,7 +7,7 @@ local NAMES = { 'miner1', 'miner2' }
 
 --- Runs a recipe, and returns its exit code and the miners' versions, such as '0 v2 v1'.
 local function run(played, name, params)
-  local found = { test.run(name .. '.lua', { calls = played.calls, params = params }).exit }
+  local found = { test.run(('../%s.lua'):format(name), { calls = played.calls, params = params }).exit }
   for _, miner in ipairs(NAMES) do
     local image = played.objects()[miner .. '/deployment.apps/rpc'].spec.template.spec.containers[1].image
     table.insert(found, image:match ':(.*)')

@@ -88,6 +88,7 @@ test('one entry more is a service of processes, containers and pods', function()
   local node = folder.describe({ folder = 'teranode', network = 'regtest', nodes = 1 }, chosen, 'program')[1]
   local spec = cluster.manifest('miner1', { image = 'i', storage_class = 'nfs', storage = '1Gi', secrets = {} }).spec
   services.all[#services.all] = nil
+  -- It finds the template through the link `templates` in this directory.
   local text = compose_file.text({ project = 'p', network = 'regtest', image = 'i' }, { {
     name = 'n', folder = '', prefix = '', services = { its }, ports = { faucet = {} }, starts = {},
   } })

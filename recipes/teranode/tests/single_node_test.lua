@@ -56,7 +56,8 @@ test('images come from files, one or a folder of them', function()
     local docker = teranode.docker()
     local options = teranode.options(docker, { images = path })
     options.files['images/teranode.tar.gz'] = 'layers'
-    test.equal({ test.run('../single_node.lua', options).status, docker.state().loaded }, { 'ok', { 'teranode.tar.gz' } })
+    test.equal({ test.run('../single_node.lua', options).status, docker.state().loaded },
+      { 'ok', { 'teranode.tar.gz' } })
   end
   local options = teranode.options(teranode.docker(), { images = 'images' })
   options.files['images/README'] = 'nothing'

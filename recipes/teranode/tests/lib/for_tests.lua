@@ -160,7 +160,7 @@ end
 function M.templates()
   local files = {}
   for _, name in ipairs { 'compose.yaml', 'aerospike.conf', 'check_dependency.sh', 'find_secrets.awk' } do
-    local path = ('%s/templates/%s'):format(recipe_folder(), name)
+    local path = ('%s/templates/%s'):format(recipe_folder():match '^(.*)/tests$' or '.', name)
     files[path] = fs.read(path)
   end
   return files
