@@ -16,6 +16,7 @@ local encrypted = require 'encrypted'
 local first_start = require 'first_start'
 local git = require 'git'
 local intentions = require 'intentions'
+local late_edits = require 'late_edits'
 local machines = require 'machines'
 local parameters = require 'parameters'
 local proof = require 'proof'
@@ -145,7 +146,8 @@ if backend.kind == 'remote' then
   cloud.invite(organization, p.invite, cloud_credentials)
 end
 
--- 4. Copy the skeleton, `make secrets/nix-public-key-file`, and edit default.nix.
+-- 4. Copy the skeleton, `make secrets/nix-public-key-file`, and edit default.nix. The operator may edit the copy at any
+-- time, which does not outdate the steps with 'reuse'.
 local copied
 if is_new_repository then
   copied = step('copy the skeleton', function() return repository.copy_skeleton(repo, flake) end)
@@ -153,12 +155,14 @@ end
 local env = clusters.dev_shell(repo, domain, account, backend)
 step('make the key pair of the nix cache, once', function() encrypted.make_cache_key(repo, env) end)
 if is_new_repository then
-  local diff = step('write the new cluster into it', function()
+  local diff = step('write the new cluster into it', { on_replay = 'reuse' }, function()
     local has_boot_disk = clients.has_boot_disk(account, wanted.client_image, p.cluster)
     return repository.write_cluster(repo, copied, wanted, has_boot_disk)
   end)
   gate('approve the repository', repository.review(repo, flake, diff))
-  step('see that nothing of its former owners is left', function() repository.check_leftovers(repo, copied, wanted) end)
+  step('see that nothing of its former owners is left', { on_replay = 'reuse' }, function()
+    repository.check_leftovers(repo, copied, wanted)
+  end)
 end
 local evaluated = step('see what nix makes of it', function() return repository.evaluate(repo, wanted) end)
 clusters.check_region(evaluated.kms, p.region) -- in another admin's clone, only the repository names the KMS key
@@ -282,6 +286,9 @@ step('cache the client systems', { timeout = '12h' }, function() clients.cache_s
 workspaces.bitte_terraform(cluster, 'clients')
 
 -- 14. Wait until the cluster is healthy.
-proof.wait_until_healthy(cluster, servers, tunnels, evaluated.clients, consul_token, vault_registration.problem)
+local client_count = step('count the clients', function()
+  return late_edits.count_clients(cluster, evaluated.clients)
+end)
+proof.wait_until_healthy(cluster, servers, tunnels, client_count, consul_token, vault_registration.problem)
 
 output { consul = 'https://consul.' .. domain, nomad = 'https://nomad.' .. domain, vault = 'https://vault.' .. domain }

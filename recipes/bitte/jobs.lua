@@ -156,7 +156,7 @@ local function find()
   return found
 end
 
-local found = step('look for jobs', { timeout = '30m' }, find)
+local found = step('look for jobs', { timeout = '30m', on_replay = 'reuse' }, find) -- records only the names
 if not p.job then
   output { jobs = names.of(found) }
   return
@@ -237,7 +237,7 @@ local function with_render_hint(problem, later_steps)
   return problem
 end
 
-local planned = step('plan', function()
+local planned = step('plan', { on_replay = 'reuse' }, function() -- "deploy" compares the file
   local before = content()
   local is_planned, result = pcall(cluster.plan, cluster, job)
   if not is_planned then

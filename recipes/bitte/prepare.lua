@@ -117,12 +117,23 @@ end)
 local zone = step('make the zone', function()
   return account:zone(domain)
 end)
-delegation.write(parent, domain, zone)
+--- Another AWS customer could take over a domain that is delegated to the name servers of a deleted zone.
+local function check_zone()
+  if (account:zone(domain, { create = false }) or {}).id ~= zone.id then
+    fail {
+      ('the hosted zone %s of %s was deleted during this run'):format(zone.id, domain),
+      hint = 'start a new run with the same parameters, which delegates the domain to a new zone',
+      exit = 12, final = true,
+    }
+  end
+end
+delegation.write(parent, domain, zone, check_zone)
 
 -- AMIs
 local got, others = images.get(account, owner, p, located, bucket.name)
 
 output(step('remember it for bootstrap', function()
+  check_zone()
   local previous = state.get('bitte/' .. p.cluster) or {}
   if not others and previous.client_image == got.client then -- omitting the regions does not forget their images
     others = previous.client_images

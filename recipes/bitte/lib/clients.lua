@@ -39,6 +39,25 @@ local CACHE_AND_GROUPS = [[cluster: {
   groups = builtins.attrNames cluster.autoscalingGroups;
 }]]
 
+--- @param c bitte.Cluster
+--- @param cache string URL
+--- @param system string store path
+local function upload(c, cache, system)
+  local is_uploaded, problem = pcall(process.run, {
+    'nix', 'copy', '--to', cache, system, '--extra-experimental-features', 'nix-command',
+    cwd = c.folder, env = c.env(), idempotent = true,
+  })
+  if is_uploaded then
+    return
+  end
+  ---@cast problem table
+  if table.concat((problem.detail or {}).lines or {}):find "don't know how to open Nix store.*s3" then
+    problem.hint = "this nix was built without S3 support, as Debian 12's is. Install the one from "
+      .. 'https://nixos.org/download, put it first on PATH, then runbook resume'
+  end
+  error(problem, 0)
+end
+
 --- Builds the system of each auto scaling group, and uploads it to the cluster's binary cache. Otherwise each client
 --- would compile nix, Nomad and Consul.
 --- @param c bitte.Cluster
@@ -50,10 +69,7 @@ function clients.cache_systems(c)
     local system = nix.build(('nixosConfigurations.%s-%s.config.system.build.toplevel'):format(c.name, name), {
       folder = c.folder, link = ('%s/.terraform/runbook/%s'):format(c.folder, name),
     })
-    process.run {
-      'nix', 'copy', '--to', cache, system, '--extra-experimental-features', 'nix-command',
-      cwd = c.folder, env = c.env(), idempotent = true,
-    }
+    upload(c, cache, system)
   end
 end
 

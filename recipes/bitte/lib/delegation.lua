@@ -128,7 +128,8 @@ end
 --- @param parent aws.Account? who has that zone; a person writes the record if absent
 --- @param domain string
 --- @param zone aws.Zone
-function delegation.write(parent, domain, zone)
+--- @param check_zone? fun() fails if the zone no longer exists
+function delegation.write(parent, domain, zone, check_zone)
   if not parent then
     return write_by_hand(domain, zone.name_servers)
   end
@@ -147,6 +148,9 @@ function delegation.write(parent, domain, zone)
     })
   end
   step('write the NS record', { retry = { attempts = 5 } }, function() -- Route 53 takes one change at a time
+    if check_zone then
+      check_zone()
+    end
     write_record(parent, above, domain, zone.name_servers)
   end)
 end

@@ -3,6 +3,7 @@
 local compatibility = require 'compatibility'
 local consul = require 'consul'
 local nomad = require 'nomad'
+local services = require 'services'
 local sops = require 'sops'
 local vault = require 'vault'
 
@@ -37,6 +38,13 @@ function proof.wait_until_healthy(c, servers, at, clients, management, find_prob
     return servers[1].host:run({ 'cat', '/var/lib/nomad/bootstrap.token', reads = true, keep = 'nomad token' }).text
   end)
   wait_until('the cluster is whole', { timeout = '20m', every = '10s', why = function() return reason end }, function()
+    for _, server in ipairs(servers) do
+      local unit = services.missing(server)[1]
+      if unit then
+        reason = ('%s on %s is %s'):format(unit.service, unit.machine, unit.state)
+        return false
+      end
+    end
     reason = find_problem and find_problem(servers, management)
     if reason then
       return false

@@ -107,10 +107,7 @@ end
 --- @param flake bitte.Flake
 --- @return 'B'|'C'
 function repository.generation(flake)
-  if flake.backend == 'http' then
-    return 'C'
-  end
-  return 'B'
+  return flake.backend == 'http' and 'C' or 'B'
 end
 
 --- The nix files of a folder, and others that name the cluster.
@@ -160,15 +157,19 @@ function repository.copy_skeleton(c, source)
   if fs.exists(mark_of(c.folder)) then
     return json.decode(fs.read(mark_of(c.folder)))
   end
-  local there, wanted = file_of(source.folder, source.name):match '^(.*)/', place_of(c.name)
   local part = c.folder .. '.runbook-part' -- renamed at the end, so that no partial repository is left
-  fs.remove(part, { recursive = true })
-  fs.copy(source.folder, part, { parents = true })
+  local original = step('copy the files', { on_replay = 'reuse' }, function() -- the skeleton may change afterwards
+    local file = file_of(source.folder, source.name)
+    fs.remove(part, { recursive = true })
+    fs.copy(source.folder, part, { parents = true })
+    return { file = file, facts = skeleton.facts(fs.text(source.folder .. '/' .. file)) }
+  end)
+  local there, wanted = original.file:match '^(.*)/', place_of(c.name)
   for _, name in ipairs(NOT_TAKEN) do
     fs.remove(('%s/%s'):format(part, name), { recursive = true })
   end
   fs.write(part .. '/jobs/.gitkeep', '', { parents = true }) -- the flake reads this folder, also if nothing is in it
-  if there ~= wanted then
+  if there ~= wanted and fs.exists(part .. '/' .. original.file) then
     fs.make_directory(('%s/%s'):format(part, wanted:match '^(.*)/'))
     process.run { 'mv', '-T', there, wanted, cwd = part, idempotent = true }
   end
@@ -176,7 +177,7 @@ function repository.copy_skeleton(c, source)
   git.run { 'init', '--quiet', folder = part, idempotent = true }
   repository.stage(part)
   source.tree = git.run({ 'write-tree', folder = part, idempotent = true }).text
-  source.old = skeleton.facts(fs.text(('%s/%s/default.nix'):format(part, wanted)))
+  source.old = original.facts
   fs.write(mark_of(part), json.encode(source), { parents = true })
   process.run { 'mv', '-T', part, c.folder, idempotent = true }
   return source

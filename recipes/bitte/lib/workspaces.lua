@@ -4,6 +4,7 @@
 local compatibility = require 'compatibility'
 local fs = require 'fs'
 local json = require 'json'
+local late_edits = require 'late_edits'
 local nix = require 'nix'
 local overrides = require 'overrides'
 local repository = require 'repository'
@@ -181,6 +182,7 @@ function workspaces.bitte_terraform(c, name, more, check_plan)
   end
   local approved = infra:approve(planned)
   return step('apply ' .. name, { timeout = '2h' }, function()
+    late_edits.check_plan(c, name, link_of(c, name), not planned.empty)
     keep(infra, place(c, name, needed), state_file)
     infra:apply(approved)
     return infra:output().cluster

@@ -4,6 +4,10 @@ local test = require 'test'
 
 local web = 'job "web" {\n}\n'
 
+local function read_template()
+  return fs.read(recipe_folder() .. '/../templates/service.nomad.hcl')
+end
+
 --- What `jobs` is tested with: a repository with a job file, one of cue and one of nix.
 local function world(params)
   params.folder, params.nomad = 'ops', 'http://nomad.test:4646'
@@ -76,13 +80,13 @@ test('a new job is written from a template, and one that is there is not', funct
   local values = { region = 'eu-central-1', port = 80, host = 'shop.test', image = 'shop:1' }
   local template = 'templates/service.nomad.hcl'
   local options = world { job = 'shop', template = template, values = values }
-  options.files[1] = template
+  options.files[template] = read_template()
   local run = test.run('../jobs.lua', options)
   test.equal(run.status, 'ok')
   local text = fs.read(run.folder .. '/ops/jobs/shop.nomad.hcl')
   assert(text:find('^# [^\n]*\njob "shop" {') and text:find('Host(`shop.test`)', 1, true), text)
   options = world { job = 'web', template = template, values = values }
-  options.files[1] = template
+  options.files[template] = read_template()
   run = test.run('../jobs.lua', options)
   test.equal(run.error.hint,
     ('edit %s/ops/jobs/web.nomad.hcl, then run the recipe without the template and values parameters')
@@ -92,7 +96,7 @@ end)
 
 test('a name that leads out of the folder of jobs makes none', function()
   local options = world { job = '../shop', template = 'templates/service.nomad.hcl' }
-  options.files[1] = options.params.template
+  options.files[options.params.template] = read_template()
   local run = test.run('../jobs.lua', options)
   test.equal({ run.status, fs.exists(run.folder .. '/ops/shop.nomad.hcl') }, { 'cancelled', false })
 end)
@@ -161,7 +165,7 @@ test('a failure of cue is a warning if jobs are listed, or the job is in a file,
     job = 'shop', template = 'templates/service.nomad.hcl',
     values = { region = 'eu-central-1', port = 80, host = 'shop.test', image = 'shop:1' },
   }
-  new.files[1] = new.params.template
+  new.files[new.params.template] = read_template()
   for _, options in ipairs { world { job = 'web' }, world { job = 'api' }, new } do
     test.equal(test.run('../jobs.lua', break_cue(options)).outputs, { version = 3, status = 'healthy' })
   end

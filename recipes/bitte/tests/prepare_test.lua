@@ -246,3 +246,15 @@ test('a missing parent zone or a taken bucket name stops the run before the KMS 
   assert(test.run('../prepare.lua', options(world)).error)
   test.equal(world.state().aliases, {})
 end)
+
+test('the domain is not delegated to a zone that was deleted while the run waited', function()
+  local world = accounts()
+  local old_record = { Name = 'infra.example.com.', Type = 'NS', ResourceRecords = { { Value = 'ns.example.net' } } }
+  world.state().records['infra.example.com'] = old_record
+  local run = test.run('../prepare.lua', options(world))
+  test.equal(run.status, 'waiting')
+  world.state().zones['infra.example.com'] = nil
+  run:resume { answers = { ['take the domain from the zone that has it'] = true } }
+  test.equal({ run.error.message, world.state().records['infra.example.com'] },
+    { 'the hosted zone ZOURS of infra.example.com was deleted during this run', old_record })
+end)

@@ -47,3 +47,13 @@ test('an organisation without an e-mail address is explained, and the hint leads
   run = test.run('../bootstrap.lua', { after = run, params = options.params, answers = {} })
   test.equal(run.error.path, 'approve the repository')
 end)
+
+test('the hint for a nix without S3 support names that prerequisite', function()
+  local options = bitte.bootstrap()
+  local run_command = options.calls[3]['process.run']
+  options.calls[3]['process.run'] = function(call)
+    local failure = { code = 1, stderr = "error: don't know how to open Nix store 's3://infra-bucket'\n" }
+    return call.argv[1] == 'nix' and failure or run_command(call)
+  end
+  assert(test.run('../bootstrap.lua', options).error.hint:find 'without S3 support')
+end)

@@ -25,6 +25,8 @@ const services = {
     marks: ['/var/lib/nomad/bootstrap.token', '/var/lib/nomad/.bootstrap-done'],
   },
   'nomad-namespaces': { needs: ['nomad-bootstrap'], first: true },
+  'nomad-acl': { needs: ['nomad-bootstrap'], first: true },
+  'vault-acl': { needs: ['vault-bootstrap', 'nomad-acl'], first: true },
 };
 
 const says = {

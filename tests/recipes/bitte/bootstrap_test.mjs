@@ -14,6 +14,7 @@ import { start } from '../../support/processes.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
+import { setEdition } from '../edition.mjs';
 import { answers, asked, behindHttp, cluster, configure, google, isWhole, makeSite, parameters, startServers, things, verify } from './cluster.mjs';
 
 const kills = killCount(12);
@@ -44,6 +45,7 @@ async function findTerraformCloud(t, site) {
 
 /// `more`: where terraform keeps its state, and what else differs.
 function bootstrap(site, more) {
+  setEdition(site.folder);
   return session(site, 'run', join(top, 'recipes/bitte/bootstrap.lua'), ...parameters(site, more));
 }
 
@@ -52,6 +54,7 @@ const inCloud = { email: 'ada@example.com', invite: 'grace@example.com' };
 async function ends(run, expected = 0) {
   const { code, output } = await run.ended;
   assert.equal(code, expected, output);
+  assert.doesNotMatch(output, /add plain =/);
 }
 
 /// Kills the session when a step starts, and resumes the run. Call it before the run can reach the step: a resumed
@@ -100,9 +103,14 @@ test('a cluster of generation B is made with Terraform Cloud, however often it i
   site.write('../ours/secrets/issued.pem', data.certificate);
   assert.match(verify(site, '-CAfile', 'ca.pem', '-untrusted', 'issuing.pem', 'issued.pem'), /OK/);
 
+  const { token } = servers.decrypted('nomad-token.enc.json');
+  assert.equal(token, site.told.machines.all.nomad_token);
+  assert.equal((await site.run(`grep -rl --exclude='secrets.json*' ${token} .runbook ours`, site.folder)).out, '');
+
   const before = readFileSync(join(site.ours, 'encrypted/cert.json'), 'utf8');
   await ends(bootstrap(site, inCloud)); // again: nothing changes
   assert.equal(readFileSync(join(site.ours, 'encrypted/cert.json'), 'utf8'), before);
+  assert.equal((await site.must('git rev-list --count HEAD', site.ours)).trim(), '2');
   isWhole(site);
 });
 
@@ -221,6 +229,7 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
 
 test('the gate prints the whole diff, the commands in the hints work, and local state is kept per workspace', async (t) => {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
+  setEdition(site.folder, 3);
   const exits = async (exit, line) => {
     const ran = await site.run(`${runbook} ${line} --output plain 2>&1`, site.folder);
     assert.equal(ran.exit, exit, ran.out);
@@ -241,9 +250,15 @@ test('the gate prints the whole diff, the commands in the hints work, and local 
   site.write(file, working.replaceAll('cidr_block', 'cidr_blocc'));
   const flags = answers.map((word) => `'${word}'`).join(' ');
   const failed = await exits(2, `${command()} ${flags}`);
+  assert.doesNotMatch(failed, /runbook rewind/);
   site.write(file, working);
   const rerun = typed(failed, /after an edit of the repository, run: runbook (resume .*)/);
   assert.match(await exits(10, rerun), /waiting +approve network/);
+
+  // An edit at the gate reaches the plan.
+  site.write(file, working.replace('Name = ', 'Owner = "ada"; Name = '));
+  const outdated = await exits(12, `resume ${flags}`);
+  assert.match(await exits(10, typed(outdated, /to include the edit, run: runbook (resume .*)/)), /waiting +approve network/);
 
   await site.run(`${runbook} resume ${flags} --until 'apply core'`, site.folder);
   const types = (workspace) => JSON.parse(site.read(`../ours/secrets/${workspace}.tfstate`)).resources.map(({ type }) => type);

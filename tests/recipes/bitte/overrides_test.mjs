@@ -35,7 +35,7 @@ for (const file of files) {
     cpSync(join(top, 'recipes/bitte'), project.root, { recursive: true, dereference: true });
     copyFileSync(join(released, file), project.path(file));
     for (const [name, filter] of testsOf(file)) {
-      const { code, output } = await project.runbook('test', name, '--filter', filter);
+      const { code, output } = await project.runbook('test', `tests/${name}`, '--filter', filter);
       if (rejected.includes(file)) {
         assert.match(output, new RegExp(`${file} is a copy from an older version of runbook`));
       } else {

@@ -130,6 +130,11 @@ listener "tcp" {
       const leader = await fetch('http://127.0.0.1:8500/v1/status/leader');
       return (await leader.json()) !== '';
     }, STARTUP);
+    // All machines share this agent and one Vault, whose in-memory storage does not register it.
+    await waitUntil(async () => {
+      const request = { method: 'PUT', headers: { 'X-Consul-Token': acl.tokens.master }, body: '{"Name": "vault"}' };
+      return (await fetch('http://127.0.0.1:8500/v1/agent/service/register', request)).ok;
+    }, STARTUP);
   }
 
   /// Three servers, and two machines for jobs. Returns the token that may do everything.

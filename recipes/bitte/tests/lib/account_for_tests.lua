@@ -167,7 +167,7 @@ function M.accounts(ids, images)
       return { name = call.name, region = call.region }
     end,
     ['aws.zone'] = function(call)
-      if call.create == false then
+      if call.create == false and (call.profile == 'main' or not world.zones[call.domain]) then
         return call.profile == 'main' and call.domain == 'example.com' and { id = 'ZMAIN' } or nil
       end
       world.zones[call.domain] = true

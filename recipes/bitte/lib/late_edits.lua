@@ -1,0 +1,67 @@
+-- Edits of the repository during a run. runbook does not see which files nix reads, so these functions evaluate the
+-- flake again. Call them in a step.
+
+local _, handles = ...
+local fs = require 'fs'
+local nix = require 'nix'
+local repository = require 'repository'
+
+local late_edits = {}
+
+--- Reads a Terraform configuration without the hashes of store paths, which change with any edit of the repository.
+--- @param file string
+--- @return string
+local function read_settings(file)
+  return (fs.read(file):gsub('/store/%w+%-', '/store/'))
+end
+
+--- @param c bitte.Cluster
+--- @param workspace string
+--- @param planned_file string
+--- @param has_gate boolean
+local function require_unchanged(c, workspace, planned_file, has_gate)
+  local current_file = planned_file .. '.current'
+  repository.stage(c.folder)
+  nix.build(('clusters.%s.tf.%s.output'):format(c.name, workspace), { folder = c.folder, link = current_file })
+  if read_settings(current_file) ~= read_settings(planned_file) then
+    local command = 'runbook resume'
+    for _, verb in ipairs { 'configure', 'plan', has_gate and 'approve' or nil } do
+      command = ("%s --rerun '%s%s %s'"):format(command, step_path():match '^.*/' or '', verb, workspace)
+    end
+    fail {
+      ('the plan of the workspace %s lacks a later edit of the repository'):format(workspace),
+      hint = 'to include the edit, run: ' .. command, exit = 12,
+    }
+  end
+end
+
+--- Fails if an edit has changed a workspace's configuration since it was planned. Before edition 3, only warns.
+--- @param c bitte.Cluster
+--- @param workspace string
+--- @param planned_file string the configuration of the plan
+--- @param has_gate boolean whether the plan needed an approval
+function late_edits.check_plan(c, workspace, planned_file, has_gate)
+  if handles.edition() >= 3 then
+    return require_unchanged(c, workspace, planned_file, has_gate)
+  end
+  local is_unchanged, problem = pcall(require_unchanged, c, workspace, planned_file, has_gate)
+  if not is_unchanged then
+    ---@cast problem table
+    handles.warn('outdated plan', problem.message .. '. To apply the current files, run bootstrap again afterwards')
+  end
+end
+
+local COUNT_CLIENTS = [[cluster: {
+  clients = builtins.foldl' (sum: group: sum + group.desiredCapacity) 0 (builtins.attrValues cluster.autoscalingGroups);
+}]]
+
+--- The number of clients to wait for. Before edition 3, the applied plan may lack those that an edit has added.
+--- @param c bitte.Cluster
+--- @param initial integer the number at the start of the run
+--- @return integer
+function late_edits.count_clients(c, initial)
+  local current = repository.eval(c, 'proto.config.cluster', COUNT_CLIENTS).clients
+  return handles.edition() >= 3 and current or math.min(initial, current)
+end
+
+return late_edits

@@ -1,0 +1,75 @@
+-- Files that are edited, and services that are stopped, between the sessions of bootstrap.
+local bitte = require 'for_tests'
+local fs = require 'fs'
+local test = require 'test'
+
+local CLUSTER_FILE = '/infra-ops/clusters/infra/production/default.nix'
+
+--- Runs until a gate. Returns the run, and a function that approves the gate and resumes.
+local function run_until(gate_name, options, edition)
+  options.edition, options.answers[gate_name] = edition, nil
+  local run = test.run('../bootstrap.lua', options)
+  test.equal(run.error.path, gate_name)
+  options.answers[gate_name] = true
+  return run, function() return run:resume { answers = options.answers } end
+end
+
+local function edit(run, path, pattern, replacement)
+  fs.write(run.folder .. path, (fs.read(run.folder .. path):gsub(pattern, replacement)))
+end
+
+test('edits that do not affect a plan do not stop a resume', function()
+  for _, gate_name in ipairs { 'approve the repository', 'approve core' } do
+    local options = bitte.bootstrap()
+    options.files['old/overlay.nix'] = '{ }\n'
+    local run, resume = run_until(gate_name, options, 3)
+    for _, path in ipairs { CLUSTER_FILE, '/infra-ops/overlay.nix', '/infra-ops/flake.nix', '/infra-ops/.gitignore' } do
+      edit(run, path, '$', '# reviewed\n')
+    end
+    test.equal({ resume().status, run.conflicts }, { 'ok', {} })
+  end
+end)
+
+test('the skeleton may change after it was copied', function()
+  local run, resume = run_until('approve the repository', bitte.bootstrap(), 3)
+  edit(run, '/old/clusters/old/playground/default.nix', '$', '# a newer commit\n')
+  test.equal(resume().status, 'ok')
+end)
+
+test('a plan that lacks an edit is not applied in edition 3, and gets a warning without an edition', function()
+  for _, edition in ipairs { 1, 3 } do
+    local options = bitte.bootstrap()
+    local run, resume = run_until('approve core', options, edition)
+    edit(run, CLUSTER_FILE, 'monitoring = [^\n]*', '')
+    resume()
+    if edition == 3 then
+      test.equal({ run.exit, options.calls[4].state(), run.error.hint:match 'runbook.*' },
+        { 12, { 'network' }, "runbook resume --rerun 'configure core' --rerun 'plan core' --rerun 'approve core'" })
+    else
+      test.equal(run.status, 'ok')
+      assert(table.concat(run.log, '\n'):find 'warning: the plan of the workspace core lacks a later edit')
+    end
+  end
+end)
+
+test('the final check waits for the corrected number of clients', function()
+  local options, count = bitte.bootstrap(), 8
+  local evaluate = options.calls[3]['nix.eval']
+  options.calls[3]['nix.eval'] = function(call)
+    local result = evaluate(call)
+    if call.apply:find 'desiredCapacity' then
+      result.clients = count
+    end
+    return result
+  end
+  local _, resume = run_until('approve core', options)
+  count = 2
+  test.equal(resume().status, 'ok')
+end)
+
+test('the final check notices a service that was stopped at the last gate', function()
+  local failures = {}
+  local _, resume = run_until('approve clients', bitte.bootstrap { machines = bitte.machines(failures) })
+  failures['nomad 198.51.2.10'] = 'stopped'
+  assert(resume().error.message:find 'nomad on core%-3 is inactive')
+end)
