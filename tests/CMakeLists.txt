@@ -64,7 +64,7 @@ crash_test("a Quorum chain through crashes" 3 recipes/kaleido/tests/cluster_test
 crash_test("an AWS account for bitte through crashes" 3
   recipes/bitte/tests/prepare_test.lua)
 crash_test("a cluster of bitte through crashes" 2
-  recipes/bitte/tests/bootstrap_test.lua recipes/bitte/tests/troubleshoot_test.lua)
+  recipes/bitte/tests/bootstrap_test.lua recipes/bitte/tests/servers_test.lua recipes/bitte/tests/troubleshoot_test.lua)
 crash_test("two DONs of CRIB through crashes" 2
   recipes/crib/tests/provision_test.lua)
 crash_test("CoopHive's stack through crashes" 3
