@@ -159,6 +159,15 @@ std::vector<std::string> living_services(EngineParts& parts) {
   return names;
 }
 
+/// A service with a port or a readiness condition is a server. Any other may do one-time work.
+bool is_server(const EngineParts& parts, const std::string& name) {
+  const RunState& state = parts.journal.state();
+  return last_port(state, name) != 0 ||
+         std::ranges::any_of(state.calls, [&](const CallState& call) {
+           return service_of(parts, call) == name && call.arguments.contains("ready");
+         });
+}
+
 // Without a restart rule a person decides: what it held is lost, and other steps may rest on it.
 [[noreturn]] void refuse_to_go_on(const EngineParts& parts, const std::string& name,
                                   const std::string& step, const ServiceStatus& status) {
@@ -176,10 +185,17 @@ std::vector<std::string> living_services(EngineParts& parts) {
   }
   gone.path = step;
   std::set<std::string> primitives;  // the advice does not count their calls as repeated work
-  for (const CallState& call : state.calls) {
-    if (starts_service(parts, call.primitive)) {
-      primitives.insert(call.primitive);
+  if (is_server(parts, name)) {
+    for (const CallState& call : state.calls) {
+      if (starts_service(parts, call.primitive)) {
+        primitives.insert(call.primitive);
+      }
     }
+  } else {
+    gone.hint =
+        "if the service's command submits a job or a payment, a rerun submits another one, and the "
+        "first may still complete. If it is safe to repeat, " +
+        gone.hint;
   }
   gone.detail["started_by"] = primitives;
   throw SessionStop(RunPhase::interrupted, std::move(gone));

@@ -40,3 +40,18 @@ test('false unsets a variable, also when a resume restarts the service', async (
   await project.exits(0, 'resume', '--approve', 'go');
   assert.deepEqual(project.lines('seen'), ['unset', 'unset']);
 });
+
+for (const [options, first] of [['', 'cancel'], [`port = 'auto'`, 'resume'], [`ready = { log = 'up' }`, 'resume']]) {
+  test(`the advice for a lost service with { ${options} } starts with ${first}`, async (t) => {
+    const project = new Project(t);
+    project.write('r.lua', `
+      step('start', function() require('service').start { 'sh', '-c', 'echo up; exec sleep 600', name = 'job', ${options} } end)
+      gate 'continue'`);
+    project.defer(() => project.runbook('cancel', '@last'));
+    await project.exits(10, 'run', 'r.lua');
+    await project.exits(0, 'services', 'stop', '@last', 'job');
+    const output = await project.exits(12, 'resume', '--approve', 'continue');
+    assert.match(output, new RegExp(`Next: +runbook ${first} [^]*--rerun start`));
+    assert.equal(output.includes('submits another one'), first === 'cancel');
+  });
+}
