@@ -10,7 +10,6 @@ local money = require 'money'
 local node = require 'node'
 local node_options = require 'node_options'
 local parameters = require 'parameters'
-local redeployment = require 'redeployment'
 local sources = require 'sources'
 
 local p = recipe {
@@ -54,7 +53,7 @@ local boot = node_options.boot_command(p)
 local redeploy_hint = ('to deploy all contracts again on this chain, run: %s -p redeploy=true'):format(boot)
 deployment.put_old_aside(chain, at)
 if p.redeploy then
-  redeployment.archive_records(at)
+  require('redeployment').archive_records(at)
 else
   step('compare the contracts with the checkout', function()
     sources.reject_changes(at, redeploy_hint)

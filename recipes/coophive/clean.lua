@@ -7,7 +7,7 @@ local eth = require 'eth'
 local node = require 'node'
 local parameters = require 'parameters'
 local programs = require 'programs'
-local running = require 'running'
+local teardown = require 'teardown'
 
 local p = recipe {
   name = 'coophive/clean',
@@ -29,8 +29,13 @@ if not is_agreed then
   fail { 'nothing was removed: ' .. problem.message, final = true }
 end
 
-running.down { node.NAME, 'faucet', unpack(programs.NAMES) }
+teardown.stop()
 step('remove what they have left', function()
+  local failure = teardown.failure(p.rpc_url)
+  if failure then
+    failure[1] = 'nothing was removed: ' .. failure[1]
+    fail(failure)
+  end
   node.remove()
   deployment.forget(p.coophive)
   log(('the results of finished jobs remain in %s'):format(programs.FOLDER))

@@ -15,12 +15,14 @@ local hosts = require 'hosts'
 local http = require 'http'
 local jsonrpc = require 'jsonrpc'
 local money = require 'money'
+local offers = require 'offers'
 local parameters = require 'parameters'
 local process = require 'process'
 local programs = require 'programs'
 local proxy = require 'proxy'
 local public = require 'public'
 local sources = require 'sources'
+local strict = require 'strict'
 
 local p = recipe {
   name = 'coophive/production',
@@ -249,8 +251,10 @@ wait_until('the solver has an offer', {
       .. 'recipes/coophive/units -p action=logs'
   end,
 }, function()
-  local offers = '/api/v1/resource_offers?active=true&resource_provider=' .. people.resource_provider.address
-  return #(http.get(p.url .. offers, { decode = 'json' }).value or {}) > 0
+  return offers.exist {
+    solver = p.url, provider = people.resource_provider.address, gpu = p.offer_gpu,
+    hint = 'runbook run recipes/coophive/units -p action=restart -p unit=solver; then runbook resume',
+  }
 end)
 local has_price, problem = pcall(wait_until, 'wait for the job price', { timeout = '2m', every = '5s' }, function()
   return chain:call { 'getRequiredDeposit() returns (uint256)', to = known.contracts.CoopHiveOnChainJobCreator } > 0
@@ -267,6 +271,13 @@ step('check the programs', function()
   health.check_docker(provider)
   for _, unit in ipairs(units) do
     health.check_unit(unit.host, unit.name)
+  end
+  local responds, failure = pcall(http.get, p.url .. '/api/v1/resource_offers?active=true', { decode = 'json' })
+  if not responds then
+    strict.report('public URL', {
+      'the solver no longer responds at its public URL: ' .. failure.message,
+      hint = ('make the proxy forward to port %d on %s; then runbook resume'):format(p.solver_port, p.host),
+    })
   end
   faucets.check_previous(p.saas_host)
 end)

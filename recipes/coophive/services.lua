@@ -9,13 +9,12 @@ local deployment = require 'deployment'
 local docker_daemon = require 'docker_daemon'
 local eth = require 'eth'
 local health = require 'health'
-local http = require 'http'
 local money = require 'money'
 local node = require 'node'
+local offers = require 'offers'
 local parameters = require 'parameters'
 local process = require 'process'
 local programs = require 'programs'
-local redeployment = require 'redeployment'
 local running = require 'running'
 local service = require 'service'
 
@@ -62,7 +61,7 @@ step('build coophive', { timeout = '30m' }, function()
   programs.build(p.coophive)
 end)
 if p.redeploy then
-  known = redeployment.run(p.coophive, people, known)
+  known = require('redeployment').run(p.coophive, people, known)
 end
 step('see that the programs can pay', function()
   money.check(known, people)
@@ -99,7 +98,10 @@ wait_until('the solver has an offer', {
     return 'the resource provider is running, but the solver has no offer from it; ' .. look
   end,
 }, function()
-  return #http.get('http://127.0.0.1:8080/api/v1/resource_offers?active=true', { decode = 'json' }).value > 0
+  return offers.exist {
+    solver = 'http://127.0.0.1:8080', provider = people.resource_provider.address, gpu = p.offer_gpu,
+    hint = 'run: runbook cancel @last, then run this recipe again with -p restart=solver',
+  }
 end)
 wait_until('jobs can be ordered on the chain', {
   timeout = '1m',
@@ -123,7 +125,7 @@ step('check the programs', function()
     if status == 'disconnected' then
       fail { ('%s %s'):format(name, health.cause(name)), hint = 'to restart it, run this recipe again', final = true }
     elseif status == 'exited' then
-      fail { name .. ' has exited', hint = look }
+      fail { name .. ' has exited', hint = look .. '. To start it, cancel this run, and run this recipe again' }
     end
   end
 end)

@@ -2,9 +2,8 @@
 --
 --   runbook run recipes/coophive/stop
 
-local node = require 'node'
-local programs = require 'programs'
-local running = require 'running'
+local strict = require 'strict'
+local teardown = require 'teardown'
 
 recipe {
   name = 'coophive/stop',
@@ -13,4 +12,10 @@ recipe {
   lock = 'coophive',
 }
 
-running.down { node.NAME, 'faucet', unpack(programs.NAMES) }
+teardown.stop()
+step('check that the stack has stopped', function()
+  local failure = teardown.failure()
+  if failure then
+    strict.report('still running', failure)
+  end
+end)

@@ -5,7 +5,6 @@
 
 local docker_daemon = require 'docker_daemon'
 local http = require 'http'
-local loopback = require 'loopback'
 local process = require 'process'
 local programs = require 'programs'
 local service = require 'service'
@@ -39,7 +38,7 @@ end
 local function lacks_docker(host)
   local responds, body = pcall(function()
     if host then
-      return loopback.get(host, BACALHAU_PORT, '/node_info')
+      return require('loopback').get(host, BACALHAU_PORT, '/node_info')
     end
     return http.get { url = ('http://127.0.0.1:%d/node_info'):format(BACALHAU_PORT), timeout = '10s' }.body
   end)

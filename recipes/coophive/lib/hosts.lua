@@ -129,8 +129,8 @@ end
 --- old one runs, it waits first until no job does.
 --- @param solver ssh.Host
 --- @param hint string what helps if the port never is open
---- @param provider? table a unit that is ended before the old solver, if it is old, too: it would offer the new solver
----   what it offered before
+--- @param provider? table a unit to stop before this one starts, if it is outdated: it would send its old offer to the
+---   new solver
 function hosts.start(unit, solver, hint, provider)
   local host, name = unit.host, unit.name
   local has_old = step(('see whether an old %s runs on %s'):format(name, host.name), function()
@@ -138,11 +138,12 @@ function hosts.start(unit, solver, hint, provider)
   end)
   local refuse_jobs = has_old and hosts.wait_for_jobs(solver, unit.folder, name)
   step(('start %s on %s'):format(name, host.name), { timeout = '20m' }, function()
-    if has_old and is_old(unit) then
+    local restarts = has_old and is_old(unit)
+    if restarts then
       refuse_jobs()
-      if provider and is_old(provider) then
-        provider.host:run { 'systemctl', 'stop', provider.name .. '.service', idempotent = true }
-      end
+    end
+    if provider and (restarts or not systemd.status(name, { host = host }).active) and is_old(provider) then
+      provider.host:run { 'systemctl', 'stop', provider.name .. '.service', idempotent = true }
     end
     host:run { 'mkdir', '-p', unit.folder .. '/data', unit.folder .. '/ipfs', idempotent = true }
     local there = host:run { 'sha256sum', unit.program, reads = true, check = false }

@@ -9,6 +9,8 @@ local json = require 'json'
 local process = require 'process'
 local programs = require 'programs'
 local service = require 'service'
+local state = require 'state'
+local strict = require 'strict'
 
 local jobs = {}
 
@@ -51,6 +53,19 @@ local function check_connections()
   local disconnection = health.disconnection()
   if disconnection then
     fail { disconnection, hint = 'runbook run recipes/coophive/services; then runbook resume' }
+  end
+end
+
+--- Reports contracts that were replaced after this run looked them up. An unfinished job does not block a redeploy.
+--- @param known table of deployment.known
+local function check_contracts(known)
+  local current = state.get 'coophive/contracts/geth'
+  local controller = current and current.contracts.CoopHiveController
+  if controller ~= known.contracts.CoopHiveController then
+    strict.report('replaced contracts', {
+      'the contracts were replaced or removed after this run started, so the job would be paid to the old ones',
+      hint = 'run this recipe again', exit = 12, final = true,
+    })
   end
 end
 
@@ -144,6 +159,7 @@ end
 --- @return table of read_result
 function jobs.run(p, people, known)
   step('begin the job', function()
+    check_contracts(known)
     check_connections()
     local env = programs.of({
       people = people, controller = known.contracts.CoopHiveController, genesis = known.genesis, ws_url = known.ws_url,
@@ -158,6 +174,7 @@ function jobs.run(p, people, known)
       words[#words + 1] = '-i'
       words[#words + 1] = argument(name, value)
     end
+    state.put('coophive/running/job', { module = p.module }) -- first, so that `stop` finds it after any crash
     service.start(words)
   end)
   finally(function()
@@ -186,6 +203,12 @@ function jobs.run(p, people, known)
       fail {
         'the solver restarted and lost the job, which will never finish',
         hint = 'submit the job again: runbook run recipes/coophive/run_job', final = true,
+      }
+    end
+    if not status and not service.status('job').running then
+      fail {
+        "the job's client was stopped before it received the result", final = true,
+        hint = 'the job may still complete. Running this recipe again submits and pays for another job',
       }
     end
     return deal
@@ -221,6 +244,7 @@ function jobs.run_on_chain(p, people, known)
   local chain = eth.chain { url = known.rpc_url, key = people.job_creator.key, chain_id = known.chain_id }
   local ordered = step('order the job', function()
     check_on_chain_inputs(p)
+    check_contracts(known)
     check_connections()
     local deposit = chain:call { 'getRequiredDeposit() returns (uint256)', to = contracts.CoopHiveOnChainJobCreator }
     if deposit == 0 then

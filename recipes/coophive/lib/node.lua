@@ -55,8 +55,8 @@ local function start_container(port)
   step('start the chain', { timeout = '10m' }, function()
     local problem = docker_daemon.problem()
     if problem then
-      problem.hint = 'make Docker available, then runbook resume. To run the chain without Docker, run: runbook resume '
-        .. '-p node=anvil (or node=geth)'
+      problem.hint = 'make Docker available, then runbook resume. If you change DOCKER_HOST, run: runbook resume '
+        .. '--may-change DOCKER_HOST. To run the chain without Docker, run: runbook resume -p node=anvil (or node=geth)'
       error(problem, 0)
     end
     if bridge == '127.0.0.1' then -- Docker was not running when that step recorded its result

@@ -13,7 +13,7 @@ local node_options = {}
 --- @field rpc_url string
 --- @field chain_id integer
 
--- { boot, node }: the latest `boot` that got a chain running, and its node parameter.
+-- { boot, node, rpc_url }: the latest `boot` that got a chain running, and its parameters.
 local KEY = 'coophive/node'
 
 -- Identifies this run in the project state, across resumes.
@@ -76,7 +76,7 @@ end
 --- @param p coophive.BootParameters
 function node_options.record(p)
   step('record the kind of node', function()
-    state.put(KEY, { boot = this_boot, node = p.node })
+    state.put(KEY, { boot = this_boot, node = p.node, rpc_url = p.rpc_url })
   end)
 end
 

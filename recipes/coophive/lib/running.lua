@@ -4,10 +4,8 @@
 local crypto = require 'crypto'
 local docker = require 'docker'
 local docker_daemon = require 'docker_daemon'
-local health = require 'health'
 local json = require 'json'
 local process = require 'process'
-local programs = require 'programs'
 local service = require 'service'
 local state = require 'state'
 
@@ -68,9 +66,10 @@ end
 --- environment have changed, or if it is disconnected.
 --- @param program table in the words of service.start
 --- @param hint? string what helps if it does not get ready
---- @param provider? string a program that is ended before the old solver: it would offer the new solver what it offered
----   before
+--- @param provider? string a program to stop before this one starts, because it would send its old offer to a new
+---   solver
 function running.up(program, hint, provider)
+  local health, ports, programs = require 'health', require 'ports', require 'programs' -- a container needs none
   step('start ' .. program.name, { timeout = '5m' }, function()
     local before, step_id = known(program.name), uuid()
     if before and before.value.step_id == step_id then
@@ -84,12 +83,14 @@ function running.up(program, hint, provider)
     end
     if before and before.value.words == words and status == 'running' then
       return log(program.name .. ' is already running')
-    elseif before then
-      if provider then
-        finish(provider)
-      end
+    end
+    if provider then
+      finish(provider)
+    end
+    if before then
       stop(program.name, before) -- also one that is about to be started again
     end
+    ports.check_free(program)
     local is_ready, started = pcall(service.start, program)
     if not is_ready then
       started.hint = hint or started.hint
@@ -127,6 +128,7 @@ local function describe(name, one)
     }
     return found.text == 'running' and 'running' or 'exited', 'docker logs ' .. one.value.container, ''
   end
+  local health = require 'health'
   local status = health.of_program(name)
   if status == 'disconnected' then
     return status, one.value.log, health.cause(name) .. '. To restart it, run: runbook run recipes/coophive/services'

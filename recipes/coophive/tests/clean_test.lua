@@ -7,7 +7,10 @@ local PARAMS = { coophive = 'coophive' }
 test('the chain is removed where somebody agrees, through crashes', function()
   local chain = coophive.chain()
   local boot = test.run('../boot.lua', coophive.boot(chain))
-  local clean = test.run('../clean.lua', { after = boot, params = PARAMS, answers = { ['remove the chain'] = true } })
+  local clean = test.run('../clean.lua', {
+    after = boot, params = PARAMS, answers = { ['remove the chain'] = true },
+    calls = { ['http.get'] = test.failure('RB0701', 'connection refused') },
+  })
   test.equal({ clean.status, clean.steps['see what would be lost'].result }, { 'ok', '33 blocks' })
   local again = test.run('../balances.lua', { after = clean, params = PARAMS })
   test.equal(again.error.message, 'no contracts are deployed yet')

@@ -4,6 +4,7 @@ local coophive = require 'for_tests'
 
 local CHECKOUT = { coophive = 'coophive' }
 local APPROVED = { ['remove the chain'] = true }
+local CLOSED = test.failure('RB0701', 'connection refused')
 
 --- A fake Docker. While `is_up` is false, every call fails.
 local function docker(is_up)
@@ -37,6 +38,11 @@ local function boot_with(node, daemon, cut)
   options.params.node = node
   options.calls['service.status'], options.calls['process.run'] = nil, {}
   options.calls[2], options.calls[3] = supervisor, daemon.calls
+  local respond = options.calls['jsonrpc.call']
+  options.calls['jsonrpc.call'] = function(call)
+    return (supervisor.state().runs.chain or next(daemon.containers)) and respond(call) or CLOSED
+  end
+  options.calls['http.get'] = CLOSED
   return options, supervisor
 end
 
@@ -105,4 +111,23 @@ test('a hint to boot again names the node of the last boot', function()
   local run = test.run('../boot.lua', (boot_with('anvil', docker(false))))
   local balances = test.run('../balances.lua', { after = run, params = CHECKOUT, calls = { ['eth.code'] = '0x' } })
   assert(balances.error.hint:find '^runbook run recipes/coophive/boot .*%-p node=anvil', balances.error.hint)
+end)
+
+test("another program on the chain's port is a warning, and a failure from edition 3", function()
+  for edition, status in pairs { [1] = 'ok', [3] = 'failed' } do
+    local options = boot_with('anvil', docker(false))
+    options.edition, options.calls['http.get'] = edition, { status = 400 }
+    local run = test.run('../boot.lua', options)
+    test.equal(run.status, status)
+    assert((run.error and run.error.message or table.concat(run.log)):find 'chain needs port 8545')
+  end
+end)
+
+test('stop checks the URL of the last boot', function()
+  local options = boot_with('anvil', docker(false))
+  options.params.rpc_url = 'http://127.0.0.1:9545'
+  local stop = test.run('../stop.lua', {
+    after = test.run('../boot.lua', options), edition = 3, calls = { ['jsonrpc.call'] = 'anvil/v1' },
+  })
+  assert(stop.error.message:find 'still responds at http://127.0.0.1:9545$', stop.error.message)
 end)

@@ -83,6 +83,7 @@ local function job(says, answer, start, inputs)
         return { name = 'job', pid = 7, log = 'job.log' }
       end,
       ['service.stop'] = {}, ['service.logs'] = says, ['http.get'] = answer, ['process.run'] = coophive.build_command,
+      ['service.status'] = { running = false },
     },
   })
 end
@@ -170,4 +171,22 @@ end)
 test('a solver that is not registered with the contracts needs services', function()
   local run = job({ 'no solver found for address: 0x3C44', 'ended with 1' }, solver())
   assert(run.error.hint:find 'recipes/coophive/services', run.error.hint)
+end)
+
+test('a job whose client is stopped is not waited for', function()
+  local run = job({ 'Deal agreed. Running job...' }, solver())
+  test.equal({ run.status, run.error.message },
+    { 'cancelled', "the job's client was stopped before it received the result" })
+end)
+
+test('from edition 3, a resume does not pay contracts that were replaced in the meantime', function()
+  local chain = coophive.chain()
+  local boot = booted(chain)
+  coophive.ask_deposit(chain)
+  local run = test.run('../run_job.lua', {
+    after = boot, edition = 3, params = ON_CHAIN, calls = { ['http.get'] = { status = 502 } },
+  })
+  test.run('../boot.lua', { after = run, params = { coophive = 'coophive', node = 'running', redeploy = true } })
+  run = run:resume { calls = { chain, ['http.get'] = solver() } }
+  test.equal({ run.status, run.exit, coophive.sent(chain, coophive.JOB_CREATOR) or 0 }, { 'cancelled', 12, 0 })
 end)

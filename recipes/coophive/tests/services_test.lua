@@ -3,7 +3,7 @@ local eth = require 'eth'
 local test = require 'test'
 local coophive = require 'for_tests'
 
---- Mocks the programs, their files and their logs.
+--- Mocks the programs, their files, logs and APIs.
 --- @param hashes? table<string, string> the output of sha256sum, by program
 --- @param errors? table<string, string> the time of the last listener error, by log file
 local function supervisor(hashes, errors)
@@ -23,15 +23,20 @@ local function supervisor(hashes, errors)
     end
     return coophive.build_command(call)
   end
+  fake['http.get'] = function(call)
+    local runs = fake.state().runs
+    if not runs[call.url:find ':8080/' and 'solver' or 'bacalhau'] then
+      return test.failure('RB0701', 'connection refused')
+    end
+    local provider = runs['resource-provider']
+    return { value = { provider and { job_offer = { spec = { gpu = tonumber(provider.OFFER_GPU) } } } } }
+  end
   return fake
 end
 
---- Solver and contract answer as they do when all programs work.
+--- Mocks a Docker that is running.
 local function working()
-  return {
-    ['http.get'] = { status = 200, value = { { id = 'offer' } } },
-    ['docker.command'] = { text = ' 172.17.0.0/16' },
-  }
+  return { ['docker.command'] = { text = ' 172.17.0.0/16' } }
 end
 
 --- Boots a chain. Its job price is set only when `programs` starts the job creator.
@@ -52,7 +57,9 @@ test('all programs are started in their order and stopped, through crashes', fun
   local programs, params = supervisor(), { coophive = 'coophive' }
   local calls = working()
   calls[1] = programs
-  local run = test.run('../services.lua', { after = booted(coophive.chain(), calls[1]), params = params, calls = calls })
+  local run = test.run('../services.lua', {
+    after = booted(coophive.chain(), calls[1]), params = params, calls = calls,
+  })
   test.equal(run.status, 'ok')
   local order = { 'solver', 'mediator', 'job-creator', 'bacalhau', 'resource-provider' }
   test.equal(programs.state().order, order)
@@ -63,7 +70,7 @@ test('all programs are started in their order and stopped, through crashes', fun
   test.equal(programs.state().order, order)
   params.restart = 'solver'
   test.equal(test.run('../services.lua', { after = run, params = params }).status, 'ok')
-  order[#order + 1] = 'solver'
+  order[6], order[7] = 'solver', 'resource-provider'
   test.equal(programs.state().order, order)
   local shown = test.run('../status.lua', { after = run }).outputs.programs
   test.equal(shown:match 'solver +(running.-)\nmediator', 'running  solver.log\n   10:00 INF > SOL add resource offer')
@@ -75,7 +82,9 @@ end)
 test('a program that was built anew is started anew', function()
   local hashes, params, calls = {}, { coophive = 'coophive' }, working()
   calls[1] = supervisor(hashes)
-  local run = test.run('../services.lua', { after = booted(coophive.chain(), calls[1]), params = params, calls = calls })
+  local run = test.run('../services.lua', {
+    after = booted(coophive.chain(), calls[1]), params = params, calls = calls,
+  })
   hashes.bacalhau = 'ab12  /bin/bacalhau'
   test.equal(test.run('../services.lua', { after = run, params = params }).status, 'ok')
   local order = calls[1].state().order
@@ -89,7 +98,9 @@ end)
 test('a program that does not end gets no second one beside it', function()
   local programs, params, calls = supervisor(), { coophive = 'coophive' }, working()
   calls[1] = programs
-  local run = test.run('../services.lua', { after = booted(coophive.chain(), calls[1]), params = params, calls = calls })
+  local run = test.run('../services.lua', {
+    after = booted(coophive.chain(), calls[1]), params = params, calls = calls,
+  })
   local order = #programs.state().order
   programs['service.stop'] = function()
     return { stopped = false }
@@ -107,7 +118,9 @@ test('edited Go sources are built, and only the programs that use them are resta
   local hashes, params, calls = {}, { coophive = 'coophive' }, working()
   local programs = supervisor(hashes)
   calls[1] = programs
-  local run = test.run('../services.lua', { after = booted(coophive.chain(), calls[1]), params = params, calls = calls })
+  local run = test.run('../services.lua', {
+    after = booted(coophive.chain(), calls[1]), params = params, calls = calls,
+  })
   local command = programs['process.run']
   programs['process.run'] = function(call)
     if call.argv[1] == 'go' then
@@ -195,9 +208,11 @@ test('a bacalhau that started without Docker is restarted once Docker is availab
     if call.url:find '/node_info$' then
       return { status = 200, body = coophive.node_info(found_docker) }
     end
-    return { status = 200, value = { { id = 'offer' } } }
+    return programs['http.get'](call)
   end
-  local run = test.run('../services.lua', { after = booted(coophive.chain(), programs), params = params, calls = calls })
+  local run = test.run('../services.lua', {
+    after = booted(coophive.chain(), programs), params = params, calls = calls,
+  })
   run = test.run('../services.lua', { after = run, params = params })
   test.equal({ run.status, #programs.state().order }, { 'ok', 5 })
   has_docker = true
@@ -205,4 +220,36 @@ test('a bacalhau that started without Docker is restarted once Docker is availab
   test.equal(run.error.message, 'bacalhau could not reach Docker when it started, and does not try again')
   run = test.run('../services.lua', { after = run, params = params })
   test.equal({ run.status, unpack(programs.state().order, 6) }, { 'ok', 'bacalhau' })
+end)
+
+--- Returns the options of `services` on a booted chain, and the fake programs.
+local function on_booted_chain()
+  local programs, calls = supervisor(), working()
+  calls[1] = programs
+  return { after = booted(coophive.chain(), programs), params = { coophive = 'coophive' }, calls = calls }, programs
+end
+
+test("nothing is started while another program has the solver's port", function()
+  local options, programs = on_booted_chain()
+  options.calls['http.get'] = { status = 404 }
+  local run = test.run('../services.lua', options)
+  test.equal({ run.status, run.exit, run.error.path, programs.state().order }, { 'failed', 12, 'start solver', {} })
+end)
+
+test('an offer that contradicts offer_gpu fails the run', function()
+  local options = on_booted_chain()
+  options.after = test.run('../services.lua', options)
+  options.calls = { ['http.get'] = { value = { { job_offer = { spec = { gpu = 1 } } } } } }
+  test.equal(test.run('../services.lua', options).error.message, 'the solver still has an earlier offer with a GPU')
+end)
+
+test('a program that is removed between two sessions is reported', function()
+  local options, programs = on_booted_chain()
+  local respond = programs['http.get']
+  programs['http.get'] = function(call)
+    return call.url:find 'resource_offers' and { value = {} } or respond(call)
+  end
+  local run = test.run('../services.lua', options)
+  programs['http.get'], programs.state().runs.mediator = respond, nil
+  test.equal(run:resume().error.message, 'mediator has exited')
 end)

@@ -10,7 +10,9 @@ test('boot reports a changed contract, and deploys it on request, through crashe
   local chain = coophive.chain()
   local options = coophive.boot(chain)
   local run = test.run('../boot.lua', options)
-  local again = test.run('../boot.lua', { after = run, params = options.params, files = coophive.edited 'ExampleClient' })
+  local again = test.run('../boot.lua', {
+    after = run, params = options.params, files = coophive.edited 'ExampleClient',
+  })
   test.equal({ again.status, again.exit, coophive.sent(chain) }, { 'cancelled', 12, coophive.FIRST_BOOT })
   test.equal(again.error.message,
     'these contracts have changed in the checkout since they were deployed: ExampleClient')

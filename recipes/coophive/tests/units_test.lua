@@ -78,3 +78,21 @@ test('a bacalhau that started without Docker is reported and restarted', functio
   run = test.run('../production.lua', { after = run, params = options.params })
   test.equal({ run.status, unpack(machines.state().started, 6) }, { 'ok', 'bacalhau on vm2' })
 end)
+
+test('an outdated provider is stopped before a stopped solver starts', function()
+  local options = prepare()
+  local run = test.run('../production.lua', options)
+  run = test.run('../units.lua', { after = run, params = { action = 'stop', unit = 'solver' } })
+  options.params.offer_gpu = true
+  run = test.run('../production.lua', { after = run, params = options.params })
+  test.equal({ run.status, run.steps['see whether an old resource-provider runs on vm2'].result }, { 'ok', false })
+end)
+
+test('from edition 3, a proxy that breaks after its check fails the last step', function()
+  local options = prepare()
+  local respond = options.calls['http.get']
+  options.edition, options.calls['http.get'] = 3, function(call)
+    return call.step == 'check the programs' and { status = 502 } or respond(call)
+  end
+  assert(test.run('../production.lua', options).error.message:find 'no longer responds at its public URL')
+end)

@@ -51,7 +51,8 @@ local function options(chain, machines)
     return call.argv[1] == 'curl' and { stdout = '101' } or coophive.build_command(call)
   end
   all.calls['http.get'] = function(call)
-    local lists = { deals = {}, resource_offers = { { id = 'offer' } }, modules = { 'cowsay:v0.0.1' } }
+    local offer = { job_offer = { spec = { gpu = all.params.offer_gpu and 1 or 0 } } }
+    local lists = { deals = {}, resource_offers = { offer }, modules = { 'cowsay:v0.0.1' } }
     return { status = 200, value = lists[call.url:match '/api/v1/([%w_]+)'] or coophive.unknown { 'GET', call.url } }
   end
   return all
