@@ -4,6 +4,7 @@
 
 local existing = require 'existing'
 local given = require 'given'
+local images = require 'images'
 local kubectl = require 'kubectl'
 local minikube = require 'minikube'
 local ours = require 'ours'
@@ -59,7 +60,7 @@ end)
 local cluster = kubectl.cluster { context = made.context, namespace = 'default' }
 step('check for another chain', function() existing.check(cluster, p) end)
 step('bring the images', { timeout = '30m' }, function()
-  minikube.images(chain.IMAGES, { profile = p.profile })
+  images.load(chain.IMAGES, p.profile)
 end)
 
 -- The first Service of a cluster is its own: "10.96.0.1".
@@ -67,12 +68,18 @@ local range = step('find the addresses of Services', function()
   return cluster:get('service/kubernetes').spec.clusterIP:match '^.*%.'
 end)
 local names, connect_to = chain.up(cluster, p, range)
-local block = proof.of(cluster, names)
+local block, check_again = proof.of(cluster, names)
 output { block = block, connect_to = connect_to }
 
 if p.racecourse then
   webapp.up(cluster, p, { url = connect_to, block = block })
 end
-if has_pages then
-  output { web = webapp.url(p.profile) }
+local web = has_pages and webapp.url(p.profile)
+if web then
+  output { web = web }
+end
+
+-- Nodes may have gone since the proof, which a resume does not repeat.
+if check_again then -- a project's copy of an older proof.lua returns none
+  check_again(web)
 end

@@ -13,6 +13,8 @@ local p = recipe {
   lock = 'kaleido',
 }
 
+local NO_PROFILE = 85 -- exit status of minikube
+
 if p.profile == '' then -- as of a variable that is not set
   fail { 'the profile parameter is empty', hint = 'to list the profiles, run: minikube profile list', exit = 2 }
 end
@@ -24,4 +26,14 @@ if not is_agreed then
 end
 step('delete it', { timeout = '10m' }, function()
   minikube.delete { profile = p.profile }
+  local status = minikube.run { 'status', '--output=json', profile = p.profile, reads = true, check = false }
+  if status.stdout:find('"Host"', 1, true) then
+    fail {
+      ('the cluster %s still exists after minikube delete'):format(p.profile),
+      hint = ('to see why, run: minikube delete --profile=%s --alsologtostderr; then runbook resume'):format(p.profile),
+    }
+  elseif status.code ~= NO_PROFILE then
+    log(('warning: cannot confirm the deletion: minikube status exited with %d. To check it, run: minikube profile '
+      .. 'list'):format(status.code))
+  end
 end)

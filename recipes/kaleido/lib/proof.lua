@@ -1,6 +1,7 @@
 -- The final check of the chain: all nodes are connected, follow one leader and have the newest block. A chain without
 -- blocks gets a test transaction. All methods used here exist in Quorum 2.1.1.
 
+local http = require 'http'
 local jsonrpc = require 'jsonrpc'
 local service = require 'service'
 
@@ -11,30 +12,82 @@ local function ask(url, method, ...)
   return jsonrpc.call { url, method, params = ... and { ... }, reads = true }
 end
 
---- Waits until a look at each node has found nothing to complain about.
+--- Fails if a node has been deleted, because waiting would not bring it back.
+--- @param cluster kubectl.Cluster
+--- @param names string[]
+local function reject_deleted(cluster, names)
+  local exists, deleted = {}, {}
+  for _, set in ipairs(cluster:list 'statefulsets') do
+    exists[set.metadata.name] = true
+  end
+  for _, name in ipairs(names) do
+    deleted[#deleted + 1] = not exists[name] and name or nil
+  end
+  if #deleted > 0 then
+    fail {
+      'the StatefulSets of these nodes have been deleted: ' .. table.concat(deleted, ', '),
+      hint = 'to restore them, run: runbook cancel @last, then run this recipe again',
+    }
+  end
+end
+
+--- Waits until there is no problem.
 --- @param name string of the step
 --- @param timeout string
---- @param urls table<string, string>
---- @param names string[]
---- @param complaint fun(url: string): string? what is wrong with this node
-local function wait_for_all(name, timeout, urls, names, complaint)
-  local seen
+--- @param find_problem fun(): string?
+local function wait_for(name, timeout, find_problem)
+  local problem
   wait_until(name, {
     timeout = timeout,
     every = '1s',
     why = function()
-      return seen
+      return problem
     end,
   }, function()
-    for _, node in ipairs(names) do
-      local wrong = complaint(urls[node])
-      if wrong then
-        seen = node .. ' ' .. wrong
-        return false
-      end
-    end
-    return true
+    problem = find_problem()
+    return not problem
   end)
+end
+
+--- Describes the first node that does not respond, lacks a peer, or does not follow the common leader.
+--- @param urls table<string, string>
+--- @param names string[]
+--- @return string?
+local function consensus_problem(urls, names)
+  local first_leader
+  for _, name in ipairs(names) do
+    local responds, peers = pcall(ask, urls[name], 'net_peerCount')
+    if not responds then
+      return ('%s is not responding: %s'):format(name, peers.message)
+    elseif tonumber(peers) + 1 < #names then
+      return ('%s is connected to %d of %d nodes'):format(name, tonumber(peers) + 1, #names)
+    end
+    -- raft_role is no evidence: Quorum 2.1.1 reports "verifier" without a leader too.
+    local has_leader, leader = pcall(ask, urls[name], 'raft_leader')
+    if not has_leader then
+      return ('%s has no raft leader: %s'):format(name, leader.message)
+    end
+    first_leader = first_leader or leader
+    if leader ~= first_leader then
+      return ('%s follows a different raft leader than %s'):format(name, names[1])
+    end
+  end
+end
+
+--- Describes the first node that lacks a block.
+--- @param urls table<string, string>
+--- @param names string[]
+--- @param block { number: string, hash: string }
+--- @return string?
+local function block_problem(urls, names, block)
+  for _, name in ipairs(names) do
+    local theirs = ask(urls[name], 'eth_getBlockByNumber', block.number, false)
+    if not theirs then
+      return name .. ' does not have the block'
+    elseif theirs.hash ~= block.hash then
+      return ('%s has a different block: %s'):format(name, theirs.hash)
+    end
+  end
 end
 
 --- The highest block of any node, or nil if they have only the genesis block.
@@ -98,6 +151,7 @@ end
 --- @param cluster kubectl.Cluster
 --- @param names string[] of the nodes' StatefulSets
 --- @return string hash of a block that all nodes have
+--- @return fun(web?: string) a last step that checks the nodes again, and the web application's URL. It sends nothing
 function proof.of(cluster, names)
   finally(function()
     for _, name in ipairs(names) do
@@ -107,26 +161,22 @@ function proof.of(cluster, names)
   local urls = each('reach', names, { jobs = 8 }, function(name)
     return 'http://' .. cluster:port_forward({ ('pod/%s-0'):format(name), port = 8545 }).address
   end)
-  wait_for_all('the nodes agree on a leader', '5m', urls, names, function(url)
-    local heard = tonumber(ask(url, 'net_peerCount')) + 1
-    if heard < #names then
-      return ('is connected to %d of %d nodes'):format(heard, #names)
-    end
-    -- raft_role is no evidence: Quorum 2.1.1 reports "verifier" without a leader too.
-    local has_leader, leader = pcall(ask, url, 'raft_leader')
-    if not has_leader then
-      return 'has no raft leader: ' .. leader.message
-    elseif leader ~= ask(urls[names[1]], 'raft_leader') then
-      return 'follows a different raft leader than ' .. names[1]
-    end
+  wait_for('the nodes agree on a leader', '5m', function()
+    return consensus_problem(urls, names)
   end)
   local block = find_or_create_block(urls, names)
-  wait_for_all('all nodes have this block', '1m', urls, names, function(url)
-    local theirs = ask(url, 'eth_getBlockByNumber', block.number, false)
-    return not theirs and 'does not have the block'
-      or theirs.hash ~= block.hash and 'has a different block: ' .. theirs.hash or nil
+  wait_for('all nodes have this block', '1m', function()
+    return block_problem(urls, names, block)
   end)
-  return block.hash
+  return block.hash, function(web)
+    wait_for('check the nodes', '5m', function()
+      reject_deleted(cluster, names)
+      if web then
+        http.get(web)
+      end
+      return consensus_problem(urls, names) or block_problem(urls, names, block)
+    end)
+  end
 end
 
 return proof

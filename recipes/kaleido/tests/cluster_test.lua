@@ -22,7 +22,9 @@ local function world(others, broken)
   local cluster, nodes = kaleido.cluster(broken), kaleido.nodes(others or 4)
   return {
     files = keys(5),
-    calls = { cluster, nodes, ['minikube.start'] = { context = 'minikube' }, ['minikube.images'] = {} },
+    calls = {
+      cluster, nodes, kaleido.machine(), ['minikube.start'] = { context = 'minikube' }, ['minikube.images'] = {},
+    },
   }, cluster, nodes
 end
 
@@ -180,7 +182,6 @@ local function with_web_application()
   options.params = { racecourse = 'racecourse' }
   options.calls['docker.build'] = 'sha256:' .. ('ab'):rep(32)
   options.calls['docker.command'] = {}
-  table.insert(options.calls, kaleido.machine())
   options.calls['http.get'] = test.in_order({ status = 503 }, { status = 200 })
   return options, cluster
 end
@@ -202,11 +203,11 @@ end)
 
 test('down asks first, and deletes the cluster', function()
   local deleted = 0
-  local calls = { ['minikube.delete'] = function()
+  local calls = { kaleido.machine(), ['minikube.delete'] = function()
     deleted = deleted + 1
   end }
-  test.equal(test.run('../down.lua', { calls = calls, answers = { ['delete the cluster'] = false } }).status, 'cancelled')
-  test.equal(deleted, 0)
+  local denied = test.run('../down.lua', { calls = calls, answers = { ['delete the cluster'] = false } })
+  test.equal({ denied.status, deleted }, { 'cancelled', 0 })
   test.equal(test.run('../down.lua', { calls = calls, answers = { ['delete the cluster'] = true } }).status, 'ok')
   test.equal(deleted, 1)
   test.equal(test.run('../down.lua', { calls = calls, params = { profile = '' } }).exit, 2)
@@ -238,4 +239,59 @@ test("the preload script addresses racecourse's empty transaction, and repeats i
     env = { [container.env[1].name] = container.env[1].value:gsub(' /', ' ./') }, cwd = run.folder, reads = true,
   }
   test.equal(requests.stderr, 'to undefined\nto b\nfilter\nto a\nfilter\nto a\n')
+end)
+
+test('down fails if the cluster still exists', function()
+  local run = test.run('../down.lua', {
+    answers = { ['delete the cluster'] = true },
+    calls = { ['minikube.delete'] = {}, ['minikube.run'] = { code = 7, stdout = '{"Host":"Stopped"}' } },
+  })
+  test.equal(run.error.message, 'the cluster minikube still exists after minikube delete')
+end)
+
+test('a resume checks the nodes again, and sends no transaction', function()
+  local options = with_web_application()
+  local nodes, image = options.calls[2], options.calls['docker.build']
+  options.calls['docker.build'] = test.failure('RB0612', 'the build failed')
+  local run, respond = test.run('../cluster.lua', options), nodes['jsonrpc.call']
+  nodes['jsonrpc.call'] = function()
+    return test.failure('RB0701', 'connection refused')
+  end
+  options.calls['docker.build'] = image
+  run = run:resume { calls = options.calls }
+  test.equal(run.status, 'failed')
+  assert(run.error.message:find('node-1 is not responding', 1, true), run.error.message)
+  nodes['jsonrpc.call'] = respond
+  test.equal({ run:resume().status, nodes.state().sent }, { 'ok', 1 })
+end)
+
+test('in edition 3, a web application that is corrected after its build stops the resume', function()
+  local options = with_web_application()
+  options.edition, options.calls['http.get'] = 3, { status = 500 }
+  options.files['racecourse/Dockerfile'] = 'FROM node:8'
+  local run = test.run('../cluster.lua', options)
+  fs.write(run.folder .. '/racecourse/Dockerfile', 'FROM node:10')
+  run = run:resume()
+  test.equal({ run.exit, run.error.path }, { 11, 'build the web application' })
+end)
+
+test('in edition 3, restoring a key file as the hint says needs no further answer', function()
+  local options, file = world(), 'keys/kaleido/node-3.password'
+  options.edition, options.files[file] = 3, nil
+  local run = test.run('../cluster.lua', options)
+  fs.write(run.folder .. '/' .. file, keys(3)[file])
+  test.equal({ run.exit, run:resume().status }, { 12, 'ok' })
+end)
+
+test("in edition 3, the cluster's image is replaced only if the local Docker has one", function()
+  for _, is_local in ipairs { true, false } do
+    local options, is_loaded = world(), false
+    options.edition = 3
+    options.calls['minikube.run'] = { stdout = 'docker.io/quorumengineering/quorum:21.4.2\n' }
+    options.calls['docker.command'] = is_local and {} or test.failure('RB0612', 'no such image')
+    options.calls['minikube.images'] = function()
+      is_loaded = true
+    end
+    test.equal({ test.run('../cluster.lua', options).status, is_loaded }, { 'ok', is_local })
+  end
 end)

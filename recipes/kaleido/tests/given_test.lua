@@ -226,6 +226,8 @@ test('a rerun accepts the keys of the running chain, and no others', function()
   local run, _, seen = bring_up()
   run = test.run('../cluster.lua', { after = run, params = params })
   test.equal(run.status, 'ok')
-  run = test.run('../cluster.lua', { after = run, params = params, files = { ['tmp/qdata_0/nodekey'] = ('6'):rep(64) } })
+  run = test.run('../cluster.lua', {
+    after = run, params = params, files = { ['tmp/qdata_0/nodekey'] = ('6'):rep(64) },
+  })
   test.equal({ run.exit, seen['qdata_0/nodekey'] }, { 12, KEY })
 end)

@@ -131,6 +131,10 @@ function M.machine()
       local command = call.list[1]
       if command == 'ip' then
         return { text = '192.168.49.2' }
+      elseif command == 'image' then
+        return { stdout = '' }
+      elseif command == 'status' then -- after the deletion
+        return { code = 85 }
       elseif command == 'cp' then
         uploaded = packed
         return {}
