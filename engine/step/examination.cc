@@ -210,8 +210,9 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
         session.notice(fmt::format("{}: its probe reports that the step is done. {}", path,
                                    left_out_text(*step.open().front())));
       }
-      step.close_plain(Outcome::done(nullptr), "step probe");
+      // The result comes first. After a crash in between, the body would get nil from those calls.
       examined.result = record_result(session, path, step.number, outcome.value);
+      close_calls_of_probed_steps(session);
       co_return examined;
     }
     if (outcome.kind == Outcome::Kind::failed) {
@@ -245,6 +246,18 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
     record_outcome(session, call, outcome, "probe");
   }
   co_return examined;
+}
+
+void close_calls_of_probed_steps(Session& session) {
+  const RunState& state = session.state();
+  for (const std::uint32_t index : std::vector(state.open_calls)) {
+    const CallState& call = state.calls[index];
+    const StepState* step = state.find_step(call.step);
+    if (call.resource.empty() && !call.forgotten && step != nullptr && step->state == State::ok &&
+        !step->marked) {
+      record_outcome(session, call, Outcome::done(nullptr), "step probe");
+    }
+  }
 }
 
 Task<std::optional<Error>> examine_failure(Session& session, const CallState& call, Error failure,

@@ -44,4 +44,9 @@ enum class OpenCalls {
 /// records it. Throws SessionStop if nobody can tell or a payment may still happen, and Cancelled.
 Task<void> settle_calls(Session& session, OpenCalls which);
 
+/// Ends the open calls of steps that their probe has finished, except those that hold a resource.
+/// Call it at the start of a session, because a crash can separate the result from the ends of its
+/// calls.
+void close_calls_of_probed_steps(Session& session);
+
 }  // namespace runbook
