@@ -94,10 +94,14 @@ std::vector<std::string> repeats_in_hint(const RunState& state, const std::strin
   return sentences;
 }
 
-std::string command_with_repeats(const RunState& state, const Suggestion& suggestion) {
+std::string repeats_comment(const RunState& state, const Suggestion& suggestion) {
   const std::string names =
       finished_call_names(calls_in(state, restarted_steps(state, suggestion)));
-  return render_command(suggestion) + (names.empty() ? "" : "  # repeats " + names);
+  return names.empty() ? "" : "  # repeats " + names;
+}
+
+std::string command_with_repeats(const RunState& state, const Suggestion& suggestion) {
+  return render_command(suggestion) + repeats_comment(state, suggestion);
 }
 
 std::string new_run_repeats(const RunState& state) {

@@ -23,7 +23,9 @@ Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
 /// Returns a sentence for each command in a hint that repeats a finished once call of the run.
 std::vector<std::string> repeats_in_hint(const RunState& state, const std::string& run,
                                          std::string_view hint);
-/// Returns the command line of `suggestion`, and a comment with the once calls that it repeats.
+/// Returns a shell comment with the once calls that the command repeats, or nothing.
+std::string repeats_comment(const RunState& state, const Suggestion& suggestion);
+/// Returns the command line of `suggestion` with that comment.
 std::string command_with_repeats(const RunState& state, const Suggestion& suggestion);
 /// Returns "; a new run repeats `pay`", or nothing if the run has finished no once call.
 std::string new_run_repeats(const RunState& state);

@@ -17,11 +17,14 @@
 #include "engine/cluster/lost_jobs.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/kept_fingerprints.h"
 #include "engine/session/admission.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/context/git_state.h"
+#include "engine/session/location/directory_change.h"
+#include "engine/session/location/run_commits.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
@@ -151,6 +154,16 @@ void record_files_again(const ClusterContext& context, const ClusterSettings& cl
   }
 }
 
+/// A run that moves to a cluster takes the files of this checkout.
+void check_submitted_commit(const ClusterContext& context, const RunOptions& options,
+                            const RunState& state) {
+  const StopContext stops{.edition = recorded_edition(state)};
+  if (const auto warning = check_run_commit(context.store, state, options, stops,
+                                            is_other_directory(options, state))) {
+    append_run_events(context, options.run, {*warning});
+  }
+}
+
 /// REQUIRES: the run's lock.
 void check_resubmission(const ClusterContext& context, const RunOptions& options, bool continues) {
   const RunRow row = context.store.find_run(options.run).value();
@@ -249,6 +262,9 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   if (!continues) {
     request.purpose = options.purpose;
     request.flags = encrypt_flags(*context.store.shared(), flags);
+  }
+  if (!runs_on_cluster(state)) {
+    check_submitted_commit(context, options, state);
   }
   if (kind == Resubmission::update || !runs_on_cluster(state)) {
     record_files_again(context, launcher.settings(), options, request);

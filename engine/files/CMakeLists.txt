@@ -4,4 +4,5 @@ runbook_library(runbook_files HOT
     project_paths.cc input_comparison.cc change_doubts.cc checkout.cc used_sources.cc source_tracker.cc source_comparison.cc
     inotify.cc read_watch.cc source_directories.cc
     copy_retention.cc edit_restoration.cc edit_tracker.cc git_refs.cc missing_work.cc new_paths.cc
+    git_commands.cc git_work.cc missing_git_work.cc
   LINK runbook_journal)

@@ -37,17 +37,6 @@ bool is_in_state_file(const std::map<std::string, LeftFile>& left, const std::st
   });
 }
 
-/// Returns the number of the set that last deleted the file, or 0.
-std::uint32_t last_deletion(const EditHistory& history) {
-  std::uint32_t number = 0;
-  for (const FileEdit* edit : history.edits) {
-    if (edit->result.version.type == SavedFile::Type::absent && !edit->was_missing) {
-      number = edit->number;
-    }
-  }
-  return number;
-}
-
 }  // namespace
 
 std::unique_ptr<Redactor> supplied_secrets(const SecretVault& vault) {
@@ -89,7 +78,7 @@ CopyRetention choose_copies(const RunState& state, const SavedEdits& saved, cons
     // A resume needs the file if it repeats the call that deleted it.
     const bool may_be_needed = !rules.has_ended && !is_in_left_file(left, name);
     const FileEdit* needed = may_be_needed ? history.latest_of(recorded.kept).edit : nullptr;
-    const std::uint32_t deletion = last_deletion(history);
+    const std::uint32_t deletion = history.last_deletion();
     for (const FileEdit* edit : history.edits) {
       const bool is_secret = rules.has_ended && is_secret_copy(state, *edit, secrets);
       const bool has_expired = is_secret && rules.edition >= 2 && !is_in_state_file(left, name);
@@ -101,6 +90,33 @@ CopyRetention choose_copies(const RunState& state, const SavedEdits& saved, cons
     }
   }
   return retention;
+}
+
+RestoredFiles restored_files(const fs::path& root, const RunState& state, const SavedEdits& saved,
+                             const Redactor& secrets) {
+  const RecordedEdits recorded = recorded_edits(state, {});
+  const std::map<std::string, LeftFile> left = left_files(state, {});
+  RestoredFiles files;
+  for (const auto& [name, history] : saved.histories()) {
+    const FileEdit* foreign = history.latest_of(recorded.elsewhere).edit;
+    if (foreign == nullptr || is_in_state_file(left, name)) {
+      continue;
+    }
+    const FileVersion here = read_snapshot(root / name).version;
+    const auto present = std::ranges::find_if(history.edits, [&here](const FileEdit* edit) {
+      return here.has_same_content(edit->result.version);
+    });
+    if (present == history.edits.end()) {
+      continue;
+    }
+    files.names.push_back(name);
+    // This session cannot recognize the value of another machine's secret in its own edit.
+    if (here.type == SavedFile::Type::file &&
+        (is_secret_copy(state, **present, secrets) || is_secret_copy(state, *foreign, secrets))) {
+      files.with_secrets.insert(name);
+    }
+  }
+  return files;
 }
 
 std::vector<std::string> run_files_with_secrets(const fs::path& run_folder,

@@ -35,6 +35,15 @@ struct CopyRetention {
 CopyRetention choose_copies(const RunState& state, const SavedEdits& saved, const Redactor& secrets,
                             RetentionRules rules);
 
+struct RestoredFiles {
+  std::vector<std::string> names;
+  std::set<std::string> with_secrets;
+};
+/// Returns the files here that have edits from another working directory of the run, and none from
+/// outside the run. Omits Terraform state, which must not be reverted.
+RestoredFiles restored_files(const std::filesystem::path& root, const RunState& state,
+                             const SavedEdits& saved, const Redactor& secrets);
+
 /// Describes the temporary files and a cluster job's copies that contain a secret. Reads at most
 /// 2,000 files and 32 MiB.
 std::vector<std::string> run_files_with_secrets(const std::filesystem::path& run_folder,

@@ -9,6 +9,7 @@
 #include "engine/base/error.h"
 #include "engine/base/library_error.h"
 #include "engine/base/path.h"
+#include "engine/files/change_stamp.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/store/saved_files.h"
 
@@ -30,6 +31,14 @@ std::vector<std::string> editing_steps(const EditHistory& history, const Recorde
     }
   }
   return steps;
+}
+
+/// The copies of a deleted file are not kept, because it may have held a credential.
+bool needs_deleted_copy(const EditHistory& history, const FileEdit* kept,
+                        const RecordedEdits& recorded) {
+  const std::uint32_t deletion = history.last_deletion();
+  return kept != nullptr && kept->result.version.type != SavedFile::Type::absent &&
+         !kept->result.content && kept->number < deletion && !recorded.current.contains(deletion);
 }
 
 void delete_file(const fs::path& root, const FileEdit& edit) {
@@ -61,6 +70,11 @@ void EditRestoration::compare_all(const RunState& state, const SavedEdits& saved
   for (const auto& [name, history] : saved.histories()) {
     const bool is_named = is_in_left_file(left, name);
     const EditHistory::Choice kept = history.latest_of(recorded.kept);
+    if (needs_deleted_copy(history, kept.edit, recorded) && !is_tracked(*history.edits.front()) &&
+        link_status(root_, name).st_mode == 0) {
+      deleted.push_back({.name = name, .steps = editing_steps(history, recorded)});
+      continue;
+    }
     const FileEdit* wanted = is_named ? history.edits.back() : kept.edit;
     std::optional<MissingEdit::Reason> reason;
     if (wanted != nullptr) {
@@ -83,11 +97,13 @@ std::optional<MissingEdit::Reason> EditRestoration::compare(const EditHistory& h
   const fs::path path = root_ / edit.name;
   const FileVersion here = read_snapshot(path).version;
   if (here == edit.result.version) {
+    edited.push_back(edit.name);
     return std::nullopt;
   }
   const bool is_outdated = precedes(here, history, edit) && resolved_name(checkout_, path);
   if (is_outdated && edit.result.content) {
     restored_.emplace(edit.name, edit);
+    edited.push_back(edit.name);
   }
   if (is_equivalent(here, edit.result.version)) {
     return std::nullopt;

@@ -42,6 +42,10 @@ class EditRestoration {
   void restore() const;
 
   std::vector<MissingEdit> missing;
+  /// Untracked files without a copy, whose deletion a rewind or --rerun has discarded.
+  std::vector<MissingEdit> deleted;
+  /// The files that have the run's edits after restore().
+  std::vector<std::string> edited;
   std::vector<std::string> warnings;
 
  private:

@@ -9,10 +9,8 @@
 #include "engine/base/library_error.h"
 
 namespace runbook {
-namespace {
 
-/// Returns the message of the error that `work` throws, or an empty string.
-std::string problem_of(const std::function<void()>& work) {
+std::string file_problem_of(const std::function<void()>& work) {
   try {
     work();
     return {};
@@ -23,8 +21,6 @@ std::string problem_of(const std::function<void()>& work) {
   }
 }
 
-}  // namespace
-
 std::string EditTracker::start(Settings settings, const StoredEditSets& stored,
                                const RecordedEdits& recorded) {
   const std::lock_guard lock(mutex_);
@@ -32,9 +28,9 @@ std::string EditTracker::start(Settings settings, const StoredEditSets& stored,
   const std::filesystem::path& root = settings_.root;
   TrackedFiles tracked;
   // Without the list, the files that calls name are still saved.
-  const std::string listing_problem = problem_of(
+  const std::string listing_problem = file_problem_of(
       [&] { tracked = settings_.is_job ? list_installed_files(root) : list_tracked_files(root); });
-  const std::string problem = problem_of([&] {
+  const std::string problem = file_problem_of([&] {
     can_add_files_ = !tracked.empty();
     if (settings_.saves) {
       saved_ = SavedEdits(settings_.run_folder, stored);
@@ -55,7 +51,7 @@ EditTracker::Findings EditTracker::scan(const std::vector<std::string>& outputs,
   if (!is_active_) {
     return findings;
   }
-  findings.problem = problem_of([&] {
+  findings.problem = file_problem_of([&] {
     for (const std::string& name : outputs) {
       scanner_->add_output(name);
     }

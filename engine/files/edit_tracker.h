@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -16,6 +17,9 @@
 #include "engine/journal/locations/left_files.h"
 
 namespace runbook {
+
+/// Returns the message of the error that `work` throws, or an empty string.
+std::string file_problem_of(const std::function<void()>& work);
 
 class EditTracker {
  public:

@@ -1,8 +1,12 @@
 #include "engine/files/git_refs.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <fstream>
+#include <set>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -14,6 +18,8 @@ namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr std::string_view kSymbolic = "ref: ";
 
 /// Returns an empty string if the file cannot be read.
 std::string git_file_line(const fs::path& file) {
@@ -60,7 +66,32 @@ std::string find_packed_ref(const fs::path& file, const std::string& name) {
   return {};
 }
 
+/// Returns the branches and tags in a version of `packed-refs`.
+GitRefs::Values read_packed_refs(const HeldGitFile& file) {
+  GitRefs::Values refs;
+  std::ifstream stream("/proc/self/fd/" + std::to_string(file.descriptor()));
+  for (std::string line; std::getline(stream, line);) {
+    const std::size_t space = line.find(' ');
+    const std::string name = line.substr(space + 1);
+    if (name.starts_with(kTagPrefix) || name.starts_with(kBranchPrefix)) {
+      refs[name] = line.substr(0, space);
+    }
+  }
+  return refs;
+}
+
 }  // namespace
+
+HeldGitFile::HeldGitFile(fs::path path)
+    : path_(std::move(path)), file_(::open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)) {}
+
+bool HeldGitFile::was_replaced() const {
+  struct stat held {};
+  struct stat present {};
+  const bool existed = file_.valid() && ::fstat(file_.get(), &held) == 0;
+  const bool exists = !path_.empty() && ::stat(path_.c_str(), &present) == 0;
+  return existed != exists || held.st_ino != present.st_ino;
+}
 
 std::string commit_or_empty(const std::string& text) {
   const bool has_length = text.size() == 40 || text.size() == 64;
@@ -79,7 +110,6 @@ GitRefs::GitRefs(const fs::path& directory) {
 }
 
 std::string GitRefs::resolve(const std::string& name) const {
-  constexpr std::string_view kSymbolic = "ref: ";
   if (own_.empty()) {
     return {};
   }
@@ -92,6 +122,55 @@ std::string GitRefs::resolve(const std::string& name) const {
     }
   }
   return commit_or_empty(target);
+}
+
+std::string GitRefs::current_branch() const {
+  const std::string head = own_.empty() ? "" : git_file_line(own_ / "HEAD");
+  const std::string name = head.starts_with(kSymbolic) ? head.substr(kSymbolic.size()) : "";
+  return name.starts_with(kBranchPrefix) ? name : "";
+}
+
+HeldGitFile GitRefs::hold_index() const {
+  return own_.empty() ? HeldGitFile() : HeldGitFile(own_ / "index");
+}
+
+// A line of FETCH_HEAD has the form "ID\t[not-for-merge]\ttag 'NAME' of URL". A tag must match by
+// name too, because a step can put a new tag on a fetched commit.
+void GitRefs::mark_fetched(GitChanges& changes) const {
+  constexpr std::string_view kTagLabel = "\ttag '";
+  std::set<std::string> ids;
+  Values tags;
+  std::ifstream stream(own_ / "FETCH_HEAD");
+  for (std::string line; std::getline(stream, line);) {
+    if (line.ends_with(" of .") || line.ends_with("\t.")) {  // from this repository itself
+      continue;
+    }
+    const std::string& id = *ids.insert(line.substr(0, line.find('\t'))).first;
+    if (const std::size_t label = line.find(kTagLabel); label != std::string::npos) {
+      const std::string rest = line.substr(label + kTagLabel.size());
+      tags[std::string(kTagPrefix) + rest.substr(0, rest.find("' of "))] = id;
+    }
+  }
+  for (auto& [name, change] : changes) {
+    change.is_fetched = name.starts_with(kBranchPrefix)
+                            ? ids.contains(change.value)
+                            : tags.contains(name) && tags.at(name) == change.value;
+  }
+}
+
+// A command can create a ref and pack it, as in `git tag v1; git gc`.
+void GitRefs::add_repacked_refs() {
+  Values before = read_packed_refs(packed_);
+  packed_ = HeldGitFile(common_ / "packed-refs");
+  Values after = read_packed_refs(packed_);
+  for (const auto& ref : after) {
+    before.try_emplace(ref.first);
+  }
+  for (const auto& [name, id] : before) {
+    if (after[name] != id) {
+      known_.try_emplace(name, id);
+    }
+  }
 }
 
 void GitRefs::read_loose_refs(const std::string& directory, Values& refs) {
@@ -109,7 +188,7 @@ void GitRefs::read_loose_refs(const std::string& directory, Values& refs) {
 }
 
 // Git writes a new value as a loose ref, by a rename, which changes the stamp of its directory.
-GitRefs::Values GitRefs::take_changes() {
+GitChanges GitRefs::take_changes() {
   if (own_.empty()) {
     return {};
   }
@@ -118,7 +197,13 @@ GitRefs::Values GitRefs::take_changes() {
   for (auto& [directory, stamp] : directories_) {
     may_have_changed |= update_stamp(stamp, link_status(common_, directory));
   }
-  Values present{{"HEAD", resolve("HEAD")}};
+  if (is_first) {
+    packed_ = HeldGitFile(common_ / "packed-refs");
+  } else if (packed_.was_replaced()) {
+    add_repacked_refs();
+    may_have_changed = true;
+  }
+  Values present{{"HEAD", resolve("HEAD")}, {kCurrentBranch, current_branch()}};
   if (may_have_changed) {
     read_loose_refs("refs/heads", present);
     read_loose_refs("refs/tags", present);
@@ -128,10 +213,12 @@ GitRefs::Values GitRefs::take_changes() {
       }
     }
   }
-  Values changes;
+  GitChanges changes;
   for (const auto& [name, id] : present) {
-    if (std::exchange(known_[name], id) != id && !is_first) {
-      changes[name] = id;
+    const std::string before = std::exchange(known_[name], id);
+    if (before != id && !is_first) {
+      changes[name] = {.value = id,
+                       .before = name.starts_with("refs/") ? std::nullopt : std::optional(before)};
     }
   }
   return changes;

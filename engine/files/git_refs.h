@@ -6,13 +6,35 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 
+#include "engine/base/fs/file.h"
 #include "engine/files/change_stamp.h"
+#include "engine/journal/locations/left_files.h"
 
 namespace runbook {
 
 /// Returns the text if it is a full object ID, and otherwise an empty string.
 std::string commit_or_empty(const std::string& text);
+
+inline constexpr std::string_view kTagPrefix = "refs/tags/";
+inline constexpr std::string_view kBranchPrefix = "refs/heads/";
+
+/// Git replaces its files by a rename, so an open descriptor keeps the earlier content without a
+/// copy.
+class HeldGitFile {
+ public:
+  HeldGitFile() = default;
+  explicit HeldGitFile(std::filesystem::path path);
+
+  /// Returns -1 if the file did not exist.
+  int descriptor() const { return file_.get(); }
+  bool was_replaced() const;
+
+ private:
+  std::filesystem::path path_;
+  FileDescriptor file_;
+};
 
 class GitRefs {
  public:
@@ -24,14 +46,24 @@ class GitRefs {
 
   /// Returns the object ID of "HEAD" or of a full name; empty if there is none.
   std::string resolve(const std::string& name) const;
-  /// Returns the refs that have changed since the previous call; none at the first call.
-  Values take_changes();
+  /// Returns the full name of the checked-out branch; empty if HEAD is detached.
+  std::string current_branch() const;
+  HeldGitFile hold_index() const;
+  /// Returns the changes of refs and of the current branch since the previous call; none at the
+  /// first call.
+  GitChanges take_changes();
+  /// Returns the commit that HEAD had at the last take_changes().
+  std::string known_head() const { return known_.contains("HEAD") ? known_.at("HEAD") : ""; }
+  /// Sets `is_fetched` for the refs whose value the latest `git fetch` has received.
+  void mark_fetched(GitChanges& changes) const;
 
  private:
   void read_loose_refs(const std::string& directory, Values& refs);
+  void add_repacked_refs();
 
   std::filesystem::path own_, common_;  ///< they differ in a worktree; empty without a repository
-  Values known_;                        ///< HEAD and the loose refs
+  Values known_;  ///< HEAD, the current branch, and the loose and repacked refs
+  HeldGitFile packed_;
   std::map<std::string, std::optional<ChangeStamp>> directories_;
 };
 

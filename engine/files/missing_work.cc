@@ -8,8 +8,7 @@
 #include <utility>
 
 #include "engine/base/text/shown_text.h"
-#include "engine/files/git_refs.h"
-#include "engine/io/process/git_query.h"
+#include "engine/files/change_stamp.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"
@@ -18,8 +17,6 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kMostFilesListed = 20;
-constexpr std::string_view kTagPrefix = "refs/tags/";
-constexpr std::string_view kBranchPrefix = "refs/heads/";
 
 /// Returns whether the previous session was of a version that neither saved edits nor recorded the
 /// Git state of its directory. A submitter sends its own files, with their edits.
@@ -56,23 +53,6 @@ MissingWork::Kind missing_edit_kind(const MissingEdit& edit) {
   }
   return edit.reason == MissingEdit::Reason::other_content ? MissingWork::Kind::other_file
                                                            : MissingWork::Kind::new_file;
-}
-
-/// Later steps build on HEAD, so its commit must be checked out. That of another branch need only
-/// exist.
-std::optional<MissingWork> missing_commit(const std::filesystem::path& root,
-                                          const std::string& name, const LeftRef& ref) {
-  const bool is_head = name == "HEAD";
-  const bool exists = git_succeeds(root, {"cat-file", "-e", ref.id});
-  if (exists && (!is_head || git_succeeds(root, {"merge-base", "--is-ancestor", ref.id, name}))) {
-    return std::nullopt;
-  }
-  const std::string branch = is_head ? "" : " on the branch " + name.substr(kBranchPrefix.size());
-  MissingWork commit{.kind = MissingWork::Kind::ref,
-                     .subject = fmt::format("the run's commit {:.12}{}", ref.id, branch),
-                     .reason = exists ? "it is not checked out" : ""};
-  add_distinct_steps(commit.steps, ref.steps);
-  return commit;
 }
 
 }  // namespace
@@ -127,35 +107,6 @@ std::vector<MissingWork> missing_edits(const std::vector<MissingEdit>& edits, bo
                        .subject = "the run's edits of " + file_list(group.names, ", "),
                        .reason = missing_edit_reason(key.second),
                        .steps = group.steps});
-  }
-  return missing;
-}
-
-std::vector<MissingWork> missing_refs(const std::filesystem::path& root, const RunState& state,
-                                      const std::vector<std::string>& rerun) {
-  const std::map<std::string, LeftRef> refs = left_refs(state, rerun);
-  const std::string head = refs.contains("HEAD") ? refs.at("HEAD").id : "";
-  const GitRefs here(root);
-  std::vector<MissingWork> missing;
-  std::vector<std::string> tags;
-  std::vector<std::string> tagging_steps;
-  for (const auto& [name, ref] : refs) {
-    const bool is_current_branch = name.starts_with(kBranchPrefix) && ref.id == head;
-    if (commit_or_empty(ref.id).empty() || is_current_branch || here.resolve(name) == ref.id) {
-      continue;
-    }
-    if (name.starts_with(kTagPrefix)) {
-      tags.push_back(name.substr(kTagPrefix.size()));
-      add_distinct_steps(tagging_steps, ref.steps);
-    } else if (std::optional<MissingWork> commit = missing_commit(root, name, ref)) {
-      missing.push_back(std::move(*commit));
-    }
-  }
-  if (!tags.empty()) {
-    missing.push_back({.kind = MissingWork::Kind::ref,
-                       .subject = fmt::format("the run's {} {}", tags.size() == 1 ? "tag" : "tags",
-                                              file_list(tags, ", ")),
-                       .steps = std::move(tagging_steps)});
   }
   return missing;
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/secrets/secret.h"
 #include "engine/files/edit_restoration.h"
 #include "engine/journal/run_state.h"
 
@@ -17,6 +18,9 @@ struct MissingWork {
   enum class Kind : std::uint8_t {
     edit,        ///< of tracked files
     ref,         ///< a commit or tag
+    unsaved,     ///< see StopKind::unsaved_work
+    staged,      ///< the same, but its command needs the restored files
+    advisory,    ///< a ref that exists elsewhere too, or unsaved work before edition 3
     new_file,    ///< later steps may not need it
     other_file,  ///< an untracked file that exists here too, such as the job's log
   };
@@ -24,9 +28,11 @@ struct MissingWork {
   std::string subject;  ///< "the run's edits of app.yaml"
   std::string reason{};
   std::vector<std::string> steps{};  ///< that did the work; empty if they are unknown
+  std::string command{};             ///< supplies the work; may be empty
 
   /// Returns whether it is a finding for the table of stops.
-  bool needs_decision() const { return kind == Kind::edit || kind == Kind::ref; }
+  bool needs_decision() const { return kind == Kind::edit || kind == Kind::ref || is_unsaved(); }
+  bool is_unsaved() const { return kind == Kind::unsaved || kind == Kind::staged; }
   std::string text() const;
 };
 
@@ -39,9 +45,11 @@ void add_distinct_steps(std::vector<std::string>& list, const std::vector<std::s
 
 /// Groups the edits by their reason. Omits those of paths that calls name, which have hashes.
 std::vector<MissingWork> missing_edits(const std::vector<MissingEdit>& edits, bool are_restored);
-/// Starts git only if the run has made a commit.
-std::vector<MissingWork> missing_refs(const std::filesystem::path& root, const RunState& state,
-                                      const std::vector<std::string>& rerun);
+/// Compares the commits, tags, branches, index and new submodules. Starts git only if the run has
+/// changed them.
+std::vector<MissingWork> missing_git_work(const std::filesystem::path& root, const RunState& state,
+                                          const std::vector<std::string>& rerun,
+                                          const SecretVault& vault);
 std::vector<MissingWork> missing_paths(const std::filesystem::path& root, const RunState& state,
                                        const std::vector<std::string>& rerun);
 /// Returns a warning if the previous session may have made edits that it did not record.

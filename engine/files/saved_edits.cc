@@ -79,6 +79,16 @@ std::pair<std::uint32_t, std::vector<FileEdit>> decode_edits(const std::string& 
 
 }  // namespace
 
+std::uint32_t EditHistory::last_deletion() const {
+  std::uint32_t number = 0;
+  for (const FileEdit* edit : edits) {
+    if (edit->result.version.type == SavedFile::Type::absent && !edit->was_missing) {
+      number = edit->number;
+    }
+  }
+  return number;
+}
+
 EditHistory::Choice EditHistory::latest_of(const std::set<std::uint32_t>& numbers) const {
   for (std::size_t count = edits.size(); count > 0; --count) {
     const FileEdit* edit = edits[count - 1];

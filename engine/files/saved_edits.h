@@ -37,6 +37,8 @@ struct EditHistory {
   };
   /// Returns the latest edit in one of these sets.
   Choice latest_of(const std::set<std::uint32_t>& numbers) const;
+  /// Returns the number of the set that last deleted the file, or 0.
+  std::uint32_t last_deletion() const;
 };
 
 /// The contents of a shared store's files with the prefix kEditSetPrefix, by name.

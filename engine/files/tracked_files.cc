@@ -16,26 +16,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns the output of `git ls-files` for the whole checkout. Each entry ends with NUL. It is
-/// empty if git is not installed, or if `.git` only marks the project's root.
+/// Returns the output of `git ls-files` for the whole checkout. Each entry ends with NUL.
 std::string git_listing(const fs::path& directory, std::vector<std::string> options) {
   options.insert(options.begin(), {"ls-files", "-z"});
   options.emplace_back(":/");
-  std::optional<ProcessResult> listing = run_git(directory, options);
-  if (!listing) {
-    return {};
-  }
-  ProcessResult& result = *listing;
-  if (result.err.find("not a git repository (or any") != std::string::npos) {
-    return {};
-  }
-  if (result.timed_out || result.truncated) {
-    throw Error(Code::file_unreadable, "git ls-files took too long, or listed too many files");
-  }
-  if (result.exit != 0 || result.signalled) {
-    throw Error(Code::file_unreadable, "git ls-files failed: " + one_line(result.err, 400));
-  }
-  return std::move(result.out);
+  return git_output(directory, options);
 }
 
 /// An entry has the form "TAG MODE ID STAGE\tNAME". The tag of a tracked file is H. If it is
@@ -58,6 +43,22 @@ void add_checkout_files(const fs::path& root, const std::string& prefix, Tracked
 }
 
 }  // namespace
+
+std::string git_output(const fs::path& directory, const std::vector<std::string>& arguments,
+                       int index) {
+  std::optional<ProcessResult> result = run_git(directory, arguments, index);
+  if (!result || result->err.find("not a git repository (or any") != std::string::npos) {
+    return {};
+  }
+  const std::string command = "git " + arguments.front();
+  if (result->timed_out || result->truncated) {
+    throw Error(Code::file_unreadable, command + " took too long, or listed too many files");
+  }
+  if (result->exit != 0 || result->signalled) {
+    throw Error(Code::file_unreadable, command + " failed: " + one_line(result->err, 400));
+  }
+  return std::move(result->out);
+}
 
 fs::path git_work_tree(fs::path directory) {
   std::error_code absent;

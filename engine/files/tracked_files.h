@@ -37,4 +37,9 @@ TrackedFiles list_installed_files(const std::filesystem::path& root);
 /// caches. Throws Error or std::filesystem::filesystem_error.
 std::vector<std::string> list_present_files(const std::filesystem::path& root, bool is_job);
 
+/// Returns the output of run_git(). It is empty if git is not installed, or if `.git` only marks
+/// the project's root. Throws Error(file_unreadable) if the command fails.
+std::string git_output(const std::filesystem::path& directory,
+                       const std::vector<std::string>& arguments, int index = -1);
+
 }  // namespace runbook

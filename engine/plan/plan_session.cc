@@ -141,7 +141,8 @@ void note_directory_change(const RunContext& context, const RunOptions& options,
         "job's files and environment instead.");
   }
   DirectoryChange change(context, options, run, shared);
-  for (const auto check : {&DirectoryChange::check_sources, &DirectoryChange::check_files}) {
+  for (const auto check : {&DirectoryChange::check_commit, &DirectoryChange::check_sources,
+                           &DirectoryChange::check_files}) {
     try {
       (change.*check)();
     } catch (const Error& error) {

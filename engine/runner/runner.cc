@@ -119,6 +119,7 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     reject_self_approval_flags(state, options);
   }
   DirectoryChange change(context, options, *run, context.store.shared());
+  change.check_commit();
   change.check_sources();  // first: another version may declare other parameters
   run->take_inputs();
   change.check_files();

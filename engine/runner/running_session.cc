@@ -267,6 +267,7 @@ Task<void> RunningSession::undo_run() {
 void RunningSession::begin() {
   record_start(parts_, run_->opened, options_, run_->inputs, run_->session_context);
   change_.record();
+  close_calls_of_probed_steps(parts_.session);
   result_.has_begun = true;
 }
 
@@ -376,7 +377,7 @@ Task<void> RunningSession::end() {
   co_await parts_.host.of_session<lua::FileRecorder>().refresh(parts_.session, parts_.host);
   co_await tell_new_results();
   co_await remove_unneeded_traces(parts_.session);
-  co_await close_run_files(parts_, options_, report.phase, change_.files.restored());
+  co_await close_run_files(parts_, options_, report.phase);
   co_await record_git_at_end(*run_, options_, report.phase, *stops_);
   record_end(parts_, report);
   co_await parts_.journal.durable();

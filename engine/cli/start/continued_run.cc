@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
-#include <variant>
 
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
@@ -21,41 +20,11 @@
 #include "engine/session/context/differences.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/given_answers.h"
+#include "engine/session/location/run_commits.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {
-
-/// The commits and answers of one session. A commit is empty if it is unknown.
-struct RecordedCommand {
-  std::string first_commit{}, last_commit{};
-  Json answers = Json::value_t::null;  ///< given_answers(); null for a version before 0.3.0
-};
-
-/// Returns an entry for each session, the oldest first. The run's state has only the latest.
-std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& run,
-                                               const RunState& state) {
-  std::vector<RecordedCommand> commands;
-  store.read_events(run, 0, [&](StoredEvent& stored) {
-    if (!stored.step.empty()) {
-      return;
-    }
-    const Event event = decode(std::move(stored));
-    if (const auto* started = std::get_if<event::SessionStarted>(&event.payload)) {
-      const auto context = recorded_context(*started, state.created).value_or(SessionContext());
-      commands.push_back({.first_commit = context.git.value_or(GitState()).commit});
-      if (started->options.contains(kGivenAnswers)) {
-        commands.back().answers = started->options.at(kGivenAnswers);
-      }
-    } else if (const auto* recorded = std::get_if<event::ValueRecorded>(&event.payload)) {
-      const Json* git = records::kGitAtEnd.read(*recorded);
-      if (git != nullptr && !commands.empty()) {
-        commands.back().last_commit = string_field(*git, "commit");
-      }
-    }
-  });
-  return commands;
-}
 
 /// Until a job has started, only the submission has the answers of the run's command.
 RecordedCommand submitted_command(Store& store, const RunState& state, const SecretVault& vault) {
@@ -109,8 +78,8 @@ std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state
   }
   std::vector<std::string> own{commands.front().first_commit};
   for (const RecordedCommand& command : commands) {
-    if (!command.last_commit.empty() && std::ranges::count(own, command.first_commit) > 0) {
-      own.push_back(command.last_commit);
+    if (std::ranges::count(own, command.first_commit) > 0) {
+      own.insert(own.end(), command.later_commits.begin(), command.later_commits.end());
     }
   }
   const auto is_other = [&here](const std::string& commit) {

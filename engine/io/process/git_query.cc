@@ -18,14 +18,19 @@ Task<void> await_git(Processes& processes, ProcessSpec command, ProcessResult& r
 }  // namespace
 
 std::optional<ProcessResult> run_git(const std::filesystem::path& directory,
-                                     const std::vector<std::string>& arguments) {
+                                     const std::vector<std::string>& arguments, int index) {
   ProcessSpec command;
   command.argv = {"git", "-c", "core.fsmonitor="};
   command.argv.insert(command.argv.end(), arguments.begin(), arguments.end());
   command.cwd = directory;
   command.env = {{"LC_ALL", "C"}, {"GIT_OPTIONAL_LOCKS", "0"}};
-  command.unset = {"GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE",
-                   "GIT_LITERAL_PATHSPECS"};
+  command.unset = {"GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_LITERAL_PATHSPECS"};
+  if (index < 0) {
+    command.unset.emplace_back("GIT_INDEX_FILE");
+  } else {
+    command.input_file = index;
+    command.env.emplace_back("GIT_INDEX_FILE", "/proc/self/fd/0");
+  }
   command.timeout = std::chrono::seconds(30);
   command.grace = std::chrono::milliseconds(20);
   SystemClock clock;

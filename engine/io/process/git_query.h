@@ -11,8 +11,9 @@
 namespace runbook {
 
 /// Runs a read-only command for at most 30 seconds. Returns nullopt if git is not installed.
+/// `index` is the descriptor of an index file to use instead of the repository's.
 std::optional<ProcessResult> run_git(const std::filesystem::path& directory,
-                                     const std::vector<std::string>& arguments);
+                                     const std::vector<std::string>& arguments, int index = -1);
 /// Returns whether the command exits with status 0.
 bool git_succeeds(const std::filesystem::path& directory,
                   const std::vector<std::string>& arguments);

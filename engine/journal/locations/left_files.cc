@@ -5,6 +5,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/failures.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/failed_command.h"
@@ -89,6 +90,12 @@ Json editing_call_record(const RunState& state, std::string_view step, EditingCa
     record["idempotent"] = true;
   }
   return record;
+}
+
+auto sorted_git_records(const RunState& state) {
+  auto changes = kGitRefs.all(state);
+  std::ranges::sort(changes, {}, [](const auto& change) { return std::stoull(change.key); });
+  return changes;
 }
 
 }  // namespace
@@ -178,38 +185,88 @@ RecordedEdits recorded_edits(const RunState& state, const std::vector<std::strin
   for (const auto& record : kEdits.all(state)) {
     const auto last = record.value.at("last").get<std::uint32_t>();
     edits.last = std::max(edits.last, last);
-    if (are_edits_kept(state, record.scope, record.value, rerun)) {
-      for (auto number = record.value.at("first").get<std::uint32_t>(); number <= last; ++number) {
+    const bool is_kept = are_edits_kept(state, record.scope, record.value, rerun);
+    const auto session = record.value.at("session").get<std::uint32_t>();
+    const bool is_elsewhere = was_elsewhere(state, state.starts.at(session - 1));
+    for (auto number = record.value.at("first").get<std::uint32_t>(); number <= last; ++number) {
+      if (is_kept) {
         edits.kept.insert(number);
         edits.steps.emplace(number, record.scope);
+      }
+      if (!is_forgotten_by(rerun, record.scope)) {
+        edits.current.insert(number);
+      }
+      if (is_elsewhere) {
+        edits.elsewhere.insert(number);
       }
     }
   }
   return edits;
 }
 
+// Version 0.4.0 requires "refs", and takes each of its members for a ref.
 event::ValueRecorded refs_event(const RunState& state, std::string_view step, EditingCall call,
-                                const std::map<std::string, std::string>& refs) {
+                                const GitChanges& changes) {
   Json record = editing_call_record(state, step, call);
-  record["refs"] = refs;
+  record["refs"] = Json::object();
+  for (const auto& [name, change] : changes) {
+    record[name == "HEAD" || name.starts_with("refs/") ? "refs" : "work"][name] = change.value;
+    if (change.before) {
+      record["before"][name] = *change.before;
+    }
+    if (change.is_fetched) {
+      record["fetched"][name] = true;
+    }
+  }
   return kGitRefs.event(record, std::to_string(state.last));
 }
 
 std::map<std::string, LeftRef> left_refs(const RunState& state,
                                          const std::vector<std::string>& rerun) {
-  auto changes = kGitRefs.all(state);
-  std::ranges::sort(changes, {}, [](const auto& change) { return std::stoull(change.key); });
   std::map<std::string, LeftRef> refs;
-  for (const auto& change : changes) {
+  for (const auto& change : sorted_git_records(state)) {
     if (!are_refs_kept(state, change.scope, change.value, rerun)) {
       continue;
     }
-    for (const auto& [name, id] : change.value.at("refs").items()) {
-      refs[name].id = id.get<std::string>();
-      refs[name].steps.push_back(change.scope);
+    const Json before = change.value.value("before", Json::object());
+    const Json fetched = change.value.value("fetched", Json::object());
+    Json values = change.value.at("refs");
+    values.update(change.value.value("work", Json::object()));
+    for (const auto& [name, id] : values.items()) {
+      LeftRef& ref = refs[name];
+      ref.id = id.get<std::string>();
+      ref.steps.push_back(change.scope);
+      ref.is_fetched = fetched.contains(name);
+      if (before.contains(name)) {
+        ref.former.push_back(before.at(name).get<std::string>());
+      }
     }
   }
   return refs;
+}
+
+Json git_changes_json(const RunState& state) {
+  Json changes = Json::array();
+  for (const auto& record : sorted_git_records(state)) {
+    Json change{{"step", record.scope}, {"refs", record.value.at("refs")}};
+    if (const Json work = record.value.value("work", Json()); work.contains(kCurrentBranch)) {
+      change["branch"] = work.at(kCurrentBranch);
+    }
+    if (!change.at("refs").empty() || change.contains("branch")) {
+      changes.push_back(std::move(change));
+    }
+  }
+  return changes;
+}
+
+std::map<std::uint32_t, std::vector<std::string>> recorded_heads(const RunState& state) {
+  std::map<std::uint32_t, std::vector<std::string>> heads;
+  for (const auto& change : sorted_git_records(state)) {
+    if (const std::string head = string_field(change.value.at("refs"), "HEAD"); !head.empty()) {
+      heads[change.value.at("session").get<std::uint32_t>()].push_back(head);
+    }
+  }
+  return heads;
 }
 
 event::ValueRecorded unsaved_path_event(std::string_view path) {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -52,20 +53,44 @@ struct RecordedEdits {
   std::set<std::uint32_t> kept;                     ///< the sets that a resume does not make again
   std::uint32_t last = 0;                           ///< the highest number of a set
   std::multimap<std::uint32_t, std::string> steps;  ///< that made each kept set
+  std::set<std::uint32_t> current;    ///< the sets of steps that no rewind or --rerun has discarded
+  std::set<std::uint32_t> elsewhere;  ///< the sets from another directory than the latest session's
 };
 RecordedEdits recorded_edits(const RunState& state, const std::vector<std::string>& rerun);
 
-/// Returns the record that the step's present call has set these Git refs to these object IDs.
+// A part of the Git state is named "HEAD", by the full name of a ref, or in one of these ways.
+/// The value is the full name of the checked-out branch.
+inline constexpr const char* kCurrentBranch = "branch";
+/// A path follows. The value is a fingerprint of its index entry, or kStagedDeletion.
+inline constexpr std::string_view kStagedPrefix = "staged ";
+inline constexpr const char* kStagedDeletion = "deleted";
+/// A path in a submodule that the session has initialized follows. The value is its fingerprint.
+inline constexpr std::string_view kSubmoduleEditPrefix = "submodule ";
+
+struct GitChange {
+  std::string value{};                  ///< empty if that part no longer exists
+  std::optional<std::string> before{};  ///< only for HEAD and the current branch
+  bool is_fetched = false;              ///< a remote has supplied the value
+};
+using GitChanges = std::map<std::string, GitChange>;
+
+/// Returns the record that the step's present call has made these changes.
 event::ValueRecorded refs_event(const RunState& state, std::string_view step, EditingCall call,
-                                const std::map<std::string, std::string>& refs);
+                                const GitChanges& changes);
 
 struct LeftRef {
-  std::string id;                  ///< empty if the run has deleted the ref
-  std::vector<std::string> steps;  ///< that changed it, in their order
+  std::string id;                   ///< the latest GitChange::value
+  std::vector<std::string> steps;   ///< that changed it, in their order
+  std::vector<std::string> former;  ///< each GitChange::before, in the same order
+  bool is_fetched = false;
 };
-/// Returns the refs that a resume does not set again, by "HEAD" or their full name.
+/// Returns the parts of the Git state that a resume does not set again.
 std::map<std::string, LeftRef> left_refs(const RunState& state,
                                          const std::vector<std::string>& rerun);
+/// Returns `git_changes` of the JSON status: the refs that each call has changed, oldest first.
+Json git_changes_json(const RunState& state);
+/// Returns the commits to which calls have moved HEAD, in their order, by session number.
+std::map<std::uint32_t, std::vector<std::string>> recorded_heads(const RunState& state);
 
 /// Returns the record that a step has created a path that is neither saved nor compared.
 event::ValueRecorded unsaved_path_event(std::string_view path);

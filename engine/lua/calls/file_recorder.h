@@ -18,6 +18,7 @@
 #include "engine/files/file_saver.h"
 #include "engine/files/file_state.h"
 #include "engine/files/git_refs.h"
+#include "engine/files/git_work.h"
 #include "engine/lua/calls/primitive.h"
 #include "engine/module/module.h"
 #include "engine/step/first_action.h"
@@ -55,6 +56,8 @@ class FileRecorder {
     bool has_failed = false;
     std::uint32_t first_set = 0;
     std::size_t first_edit = 0, first_ref = 0;
+    HeldGitFile index{};   ///< at its start
+    std::string commit{};  ///< HEAD at its start
   };
   /// The first call lists the checkout, if tracks_edits().
   Task<void> begin_call(Session& session, Host& host, Editor& editor);
@@ -67,7 +70,8 @@ class FileRecorder {
   // In file_recorder_checkout.cc.
   Task<void> start_tracking(Session& session, Host& host);
   Task<void> record_edits(Session& session, Host& host, const Editor& editor);
-  void record_refs(Session& session, const Editor& editor);
+  Task<void> record_git_changes(Session& session, Host& host, const Editor& editor);
+  Task<GitChanges> find_git_work(Session& session, Host& host, const Editor& editor);
   void record_unsaved_paths(Session& session, const Host& host);
   /// A CI job also saves this path, which a call has named. Cluster jobs use `saver_` instead.
   void add_output(const Session& session, const Host& host, const std::string& name);
@@ -101,7 +105,10 @@ class FileRecorder {
   std::set<std::string> saved_paths_;  ///< the files with saved edits, and the directories above
   std::map<std::string, std::string> new_paths_;  ///< the step that created each
   std::optional<GitRefs> refs_;
-  std::vector<std::pair<std::string, std::string>> changed_refs_;  ///< in the order found
+  std::vector<std::pair<std::string, GitChange>> changed_refs_;  ///< in the order found
+  std::filesystem::path work_tree_;                              ///< empty unless edits are tracked
+  std::vector<std::string> new_submodules_;  ///< not checked out when the tracking started
+  GitWork submodule_edits_;
   int running_commands_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// The part of FileRecorder for changes that calls do not name: edits, new paths, commits and tags.
+// The part of FileRecorder for changes that calls do not name: edits, new paths and the Git state.
 
 #include <algorithm>
 #include <functional>
@@ -74,6 +74,10 @@ Task<void> FileRecorder::begin_call(Session& session, Host& host, Editor& editor
   if (editor.is_command && running_commands_++ == 0) {
     refs_->take_changes();  // a commit between commands is the operator's
   }
+  if (editor.is_command && !work_tree_.empty()) {
+    editor.index = refs_->hold_index();
+    editor.commit = refs_->known_head();
+  }
   editor.first_set = tracker_.last() + 1;
   editor.first_edit = unsaved_edits_.size();
   editor.first_ref = changed_refs_.size();
@@ -82,6 +86,10 @@ Task<void> FileRecorder::begin_call(Session& session, Host& host, Editor& editor
 Task<void> FileRecorder::start_tracking(Session& session, Host& host) {
   for (const std::string& name : recorded_files(session.state())) {
     add_output(session, host, name);
+  }
+  work_tree_ = git_work_tree(host.root);
+  if (!work_tree_.empty()) {
+    new_submodules_ = uninitialized_submodules(work_tree_);
   }
   const RecordedEdits recorded = recorded_edits(session.state(), {});
   const EditTracker::Settings settings{.root = host.root,
@@ -105,7 +113,7 @@ Task<void> FileRecorder::start_tracking(Session& session, Host& host) {
 Task<void> FileRecorder::end_call(Session& session, Host& host, const Editor& editor) {
   if (editor.is_command) {
     --running_commands_;
-    record_refs(session, editor);
+    co_await record_git_changes(session, host, editor);
   }
   if (tracker_.is_active()) {
     co_await record_edits(session, host, editor);
@@ -117,19 +125,62 @@ Task<void> FileRecorder::end_call(Session& session, Host& host, const Editor& ed
   }
 }
 
-void FileRecorder::record_refs(Session& session, const Editor& editor) {
+Task<void> FileRecorder::record_git_changes(Session& session, Host& host, const Editor& editor) {
   std::ranges::copy(refs_->take_changes(), std::back_inserter(changed_refs_));
-  GitRefs::Values refs;
+  GitChanges changes;
   for (std::size_t i = editor.first_ref; i < changed_refs_.size(); ++i) {
-    const auto& [name, id] = changed_refs_[i];
-    if (is_recordable_name(session, name)) {
-      refs[name] = id;
-    }
+    changes.insert(changed_refs_[i]).first->second.value = changed_refs_[i].second.value;
   }
-  if (!refs.empty()) {
-    session.journal.append(refs_event(session.state(), editor.step, editor.kind, refs),
+  if (!changes.empty()) {
+    refs_->mark_fetched(changes);
+  }
+  if (!work_tree_.empty()) {
+    GitChanges work = co_await find_git_work(session, host, editor);
+    changes.merge(work);
+  }
+  std::erase_if(changes, [&session](const auto& entry) {
+    return !is_recordable_name(
+        session, entry.first + " " + entry.second.value + " " + entry.second.before.value_or(""));
+  });
+  if (!changes.empty()) {
+    session.journal.append(refs_event(session.state(), editor.step, editor.kind, changes),
                            editor.step);
   }
+}
+
+Task<GitChanges> FileRecorder::find_git_work(Session& session, Host& host, const Editor& editor) {
+  const std::string commit = refs_->known_head();
+  const bool may_have_staged =
+      editor.index.descriptor() >= 0 && (editor.index.was_replaced() || commit != editor.commit);
+  std::vector<std::string> submodules = new_submodules_;
+  std::erase_if(submodules, [this](const std::string& path) {
+    return !is_initialized_submodule(work_tree_ / path);
+  });
+  GitChanges changes;
+  if (!may_have_staged && submodules.empty() && submodule_edits_.empty()) {
+    co_return changes;
+  }
+  GitWork before = submodule_edits_;
+  GitWork edits;
+  std::function<void()> compare = [&] {
+    edits = submodule_edits(work_tree_, submodules);
+    GitWork after = edits;
+    if (may_have_staged) {
+      before.merge(staged_work(work_tree_, editor.commit, editor.index.descriptor()));
+      after.merge(staged_work(work_tree_, commit));
+    }
+    changes = changed_work(session.vault, before, after);
+  };
+  std::string problem;
+  std::function<void()> scan = [&] { problem = file_problem_of(compare); };
+  co_await host.of_session<ReadWatch>().scan_checkout(session.loop, std::move(scan));
+  submodule_edits_ = std::move(edits);
+  if (!problem.empty()) {
+    session.record_warning(
+        editor.step, "unrecorded_edits",
+        "another checkout cannot compare its staged changes and submodules: " + problem);
+  }
+  co_return changes;
 }
 
 Task<void> FileRecorder::record_edits(Session& session, Host& host, const Editor& editor) {

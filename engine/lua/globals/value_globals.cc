@@ -220,6 +220,18 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
   return placeholder;
 }
 
+void warn_of_unknown_secret_options(Session& session, const std::string& name,
+                                    const Json& options) {
+  for (const auto& option : options.items()) {
+    if (options.is_object() && option.key() != "env" && option.key() != "file") {
+      session.warn(
+          fmt::format("warning: secret \"{}\" ignores the option {}. It takes only env and file; "
+                      "param.secret has more options",
+                      name, option.key()));
+    }
+  }
+}
+
 // secret(name, { env = | file = })
 int global_secret(Globals& globals, lua_State* L) {
   const std::optional<std::string> name = optional_text(L, 1, "secret: the name");
@@ -229,8 +241,10 @@ int global_secret(Globals& globals, lua_State* L) {
   std::string placeholder;
   std::optional<Error> refusal;
   try {
+    const Json options = to_json(L, 2, "secret");
+    warn_of_unknown_secret_options(globals.session, *name, options);
     placeholder = declare_secret(globals, globals.scheduler.scope(),
-                                 name_in_run(globals.caller, *name), to_json(L, 2, "secret"));
+                                 name_in_run(globals.caller, *name), options);
   } catch (const SessionStop& stop) {
     refusal = stop.error;
   }

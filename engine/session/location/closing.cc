@@ -6,12 +6,16 @@
 #include <functional>
 #include <iterator>
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "engine/base/ci_variable.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/library_error.h"
 #include "engine/files/copy_retention.h"
+#include "engine/files/edit_tracker.h"
+#include "engine/files/git_commands.h"
 #include "engine/files/missing_work.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/closing_notes.h"
@@ -40,9 +44,40 @@ Task<StoredEditSets> read_stored_edits(EngineParts& parts, const RunOptions& opt
   co_return stored;
 }
 
-/// Adds the copies that keep a secret to `holders`.
+/// The files stay, because a later step of a CI job may read them.
+Task<void> note_restored_files(EngineParts& parts, const SavedEdits& saved, bool has_ended,
+                               std::vector<std::string>& notes) {
+  const RestoredFiles restored =
+      restored_files(parts.host.root, parts.journal.state(), saved, *supplied_secrets(parts.vault));
+  UncommittedFiles files{.names = restored.names, .revert_command = {}};
+  std::string problem;
+  std::function<void()> compare = [&] {
+    problem = file_problem_of([&] { files = uncommitted_files(parts.host.root, restored.names); });
+  };
+  co_await parts.loop.blocking(std::move(compare));
+  if (files.names.empty()) {
+    co_return;
+  }
+  notes.push_back("this checkout keeps the restored edits of " + file_list(files.names, ", "));
+  std::erase_if(files.names, [&restored](const std::string& name) {
+    return !restored.with_secrets.contains(name);
+  });
+  if (!files.names.empty()) {
+    notes.push_back(fmt::format("do not commit {}, where the run has written a secret",
+                                file_list(files.names, ", ")));
+  }
+  if (!problem.empty()) {
+    notes.push_back("cannot compare them with the commit: " + problem);
+  } else if (!files.revert_command.empty()) {
+    notes.push_back(fmt::format("to discard the edits{}: {}",
+                                has_ended ? "" : " after the run has ended", files.revert_command));
+  }
+}
+
+/// Adds the copies that keep a secret to `holders`, and notes the restored files.
 Task<void> delete_unneeded_copies(EngineParts& parts, const RunOptions& options, bool has_ended,
-                                  std::vector<std::string>& holders) {
+                                  std::vector<std::string>& holders,
+                                  std::vector<std::string>& notes) {
   const RunState& state = parts.journal.state();
   if (state.sessions == 1 && recorded_edits(state, {}).last == 0) {
     co_return;  // in later sessions, a rewind may have discarded the records of existing copies
@@ -51,6 +86,9 @@ Task<void> delete_unneeded_copies(EngineParts& parts, const RunOptions& options,
   SavedEdits saved(parts.run_folder, stored);
   if (saved.last() == 0) {
     co_return;
+  }
+  if (options.submission == 0) {
+    co_await note_restored_files(parts, saved, has_ended, notes);
   }
   const int edition = std::max(parts.host.edition, parts.session.settings.stops.edition);
   const CopyRetention retention = choose_copies(state, saved, *supplied_secrets(parts.vault),
@@ -71,7 +109,7 @@ Task<void> delete_unneeded_copies(EngineParts& parts, const RunOptions& options,
 Task<void> delete_unneeded_data(EngineParts& parts, const RunOptions& options, bool has_ended,
                                 std::vector<std::string>& notes) {
   std::vector<std::string> holders;
-  co_await delete_unneeded_copies(parts, options, has_ended, holders);
+  co_await delete_unneeded_copies(parts, options, has_ended, holders, notes);
   const std::unique_ptr<Redactor> secrets = supplied_secrets(parts.vault);
   if (has_ended && !secrets->empty()) {
     delete_unused_encodings(parts, *secrets);
@@ -88,12 +126,7 @@ Task<void> delete_unneeded_data(EngineParts& parts, const RunOptions& options, b
   }
 }
 
-std::vector<std::string> checkout_notes(const RunState& state, RunPhase phase,
-                                        const std::vector<std::string>& restored) {
-  if (phase == RunPhase::failed && !restored.empty()) {
-    return {"this session began by restoring the run's uncommitted edits of " +
-            file_list(restored, ", ")};
-  }
+std::vector<std::string> checkout_notes(const RunState& state, RunPhase phase) {
   if (phase != RunPhase::waiting || !is_ci_variable_set()) {
     return {};
   }
@@ -110,13 +143,12 @@ std::vector<std::string> checkout_notes(const RunState& state, RunPhase phase,
 
 }  // namespace
 
-Task<void> close_run_files(EngineParts& parts, const RunOptions& options, RunPhase phase,
-                           const std::vector<std::string>& restored) {
+Task<void> close_run_files(EngineParts& parts, const RunOptions& options, RunPhase phase) {
   if (parts.host.answers != nullptr) {  // a run with mocks saves no files
     co_return;
   }
   const RunState& state = parts.journal.state();
-  std::vector<std::string> notes = checkout_notes(state, phase, restored);
+  std::vector<std::string> notes = checkout_notes(state, phase);
   const std::string warning = "warning: cannot delete the run's unneeded copies and secrets: ";
   try {
     co_await delete_unneeded_data(parts, options, is_for_good(phase), notes);

@@ -9,6 +9,7 @@
 #include "engine/files/missing_work.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/session/location/run_commits.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/reachable_sources.h"
 #include "engine/session/repeated_command.h"
@@ -63,6 +64,7 @@ std::map<std::string, std::string> source_differences(
 DirectoryChange::DirectoryChange(const RunContext& context, const RunOptions& options,
                                  PreparedRun& run, SharedStore* shared)
     : files(options, run, context.reporter),
+      store_(context.store),
       options_(options),
       run_(run),
       state_(run.parts.journal.state()) {
@@ -77,6 +79,13 @@ DirectoryChange::DirectoryChange(const RunContext& context, const RunOptions& op
   }
   if (options.purpose == Purpose::run) {
     sources_ = reachable_sources(options, context.modules);
+  }
+}
+
+void DirectoryChange::check_commit() {
+  if (state_.sessions > 0 && options_.submission == 0) {
+    commit_warning_ =
+        check_run_commit(store_, state_, options_, run_.parts.session.settings.stops, has_moved_);
   }
 }
 
@@ -118,6 +127,9 @@ void DirectoryChange::check_files() {
 
 void DirectoryChange::record() {
   files.record();
+  if (commit_warning_) {
+    run_.parts.journal.append(*commit_warning_);
+  }
   if (!sources_) {
     return;
   }

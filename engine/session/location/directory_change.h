@@ -27,12 +27,14 @@ class DirectoryChange {
   DirectoryChange(const RunContext& context, const RunOptions& options, PreparedRun& run,
                   SharedStore* shared);
 
+  /// See check_run_commit(). The command that submits a cluster job has made this check.
+  void check_commit();
   /// Throws Error(sources_differ), unless --accept-changes is given. A cancel and an undo pass,
   /// because they execute the recorded sources.
   void check_sources();
   /// See OutputCheck::check().
   void check_files();
-  /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: both
+  /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: all
   /// checks have passed, and the start of the session is recorded.
   void record();
 
@@ -43,10 +45,12 @@ class DirectoryChange {
  private:
   std::string command(const std::string& flags) const;
 
+  Store& store_;
   const RunOptions& options_;
   PreparedRun& run_;
   const RunState& state_;
   bool has_moved_ = false;
+  std::optional<event::ValueRecorded> commit_warning_;
   std::string origin_;  ///< "host:/root" of the previous session
   std::optional<std::map<std::string, std::string>> sources_;  ///< of reachable_sources()
 };

@@ -10,6 +10,7 @@
 #include "engine/base/ci_variable.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/file_state.h"
+#include "engine/files/git_commands.h"
 #include "engine/io/terminal/signals.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
@@ -27,6 +28,28 @@ std::string origin_of_files(const RunState& state, bool has_moved) {
 
 bool has_changed_checkout(const RunState& state) {
   return !recorded_edits(state, {}).kept.empty() || !left_refs(state, {}).empty();
+}
+
+MissingWork deleted_files_work(const std::vector<MissingEdit>& files) {
+  std::vector<std::string> names;
+  std::vector<std::string> steps;
+  for (const MissingEdit& file : files) {
+    names.push_back(file.name);
+    add_distinct_steps(steps, file.steps);
+  }
+  return {
+      .kind = MissingWork::Kind::unsaved,
+      .subject = file_list(names, ", "),
+      .reason = "the run keeps no copy of a file that it has deleted. To write it again, pass " +
+                rerun_arguments(steps),
+      .steps = steps};
+}
+
+std::string missing_work_kind(const MissingWork& work) {
+  if (work.kind == MissingWork::Kind::advisory) {
+    return stop_name(StopKind::unsaved_work);
+  }
+  return work.needs_decision() ? stop_name(StopKind::missing_edit) : "missing_path";
 }
 
 Task<void> await_choice(Loop& loop, RunReporter& reporter, Prompt prompt, CancelPtr cancel,
@@ -82,11 +105,20 @@ void OutputCheck::load(SharedStore* shared, bool has_moved) {
     return;
   }
   if (!is_job) {  // a job has no repository
-    std::ranges::move(missing_refs(options_.root, state_, options_.rerun),
+    std::ranges::move(missing_git_work(options_.root, state_, options_.rerun, run_.parts.vault),
                       std::back_inserter(unrestorable_));
   }
   std::ranges::move(missing_paths(options_.root, state_, options_.rerun),
                     std::back_inserter(unrestorable_));
+  if (!edits_.deleted.empty()) {
+    unrestorable_.push_back(deleted_files_work(edits_.deleted));
+  }
+  for (MissingWork& work : unrestorable_) {
+    if (work.is_unsaved() &&
+        !must_stop(StopKind::unsaved_work, run_.parts.session.settings.stops)) {
+      work.kind = MissingWork::Kind::advisory;
+    }
+  }
   if (const auto warning = unknown_edits_warning(state_, is_job); warning && may_restore_) {
     edits_.warnings.push_back(*warning);
   }
@@ -122,14 +154,19 @@ void OutputCheck::load_edits(SharedStore* shared) {
 }
 
 // A stop precedes the restoration, because --rerun and `git pull` need the unedited files.
+// The exception is a stop for the index, because `git add` needs the edited ones.
 void OutputCheck::check(std::vector<std::string>& notices, std::vector<std::string>& warnings) {
   compare();
   if (stops() && found_.can_restore && options_.dry_run == nullptr &&
       reporter_.observer.can_ask()) {
     ask_to_restore();
   }
-  if (!stops() && may_restore_) {
+  if (may_restore_ && (!stops() || lacks_only_index())) {
     restore(notices);
+  }
+  if (stops() && lacks_only_index()) {
+    found_.can_stage = true;
+    found_.revert_command = uncommitted_files(options_.root, edits_.edited).revert_command;
   }
   if (stops()) {
     throw output_error(options_, state_, run_.opened.id, found_);
@@ -191,6 +228,12 @@ bool OutputCheck::stops() const {
           must_stop(StopKind::missing_edit, context));
 }
 
+bool OutputCheck::lacks_only_index() const {
+  return found_.files.empty() && std::ranges::all_of(found_.missing, [](const MissingWork& work) {
+           return !work.needs_decision() || work.kind == MissingWork::Kind::staged;
+         });
+}
+
 void OutputCheck::ask_to_restore() {
   Prompt prompt;
   prompt.lines = {plain_text(
@@ -219,7 +262,6 @@ void OutputCheck::restore(std::vector<std::string>& notices) {
     return;
   }
   edits_.restore();
-  restored_ = edits_.names();
   run_.parts.session.notice("restored the run's edits of " + list);
   for (const auto& [file, writers] : named_) {
     if (restores(file)) {
@@ -269,10 +311,9 @@ void OutputCheck::record() {
       continue;
     }
     const std::string subject = plain_text(run_.parts.redactor.redact(work.subject));
-    const records::Warning warning{
-        .kind = work.needs_decision() ? stop_name(StopKind::missing_edit) : "missing_path",
-        .call = {},
-        .text = "a later session's checkout lacked " + subject};
+    const records::Warning warning{.kind = missing_work_kind(work),
+                                   .call = {},
+                                   .text = "a later session's checkout lacked " + subject};
     // A step can have several of these warnings, and a --rerun of it removes them.
     journal.append(records::kReplayWarning.event(warning, warning.kind + " " + subject),
                    work.steps.empty() ? "" : work.steps.back());

@@ -1,6 +1,6 @@
 #pragma once
-// Gives a working directory the files that the run has saved, and decides about the files, commits
-// and tags that it still lacks.
+// Gives a working directory the files that the run has saved, and decides about the files and the
+// Git state that it still lacks.
 
 #include <map>
 #include <string>
@@ -29,14 +29,12 @@ class OutputCheck {
   /// Records the accepted files and the warnings. REQUIRES: the session's start is recorded.
   void record();
 
-  /// Returns the names of the files that check() has restored.
-  const std::vector<std::string>& restored() const { return restored_; }
-
  private:
   void load_edits(SharedStore* shared);
   void compare();
   void compare_named_file(const std::string& file, const LeftFile& writers);
   bool stops() const;
+  bool lacks_only_index() const;
   void ask_to_restore();
   void restore(std::vector<std::string>& notices);
   void report(std::vector<std::string>& notices, std::vector<std::string>& warnings) const;
@@ -54,7 +52,6 @@ class OutputCheck {
   std::map<std::string, LeftFile> named_;  ///< the files to compare with their hashes
   OutputDifferences found_;
   std::vector<std::string> partial_;  ///< too large to compare in full
-  std::vector<std::string> restored_;
 };
 
 }  // namespace runbook

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/ci_variable.h"
 #include "engine/base/command_text.h"
 #include "engine/base/text/shown_text.h"
@@ -23,6 +24,17 @@ std::string_view file_difference(const DifferentFile& file) {
   return file.was_absent ? "exists here, but not there" : "is different";
 }
 
+/// Returns the Git commands that come next, each followed by " && ".
+std::string git_remedy(const OutputDifferences& found) {
+  std::string commands;
+  for (const MissingWork& work : found.missing) {
+    if (!work.command.empty() && (work.kind != MissingWork::Kind::staged || found.can_stage)) {
+      commands += work.command + " && ";
+    }
+  }
+  return commands;
+}
+
 /// Says how to get the run's work into this directory.
 std::string transfer_advice(const RunOptions& options, const RunState& state,
                             const std::string& run, const OutputDifferences& found) {
@@ -30,13 +42,21 @@ std::string transfer_advice(const RunOptions& options, const RunState& state,
     return "restore the run's copies in this checkout (recommended): " +
            repeated_command(options, run, "--restore-files");
   }
+  if (const std::string commands = git_remedy(found); !commands.empty()) {
+    const bool lacks_refs =
+        std::ranges::count(found.missing, MissingWork::Kind::ref, &MissingWork::kind) > 0;
+    return fmt::format("{}: {}{}",
+                       lacks_refs ? "if the remote has the run's commits and tags"
+                                  : "give this checkout the run's Git state",
+                       commands, repeated_command(options, run, {}));
+  }
   std::string remedy = "copy the files from " + found.origin;
   std::string next = repeated_command(options, run, {});
-  if (std::ranges::count(found.missing, MissingWork::Kind::ref, &MissingWork::kind) > 0) {
-    remedy = "fetch the run's commits and tags, and check out its last commit";
-  } else if (options.submission != 0) {
+  if (options.submission != 0) {
     remedy = "put the run's versions into your checkout, add them to Git or include:";
     next = command_text("resume", {run}, "--update");
+  } else if (found.can_stage) {
+    remedy = "stage the content that the run staged";
   } else if (found.files.empty()) {
     remedy = "give the files the content that the run left";
   } else if (is_job_session(state.session)) {
@@ -60,7 +80,7 @@ std::string transfer_advice(const RunOptions& options, const RunState& state,
 }
 
 /// Returns nothing if a few steps cannot repeat all of the work.
-std::string rerun_advice(const RunOptions& options, const std::string& run,
+std::string rerun_advice(const RunOptions& options, const RunState& state, const std::string& run,
                          const OutputDifferences& found) {
   constexpr std::size_t kMostReruns = 10;
   std::vector<std::string> steps;
@@ -83,17 +103,23 @@ std::string rerun_advice(const RunOptions& options, const std::string& run,
   if (options.purpose != Purpose::run || steps.size() > kMostReruns) {
     return {};
   }
-  for (std::string& step : steps) {
-    step = "--rerun " + shell_word(step);
-  }
   return fmt::format(
       "\nor {}run only these steps again, which repeats all their once calls, including "
-      "payments: {}",
+      "payments: {}{}{}",
       stale.empty() ? "" : "remove " + file_list(stale, ", ") + " here and ",
-      repeated_command(options, run, fmt::format("{}", fmt::join(steps, " "))));
+      found.revert_command.empty() ? "" : found.revert_command + " && ",
+      repeated_command(options, run, rerun_arguments(steps)),
+      repeats_comment(state, rerun_suggestion(state, run, steps, {})));
 }
 
 }  // namespace
+
+std::string rerun_arguments(std::vector<std::string> steps) {
+  for (std::string& step : steps) {
+    step = "--rerun " + shell_word(step);
+  }
+  return fmt::format("{}", fmt::join(steps, " "));
+}
 
 std::vector<std::string> OutputDifferences::file_lines() const {
   std::vector<std::string> lines;
@@ -122,7 +148,7 @@ Error output_error(const RunOptions& options, const RunState& state, const std::
           ? "\nThe last session was killed, so its latest changes to the files may not be recorded."
           : "";
   const std::string hint = transfer_advice(options, state, run, found) +
-                           rerun_advice(options, run, found) +
+                           rerun_advice(options, state, run, found) +
                            "\nor continue with the files as they are here: " +
                            repeated_command(options, run, "--accept-files");
   return Error(Code::files_differ,

@@ -24,11 +24,16 @@ struct OutputDifferences {
   std::string origin;  ///< "host:/root" of the directory that has the run's files
   std::vector<DifferentFile> files;
   std::vector<MissingWork> missing;
-  bool can_restore = false;  ///< --restore-files resolves all that needs a decision
+  bool can_restore = false;    ///< --restore-files resolves all that needs a decision
+  bool can_stage = false;      ///< the files are restored, and only the index differs
+  std::string revert_command;  ///< for those files, because a rerun would edit them a second time
 
   /// Returns one line for each of `files`.
   std::vector<std::string> file_lines() const;
 };
+
+/// Returns "--rerun A --rerun B".
+std::string rerun_arguments(std::vector<std::string> steps);
 
 /// Returns Error(files_differ), with at most three commands.
 Error output_error(const RunOptions& options, const RunState& state, const std::string& run,

@@ -73,7 +73,8 @@ void warn_of_outdated_tags(Session& session) {
   std::map<std::string, std::vector<std::string>> by_step;
   std::istringstream names(tags_behind_head(session, refs, head));
   for (std::string name; std::getline(names, name);) {
-    if (const auto tag = refs.find("refs/tags/" + name); tag != refs.end()) {
+    if (const auto tag = refs.find("refs/tags/" + name);
+        tag != refs.end() && !tag->second.is_fetched) {
       by_step[tag->second.steps.back()].push_back(shell_word(name));
     }
   }

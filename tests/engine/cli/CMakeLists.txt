@@ -36,11 +36,12 @@ runbook_command_test("cli: corrections" node ${CMAKE_CURRENT_SOURCE_DIR}/correct
 runbook_command_test("cli: plan" node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
 
 foreach(suite called_recipes conflict_answers context continue ci_job left_files moved_items new_recipe next_session nights notifications once_for profiles
-    report restart rollback rolling stop help_and_advice stopped_loops step_prompts store_selection suggested_commands unfinished_runs)
+    project_edition report restart rollback rolling stop help_and_advice stopped_loops step_prompts store_selection suggested_commands unfinished_runs)
   runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 runbook_command_test("cli: saved_edits" node ${CMAKE_CURRENT_SOURCE_DIR}/saved_edits_test.mjs)
 runbook_command_test("cli: missing_work" node ${CMAKE_CURRENT_SOURCE_DIR}/missing_work_test.mjs)
+runbook_command_test("cli: git_state" node ${CMAKE_CURRENT_SOURCE_DIR}/git_state_test.mjs)
 runbook_command_test("cli: stored_secrets" node ${CMAKE_CURRENT_SOURCE_DIR}/stored_secrets_test.mjs)
 runbook_sampled_test("cli: suspended_waits" node ${CMAKE_CURRENT_SOURCE_DIR}/suspended_waits_test.mjs)
 runbook_command_test("cli: shells" node ${CMAKE_CURRENT_SOURCE_DIR}/shells_test.mjs)

@@ -83,7 +83,7 @@ test('a missing commit and tag stop before any file is restored, so --rerun edit
 test('a pushed commit must be checked out, and may have successors', async (t) => {
   const ci = await waitingRun(t, `${EDITION_2} ${BUMP} shell('push', 'git pack-refs --all; git push -q origin v2') gate 'go'`);
   assert.match(await ci.job(12, ...APPROVE), /commit \w{12}: it is not checked out \(step "bump"\) hint/);
-  await ci.clone(`git checkout -q v2; ${COMMIT}`);
+  await ci.clone(`git merge -q v2; ${COMMIT}`);
   assert.doesNotMatch(await ci.here(0, ...APPROVE), /lacks/);
 });
 
@@ -105,7 +105,7 @@ test('a new ignored path is named at the gate, in the last lines and in both sum
 
 test('a failure after a restoration names the restored files', async (t) => {
   const ci = await waitingRun(t, `${SET_IMAGE} gate 'go' shell('publish', 'git diff --quiet')`);
-  assert.match(await ci.job(1, ...APPROVE, '-o', 'quiet'), /restoring the run's uncommitted edits of app\.yaml/);
+  assert.match(await ci.job(1, ...APPROVE, '-o', 'quiet'), /keeps the restored edits of app\.yaml/);
 });
 
 for (const [CI, code, applied] of [['true', 0, ['shop:2']], ['', 12, []]]) {

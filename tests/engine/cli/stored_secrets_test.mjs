@@ -11,3 +11,8 @@ test('without an edition, a secret that was printed before its declaration is re
   const ci = await CiJobs.create(t, "shell('diagnose', 'env | grep ^B=') secret('b', { env = 'B' })", { env: SECRETS });
   assert.match(await ci.job(0, 'run', 'r.lua'), /step "diagnose" printed the secret b before the recipe declared it/);
 });
+
+test('secret() warns of an option that only parameters have', async (t) => {
+  const ci = await CiJobs.create(t, "secret('token', { env = 'TOKEN', may_change = true })", { env: { TOKEN: 'ci-marker-1' } });
+  assert.match(await ci.job(0, 'run', 'r.lua'), /warning: secret "token" ignores the option may_change/);
+});

@@ -23,4 +23,15 @@ function row(work, transfer) {
 export default {
   missing_file: row("fs.write('version', '2')", 'cp first/version .'),
   missing_edit: row("process.sh 'git tag -f v2'", 'git fetch -q --tags first'),
+  unsaved_work: row("process.sh 'git switch -qC bump'", 'git switch -qC bump'),
+  changed_commit: {
+    async prepare(project, isHarmful) {
+      await failElsewhere(project, '');
+      await project.sh('git tag reviewed');
+      if (isHarmful) await project.sh('git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m later');
+      return ['resume'];
+    },
+    correct: (project) => project.sh('git switch -q --detach reviewed'),
+    answers: [/^resume RUN$/m, /--accept-changes/],
+  },
 };

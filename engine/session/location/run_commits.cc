@@ -1,0 +1,108 @@
+#include "engine/session/location/run_commits.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "engine/base/error.h"
+#include "engine/files/git_commands.h"
+#include "engine/files/git_refs.h"
+#include "engine/journal/load.h"
+#include "engine/journal/locations/left_files.h"
+#include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/journal/records/session_context.h"
+#include "engine/journal/stops/other_commit.h"
+#include "engine/session/context/git_state.h"
+#include "engine/session/given_answers.h"
+#include "engine/session/repeated_command.h"
+
+namespace runbook {
+namespace {
+
+/// Returns the commits of the sessions since an operator last moved the run. At an earlier one of
+/// these, a checkout only lacks the run's own commits, which missing_git_work() reports and --rerun
+/// can make again.
+std::set<std::string> commits_since_move(const std::vector<RecordedCommand>& sessions) {
+  std::set<std::string> commits;
+  for (const RecordedCommand& session : sessions) {
+    if (!session.first_commit.empty() && !commits.contains(session.first_commit)) {
+      commits = {session.first_commit};
+    }
+    commits.insert(session.later_commits.begin(), session.later_commits.end());
+  }
+  return commits;
+}
+
+}  // namespace
+
+std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& run,
+                                               const RunState& state) {
+  std::vector<RecordedCommand> commands;
+  auto heads = recorded_heads(state);
+  store.read_events(run, 0, [&](StoredEvent& stored) {
+    if (!stored.step.empty()) {
+      return;
+    }
+    const Event event = decode(std::move(stored));
+    if (const auto* started = std::get_if<event::SessionStarted>(&event.payload)) {
+      const auto context = recorded_context(*started, state.created).value_or(SessionContext());
+      commands.push_back({.first_commit = context.git.value_or(GitState()).commit});
+      commands.back().later_commits = heads[static_cast<std::uint32_t>(commands.size())];
+      if (started->options.contains(kGivenAnswers)) {
+        commands.back().answers = started->options.at(kGivenAnswers);
+      }
+    } else if (const auto* recorded = std::get_if<event::ValueRecorded>(&event.payload)) {
+      const Json* git = records::kGitAtEnd.read(*recorded);
+      if (git != nullptr && !commands.empty() && !string_field(*git, "commit").empty()) {
+        commands.back().later_commits.push_back(string_field(*git, "commit"));
+      }
+    }
+  });
+  return commands;
+}
+
+std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
+                                                     const RunOptions& options,
+                                                     const StopContext& stops, bool is_elsewhere) {
+  const std::string here = read_git_head(options.root).commit;
+  std::string left = commit_or_empty(
+      recorded_context(state).value_or(SessionContext()).git.value_or(GitState()).commit);
+  if (options.purpose != Purpose::run || here.empty() || left.empty() || here == left) {
+    return std::nullopt;
+  }
+  const std::vector<RecordedCommand> sessions = recorded_commands(store, options.run, state);
+  if (commits_since_move(sessions).contains(here)) {
+    return std::nullopt;
+  }
+  if (!sessions.back().later_commits.empty()) {  // a killed session has no recorded end
+    left = commit_or_empty(sessions.back().later_commits.back());
+  }
+  if (is_elsewhere && !options.accept_changes && must_stop(StopKind::changed_commit, stops)) {
+    throw Error(
+        Code::run_outdated,
+        fmt::format("run {} last ran at commit {:.12} in {}, but this checkout is at {:.12}",
+                    options.run, left, directory_text(state, state.last), here),
+        fmt::format("check out the run's commit: {} && {}\nor run the remaining steps at this "
+                    "commit, under the approvals already given: {}",
+                    switch_command_text(options.root, left),
+                    repeated_command(options, options.run, {}),
+                    repeated_command(options, options.run, "--accept-changes")),
+        Json{{"run", options.run}, {"commit", left}});
+  }
+  if (recorded_other_commit(state).value_or(OtherCommit()).requested == here) {
+    return std::nullopt;  // `run --continue` has recorded its own warning
+  }
+  const records::Warning warning{
+      .kind = stop_name(StopKind::changed_commit),
+      .call = {},
+      .text = fmt::format("the run was at commit {:.12}, and was resumed at commit {:.12}", left,
+                          here)};
+  return records::kReplayWarning.event(warning, warning.kind + " " + here);
+}
+
+}  // namespace runbook

@@ -1,0 +1,33 @@
+#pragma once
+// The Git commits at which a run's sessions have executed, and the check that a resume stays at
+// them.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/journal/run_state.h"
+#include "engine/session/run_options.h"
+#include "engine/store/store.h"
+
+namespace runbook {
+
+/// The commits and answers of one session.
+struct RecordedCommand {
+  std::string first_commit{};                ///< empty if it is unknown
+  std::vector<std::string> later_commits{};  ///< to which HEAD moved during the session
+  Json answers = Json::value_t::null;        ///< given_answers(); null for a version before 0.3.0
+};
+
+/// Returns an entry for each session, the oldest first. The run's state has only the latest.
+std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& run,
+                                               const RunState& state);
+
+/// Compares the checkout with the commit that the last session left. Returns the warning to record
+/// if the run continues at another one. In another working directory, throws Error(run_outdated)
+/// instead if the table of stops requires that.
+std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
+                                                     const RunOptions& options,
+                                                     const StopContext& stops, bool is_elsewhere);
+
+}  // namespace runbook
