@@ -68,7 +68,7 @@ end
 local contracts = contract_steps.connect(p)
 contracts:read_deployed()
 contracts:read_node_keys() -- creates missing keys
-contracts:check_inputs()
+contracts:check_inputs() -- may ask before the signers of a running DON are replaced
 if contracts:all_nodes_respond() then
   contracts:check_ocr3_config()
 end

@@ -24,6 +24,7 @@ local overrides_file = require 'overrides_file'
 local overrides_stage = require 'overrides_stage'
 local parameters = require 'parameters'
 local reports = require 'reports'
+local strictness = require 'strictness'
 local workflow_stage = require 'workflow_stage'
 local workflows = require 'workflows'
 
@@ -95,7 +96,7 @@ deployment.check_overrides(p.overrides, p.namespace)
 if p.workflow then
   workflows.text(p, {}) -- rejects an invalid file
 end
-step('check the input files', function()
+step('check the input files', { on_replay = 'reuse' }, function()
   ocr3_settings.read(p.ocr_config)
   if #deployed.known(p.chain_id, p.namespace) > 0 then
     return -- existing contracts need no bytecode
@@ -121,7 +122,10 @@ local pods = stage('pods', function()
   return deployment.deploy(to, p, { overrides = p.overrides, first_overrides = first })
 end)
 -- A namespace that was provisioned before keeps its DONs.
-local list = late and (dons.known(p, chain, deployed.place(chain, p.namespace), nodes.of(p)) or dons.KEYSTONE) or nil
+local list
+if late then
+  list = dons.known(p, chain, deployed.place(chain, p.namespace), nodes.of(p), { check_file = true }) or dons.KEYSTONE
+end
 connections.check_ports(to.cluster, {
   namespace = p.namespace, p2p_port = p.p2p_port, capabilities_port = p.capabilities_port,
   dons = list and dons.sizes(list),
@@ -164,14 +168,28 @@ end
 local everybody = nodes.of(p)
 local members = dons.that_run_workflows(list, everybody)
 connections.check_chain(chain, nodes.taking_part(members, false), { chain_id = p.chain_id, timeout = p.report_timeout })
-local consensus_state = consensus.wait(members, ocr3, p.consensus_timeout, config_logs)
+consensus.wait(members, ocr3, p.consensus_timeout, config_logs)
 local nodes_with_errors = job_errors.check(list and dons.members(dons.of(list, everybody)) or everybody)
+local first_report = expects_report
+  and reports.wait(chain, { forwarder = forwarder, since = since, timeout = p.report_timeout }) or nil
+-- The first check may be from an earlier session.
+local consensus_state = stage('final check', function()
+  if strictness.is_strict() then
+    return consensus.wait(members, ocr3, p.consensus_timeout)
+  end
+  return step('check consensus', function()
+    local result = consensus.measure(members, ocr3, p.consensus_timeout)
+    if #result.problems > 0 then
+      strictness.warn('consensus', table.concat(result.problems, '; '))
+    end
+    return result.state
+  end)
+end)
 output {
   nodes = pods.nodes,
   lives_until = pods.lives_until,
   forwarder = forwarder,
   consensus = consensus_state,
   nodes_with_problems = #nodes_with_errors,
-  first_report = expects_report
-    and reports.wait(chain, { forwarder = forwarder, since = since, timeout = p.report_timeout }) or nil,
+  first_report = first_report,
 }

@@ -98,7 +98,7 @@ function configuration.send(chain, options)
   return on_chain
 end
 
---- Has the contract configured as wanted, in one step: ours is sent if what is there will not do.
+--- Sends the configuration in a step if it differs. Only a project's older copy of another library calls this.
 --- @param options table as those of compare
 --- @return table what is then on chain
 --- @return number transactions sent

@@ -9,9 +9,12 @@ local dons = require 'dons'
 local eth = require 'eth'
 local fs = require 'fs'
 local funding = require 'funding'
+local identities = require 'identities'
 local node_keys = require 'node_keys'
 local nodes = require 'nodes'
 local ocr3_settings = require 'ocr3_settings'
+local signers = require 'signers'
+local strictness = require 'strictness'
 
 local contract_steps = {}
 
@@ -20,6 +23,7 @@ local contract_steps = {}
 --- @field chain eth.Chain
 --- @field place table<string, string> the result of deployed.place
 --- @field all_nodes table[] every node of the cluster
+--- @field signer_nodes? table[] the nodes that sign reports (default: `answering`)
 --- @field answering table[] the participating nodes that respond
 --- @field unreachable string[] a message for each participating node that does not respond
 --- @field required string[] the kinds of contract that must be deployed from a bytecode file
@@ -30,7 +34,7 @@ local contract_steps = {}
 --- @class crib.ContractSteps: crib.ContractSetup
 --- @field found table<string, any> the existing contracts by kind, and `on_chain`; set by read_deployed
 --- @field oracles table[] the public keys of the signers; set by read_node_keys or by the caller
---- @field ocr_config table<string, any> the contents of ocr_config.json; set by check_ocr3_config
+--- @field signer_nodes table[]
 --- @field addresses table<string, string> the contracts by kind; filled by deploy
 --- @field config_block number? the block of the OCR3 configuration
 --- @field f number the fault tolerance of the OCR3 configuration; set by set_ocr3_config
@@ -42,6 +46,7 @@ Steps.__index = Steps
 --- @return crib.ContractSteps
 function contract_steps.new(setup)
   local steps = setmetatable(setup, Steps) --[[@as crib.ContractSteps]]
+  steps.signer_nodes = setup.signer_nodes or setup.answering
   steps.addresses = {}
   steps.sent = { contracts = 0, configurations = 0, payments = 0 }
   return steps
@@ -54,12 +59,14 @@ function contract_steps.connect(p)
   local chain = eth.chain { url = p.rpc_url, key = p.key, signer = p.signer, sender = p.sender, chain_id = p.chain_id }
   local place = deployed.place(chain, p.namespace)
   local all_nodes = nodes.of(p)
-  local known_dons = dons.known(p, chain, place, all_nodes) -- nil if the cluster is a single DON
+  local known_dons = dons.known(p, chain, place, all_nodes, { check_file = true }) -- nil for a single DON
   local members, don_id = dons.that_run_workflows(known_dons, all_nodes)
-  local answering, unreachable = nodes.answering(nodes.taking_part(members, p.include_bootstrap))
+  local signer_nodes = nodes.taking_part(members, p.include_bootstrap)
+  local answering, unreachable = nodes.answering(signer_nodes)
   return contract_steps.new {
     p = p, chain = chain, place = place, all_nodes = all_nodes, answering = answering, unreachable = unreachable,
     required = { 'ocr3', 'forwarder' }, era = p.era, multichain = p.era ~= '2024-06', don_id = don_id,
+    signer_nodes = signer_nodes,
   }
 end
 
@@ -201,10 +208,10 @@ function Steps:all_nodes_respond()
   return #self.unreachable == 0
 end
 
---- Checks the bytecode files, the account's balance and the syntax of ocr_config.json.
+--- Checks the bytecode files, the account's balance, the syntax of ocr_config.json, and whether signers are replaced.
 --- @param optional? string[] more kinds of contract that will be deployed if they are missing
 function Steps:check_inputs(optional)
-  step('check what was asked for', function()
+  step('check what was asked for', { on_replay = 'reuse' }, function()
     check_missing(self, self.found)
     for _, kind in ipairs(optional or {}) do
       if not self.found[kind] then
@@ -221,14 +228,21 @@ function Steps:check_inputs(optional)
     funding.check(self.chain, costs)
     ocr3_settings.read(self.p.ocr_config)
   end)
+  signers.confirm_replacement(self)
 end
 
---- Reads and validates ocr_config.json in one step, so that a resume reads the corrected file.
+--- @param self crib.ContractSteps
+--- @return table<string, any> config the validated contents of ocr_config.json
+local function read_ocr3_config(self)
+  local config = ocr3_settings.read(self.p.ocr_config)
+  ocr3_settings.check(config, self.oracles, self.multichain)
+  return config
+end
+
+--- Validates ocr_config.json before the first transaction. set_ocr3_config reads the file again.
 function Steps:check_ocr3_config()
-  self.ocr_config = step('check the OCR3 configuration', function()
-    local config = ocr3_settings.read(self.p.ocr_config)
-    ocr3_settings.check(config, self.oracles, self.multichain)
-    return config
+  step('check the OCR3 configuration', { on_replay = 'reuse' }, function()
+    return read_ocr3_config(self) -- an earlier version needs this result to resume the run
   end)
 end
 
@@ -251,21 +265,34 @@ function Steps:write_addresses()
   end)
 end
 
---- Calls setConfig on the OCR3 contract unless it has this configuration, and writes the block to the file.
+--- Calls setConfig unless the contract already has the configuration of ocr_config.json. Call it in a step.
+--- @param self crib.ContractSteps
+--- @return table<string, any> on_chain the result of configuration.on_chain afterwards
+local function apply_ocr3_config(self)
+  identities.verify()
+  local options = { chain_id = self.p.chain_id, contract = self.addresses.ocr3, multichain = self.multichain }
+  options.set_config = ocr3_settings.set_config(self.p, read_ocr3_config(self), self.oracles, options)
+  options.on_chain = configuration.on_chain(self.chain, options.contract, self.multichain)
+  local choice = configuration.compare(options)
+  log(choice.why)
+  local on_chain = choice.send and configuration.send(self.chain, options) or options.on_chain
+  -- A new record counts as a change in a dry run, which would fail the drift checks of existing projects.
+  if on_chain.count > self.found.on_chain.count or strictness.is_strict() then
+    signers.record(self)
+  end
+  return on_chain
+end
+
+--- Configures the OCR3 contract, and writes the block to deployed_contracts.json.
 function Steps:set_ocr3_config()
-  local contract = self.addresses.ocr3
-  local set_config = ocr3_settings.set_config(self.p, self.ocr_config, self.oracles, {
-    multichain = self.multichain, contract = contract,
-  })
-  local on_chain, sent = configuration.settle(self.chain, {
-    on_chain = self.found.on_chain,
-    set_config = set_config,
-    chain_id = self.p.chain_id,
-    contract = contract,
-    multichain = self.multichain,
-  })
-  self.config_block, self.f = on_chain.block, set_config.f
-  self.sent.configurations = self.sent.configurations + sent
+  local on_chain = step('set the OCR3 configuration', function()
+    return apply_ocr3_config(self)
+  end)
+  signers.check_unchanged(on_chain.set.signers, self.oracles)
+  self.config_block, self.f = on_chain.block, bigint(on_chain.set.f):to_number()
+  if on_chain.count > self.found.on_chain.count then
+    self.sent.configurations = self.sent.configurations + 1
+  end
   step('write the block into deployed_contracts.json', function()
     return artefact.write(self.p.artefacts, self.addresses, on_chain.block)
   end)

@@ -145,21 +145,26 @@ function deployment.check(project, overrides_path)
   end)
 end
 
+local function read_overrides(path, namespace)
+  local text = fs.text(path)
+  layers.check_format(path, text)
+  local owner = overrides.namespace(text)
+  if owner and owner ~= namespace then
+    fail {
+      ('%s refers to the contracts of %s, not of %s'):format(path, owner, namespace),
+      hint = ('replace the file and resume. To regenerate it, run "runbook cancel @last", then crib/03_gen_crib or '
+        .. 'crib/provision with -p namespace=%s'):format(namespace),
+      exit = 2,
+    }
+  end
+  return text
+end
+
 --- Rejects overrides that are malformed or name another namespace's contracts. Call it before anything is changed.
 --- @param path? string
 function deployment.check_overrides(path, namespace)
-  return path and step('check the overrides', function()
-    local text = fs.text(path)
-    layers.check_format(path, text)
-    local owner = overrides.namespace(text)
-    if owner and owner ~= namespace then
-      fail {
-        ('%s refers to the contracts of %s, not of %s'):format(path, owner, namespace),
-        hint = ('replace the file and resume. To regenerate it, run "runbook cancel @last", then crib/03_gen_crib or '
-          .. 'crib/provision with -p namespace=%s'):format(namespace),
-        exit = 2,
-      }
-    end
+  return path and step('check the overrides', { on_replay = 'reuse' }, function()
+    read_overrides(path, namespace)
   end)
 end
 
@@ -276,9 +281,9 @@ local function overrides_file(project, path, kept)
 end
 
 --- Returns the layers to deploy. For the body of a step, so that a resume reads corrected files.
-local function wanted_layers(before, options)
+local function wanted_layers(namespace, before, options)
   local stored = options.clean and {} or before.layers or layers.with({}, before.overrides)
-  local wanted = layers.with(stored, options.overrides and fs.text(options.overrides))
+  local wanted = layers.with(stored, options.overrides and read_overrides(options.overrides, namespace))
   wanted.generated = wanted.generated or options.first_overrides and fs.text(options.first_overrides)
   return wanted
 end
@@ -344,7 +349,7 @@ function deployment.deploy(to, p, options)
     or options.first_overrides
   local tag = p.image_tag or (options.keep_image and before.image_tag) or nil
   local deployed = step('deploy the cluster', { on_unknown = 'rerun' }, function()
-    local wanted = wanted_layers(before, options)
+    local wanted = wanted_layers(to.namespace, before, options)
     local text = layers.merged(wanted)
     local variables = {
       DEVSPACE_PROFILE = PROFILE, NS_TTL = lives_until, CRIB_CLUSTER_OVERRIDES = file_with(to.project, file, text),

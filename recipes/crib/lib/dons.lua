@@ -312,14 +312,19 @@ end
 --- Errors: RB1212, exit 12: there are several, and nothing tells which
 --- @param p table parameters dons, artefacts, fresh_contracts
 --- @param everybody table nodes of nodes.of
+--- @param options? { check_file: boolean } check_file: reject a wrong deployed_contracts.json here instead of in a
+---   later step, so that a resume finds the DONs from the corrected file
 --- @return table? as the parameter dons; nil if all nodes are one DON
-function dons.known(p, chain, place, everybody)
+function dons.known(p, chain, place, everybody, options)
   return p.dons or step('see which DONs there are', function()
     local recorded = state.get(place.prefix .. 'dons')
     if recorded or p.fresh_contracts then
       return recorded or nil
     end
     local file = artefact.read(p.artefacts)
+    if options and options.check_file and file and (file.unreadable or file.ocr3) then
+      deployed.look(chain, place, p.artefacts, everybody)
+    end
     if file and file.registry and chain:code(file.registry:lower()) == '0x' then
       return nil -- of another chain: not ours
     end

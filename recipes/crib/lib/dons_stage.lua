@@ -30,7 +30,7 @@ return function(p)
   local chain = eth.chain { url = p.rpc_url, key = p.key, chain_id = p.chain_id }
   local place = deployed.place(chain, p.namespace)
   local everybody = nodes.of(p)
-  local known = p.known_dons or dons.known(p, chain, place, everybody) or dons.KEYSTONE
+  local known = p.known_dons or dons.known(p, chain, place, everybody, { check_file = true }) or dons.KEYSTONE
   local list = dons.of(known, everybody)
   local workflow_don = dons.workflow_don(list)
   local answering, silent = nodes.answering(dons.members(list))
@@ -38,7 +38,7 @@ return function(p)
   -- Read the chain and the nodes, and check the inputs.
   local contracts = contract_steps.new {
     p = p, chain = chain, place = place, all_nodes = everybody, answering = answering, unreachable = silent,
-    required = { 'ocr3', 'forwarder', 'registry' }, multichain = true,
+    required = { 'ocr3', 'forwarder', 'registry' }, multichain = true, signer_nodes = workflow_don.part,
   }
   contracts:read_deployed(VERIFIERS)
   local found, addresses = contracts.found, contracts.addresses

@@ -1,6 +1,7 @@
 -- The forwarder's own configuration: whose signatures it accepts for a DON. Without one it refuses every report.
 
 local bytecode = require 'keystone_bytecode'
+local identities = require 'identities'
 local state = require 'state'
 
 local forwarder = {}
@@ -72,6 +73,7 @@ local function remember(place, config)
 end
 
 local function send(chain, config)
+  identities.verify()
   local versioned = is_versioned(chain, config)
   local abi = { SET[versioned], unpack(REFUSALS) }
   local args = { config.don_id, config.f, config.signers }

@@ -1,5 +1,7 @@
 -- Transmitters pay for the reports they bring on chain: each is filled up to an amount.
 
+local identities = require 'identities'
+
 local funding = {}
 
 local function ether(amount)
@@ -31,6 +33,7 @@ end
 --- @return number how many were paid
 function funding.fill(chain, options)
   local filled = each('fund', options.addresses, { jobs = 8 }, function(address)
+    identities.verify()
     return chain:top_up { to = address, target = options.target, below = options.below }
   end)
   local paid = 0

@@ -41,7 +41,7 @@ function job_steps.connect(p)
   local chain = eth.chain { url = p.rpc_url, chain_id = p.chain_id }
   local place = deployed.place(chain, p.namespace)
   local all_nodes = nodes.of(p)
-  local known_dons = dons.known(p, chain, place, all_nodes) -- nil if the cluster is a single DON
+  local known_dons = dons.known(p, chain, place, all_nodes, { check_file = true }) -- nil for a single DON
   local members = dons.that_run_workflows(known_dons, all_nodes)
   local answering, unreachable = nodes.answering(members)
   return setmetatable({

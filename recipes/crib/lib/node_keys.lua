@@ -128,9 +128,15 @@ end
 --- The keys of several nodes, a step for each.
 --- @return table entries of PublicKeys.json by name of the node
 function node_keys.by_name(list, options)
-  return each('read the keys of', list, { key = 'name', jobs = 8 }, function(node)
+  local entries = each('read the keys of', list, { key = 'name', jobs = 8 }, function(node)
     return node_keys.read(node, options)
   end)
+  for _, node in ipairs(list) do
+    if entries[node.name] then
+      require('identities').expect(node, entries[node.name].P2PPeerID)
+    end
+  end
+  return entries
 end
 
 --- @return table the same in the order of the nodes

@@ -59,7 +59,7 @@ end
 function Steps:read_contracts()
   local p = self.p
   local kinds = { 'ocr3', 'forwarder' }
-  local known_dons = dons.known(p, self.chain, self.place, self.all_nodes)
+  local known_dons = dons.known(p, self.chain, self.place, self.all_nodes, { check_file = true })
   if known_dons or p.era == 'late' then
     self.dons = dons.of(known_dons, self.all_nodes)
     table.insert(kinds, 'registry')

@@ -2,6 +2,7 @@
 
 local crypto = require 'crypto'
 local fs = require 'fs'
+local identities = require 'identities'
 
 --- Writes it: two steps. What there was is looked at first, since a write that was cut off finds its work done when it
 --- is tried again.
@@ -14,6 +15,7 @@ return function(path, make)
     return fs.exists(path) and crypto.sha256(fs.read(path))
   end)
   return step('write ' .. name, function()
+    identities.verify()
     local text = make()
     local file = fs.write(path, text, { mode = '0600', parents = true })
     return { path = file.path, changed = crypto.sha256(text) ~= before }

@@ -6,6 +6,7 @@ local crypto = require 'crypto'
 local data = require 'data'
 local json = require 'json'
 local kubernetes_nodes = require 'kubernetes_nodes'
+local strictness = require 'strictness'
 
 local pod_configuration = {}
 
@@ -80,6 +81,21 @@ local function record_restarts(cluster, objects)
   save(cluster, running)
 end
 
+--- A resume does not wait again for a workload that was ready in an earlier session.
+local function check_not_deleted(cluster, objects)
+  local exists, deleted = {}, {}
+  for _, workload in ipairs(kubernetes_nodes.workloads(cluster)) do
+    exists[workload.object] = true
+  end
+  for _, object in ipairs(objects) do
+    deleted[#deleted + 1] = not exists[object] and object or nil
+  end
+  if #deleted > 0 then
+    strictness.fail_or_warn('deleted workloads', 'deployed workloads no longer exist: ' .. table.concat(deleted, ', '),
+      'run "runbook cancel @last", then deploy them again with crib/deploy or crib/up')
+  end
+end
+
 --- A step's name cannot contain a slash.
 local function step_key(object)
   return (object:gsub('/', ' '))
@@ -116,6 +132,10 @@ function pod_configuration.renew(cluster, before, timeout)
   if #found.all == 0 then
     step('wait for the pods', function()
       return cluster:wait { kind = 'pods', selector = kubernetes_nodes.PODS, condition = 'Ready', timeout = timeout }
+    end)
+  else
+    step('check that the workloads exist', function()
+      check_not_deleted(cluster, found.all)
     end)
   end
 end

@@ -3,6 +3,7 @@
 local abi = require 'registry_abi'
 local capabilities = require 'capabilities'
 local data = require 'data'
+local identities = require 'identities'
 
 local registry = {}
 
@@ -173,6 +174,7 @@ end
 
 --- Tells the registry. What it refuses is not sent: the estimate of its gas fails, with the reason.
 local function tell(chain, address, signature, arguments)
+  identities.verify()
   return chain:send({ signature, arguments, to = address, abi = abi.ABI }).hash
 end
 

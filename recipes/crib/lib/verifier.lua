@@ -4,6 +4,7 @@ local crypto = require 'crypto'
 local deployed = require 'deployed'
 local eth = require 'eth'
 local feeds = require 'feeds'
+local identities = require 'identities'
 local json = require 'json'
 local ocr3 = require 'ocr3'
 
@@ -134,6 +135,7 @@ function verifier.configure(chain, list, options)
     return found
   end)
   each('configure the feed', outdated, { key = feeds.key }, function(feed)
+    identities.verify()
     local arguments = { feed.id, unpack(options.configuration) }
     arguments[#arguments + 1] = {}
     return chain:send({ SET_CONFIG, arguments, to = options.contract, abi = ABI }).hash

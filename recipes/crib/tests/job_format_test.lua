@@ -26,7 +26,7 @@ local VALUES = setmetatable({ chain_id = 11155111 }, {
 
 test('every template renders the same text as in the released version', function()
   for name, checksum in pairs(RELEASED) do
-    local text = jobspecs.render(fs.read(('%s/templates/%s.toml'):format(recipe_folder(), name)), VALUES)
+    local text = jobspecs.render(fs.read(('%s/../templates/%s.toml'):format(recipe_folder(), name)), VALUES)
     assert(crypto.sha256(text) == checksum, name .. ':\n' .. text)
   end
 end)

@@ -8,7 +8,7 @@ local given = setup(function()
 end)
 local chain_id, contract = given.chain_id, given.contract
 
-local TEMPLATES = recipe_folder() .. '/templates/'
+local TEMPLATES = recipe_folder() .. '/../templates/'
 
 --- Renders an oracle job, and checks that each value is in its field.
 --- @return string

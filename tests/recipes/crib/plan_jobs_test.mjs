@@ -39,6 +39,6 @@ test('the plan is empty after a run, and shows an OCR3 job that was added since'
   const output = await project.exits(4, 'plan', '--exit-code', ...recipe);
   assert.match(output, /deletes job \d+ "ocr3_bootstrap" of type bootstrap/);
   assert.match(output, /1 to change/);
-  assert.doesNotMatch(output, /node-password|deleted job/);
+  assert.doesNotMatch(output, /node-password|deleted job|warning/);
   assert.equal(await jobCount(), 1);
 });

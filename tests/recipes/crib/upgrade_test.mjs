@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
 import { top } from '../../support/paths.mjs';
-import { releasedCommit, releasedRecipes } from '../../support/released.mjs';
+import { isBeforeV03, releasedCommit, releasedRecipes } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { startKubernetes } from './kubernetes.mjs';
@@ -24,7 +24,7 @@ const mayReplace = (step) => /^(b798ade|7fbe7c6)/.test(releasedCommit) && /put t
 /// upgrade. The released steps and the side effects must be the same each time. `around` wraps the work in each project.
 async function checkUpgrade(t, commands, { options = {}, kills, around = (project, work) => work(), resumeArgs = [] } = {}) {
   const installation = new Installation(t);
-  const runAll = (run) => Project.with(options, async (project) => {
+  const runAll = (run) => Project.with({ ...options, edition: 1 }, async (project) => {
     const results = [];
     await around(project, async () => {
       for (const [index, command] of commands.entries()) {
@@ -77,6 +77,21 @@ for (const [era, files] of [['2024-06', JUNE], ['2024-10', OCTOBER]]) {
   });
 }
 
+const hasEditions = !isBeforeV03() && !releasedCommit.startsWith('9802a88');
+if (hasEditions) test('01, 02 and 04 under a parent recipe of edition 2', async (t) => {
+  const parent = `recipe { edition = 2 }
+    run_recipe('crib/01_deploy_contracts', {
+      node_list = 'nodes.txt', ocr3_bytecode_file = '${JUNE.ocr3_bytecode_file}', forwarder_bytecode_file = '${JUNE.forwarder_bytecode_file}',
+    })
+    run_recipe('crib/04_delete_ocr3_jobs', { node_list = 'nodes.txt' })
+    run_recipe('crib/02_deploy_jobspecs', { node_list = 'nodes.txt' })`;
+  function around(project, work) {
+    project.write('parent.lua', parent);
+    return work();
+  }
+  assert.equal((await checkUpgrade(t, [['parent.lua']], { around, kills: killCount(2) })).transactions, 7);
+});
+
 test('05 and provision', async (t) => {
   const commands = [recipe('05_capabilities_registry', REGISTRY), recipe('provision', { ...OCTOBER, ...VERIFIERS })];
   assert.equal((await checkUpgrade(t, commands, { options: { nodes: 10 } })).transactions, 20);
@@ -93,7 +108,7 @@ for (const [era, nodes, commands] of [
   ['2024-10', 5, oneDon('2024-10', OCTOBER)],
   ['late', 10, [recipe('provision', { ...OCTOBER, ...REGISTRY, ...VERIFIERS })]],
 ]) {
-  test(`a rerun keeps the jobs of era ${era} that the released version created`, (t) => Project.with({ nodes }, async (project) => {
+  test(`a rerun keeps the jobs of era ${era} that the released version created`, (t) => Project.with({ nodes, edition: 1 }, async (project) => {
     const installation = new Installation(t);
     async function stepsThatWriteJobs() {
       const events = [];
@@ -169,10 +184,11 @@ test("a project's copy of one released file is used", async (t) => {
     recipe('03_gen_crib', { outpath: 'crib' }),
   ];
   const stages = ['contracts_stage', 'jobs_stage', 'overrides_stage'].map((name) => `lib/${name}.lua`);
-  const libraries = ['configuration', 'deployed', 'deployment', 'forwarder', 'node_keys', 'ocr3_settings', 'parameters'];
+  const libraries = ['configuration', 'contract_steps', 'deployed', 'deployment', 'dons', 'forwarder', 'jobs', 'node_keys', 'ocr3_settings',
+    'parameters'].filter((name) => existsSync(join(releasedRecipes, `crib/lib/${name}.lua`)));
   const files = [...stages, '01_deploy_contracts.lua', '02_deploy_jobspecs.lua', '03_gen_crib.lua', ...libraries.map((name) => `lib/${name}.lua`)];
   for (const file of files) {
-    await Project.with({}, async (project) => {
+    await Project.with({ edition: 1 }, async (project) => {
       const copy = `recipes/crib/${file}`;
       const source = readFileSync(join(releasedRecipes, 'crib', file), 'utf8');
       mkdirSync(dirname(join(project.cwd, copy)), { recursive: true });
