@@ -79,7 +79,8 @@ jobs:
       NEED_CGROUP_V1: >-
         cluster_database_cost kaleido_real_nodes kubernetes_campaign kubernetes_exec kubernetes_jobs kubernetes_runs
         kubernetes_setup nomad_campaign nomad_runs nomad_schedules nomad_setup
-      NEED_UPSTREAM_FILES: coophive_real_programs crib_real_nodes crib_upstream devspace_real teranode_real_node teranode_real_operator
+      NEED_UPSTREAM_FILES: >-
+        bitte_first_start coophive_real_programs crib_real_nodes crib_upstream devspace_real teranode_real_node teranode_real_operator
     steps:
       - *checkout
       - uses: ./.github/actions/prepare

@@ -287,6 +287,14 @@ prove_crib_real_nodes() {
   sh tests/recipes/crib/real_nodes.sh
 }
 
+prove_bitte_first_start() {
+  if [ -z "${RUNBOOK_BITTE_CHECKOUTS:-}${RUNBOOK_BITTE_PROGRAMS:-}" ]; then
+    echo 'RUNBOOK_BITTE_CHECKOUTS and RUNBOOK_BITTE_PROGRAMS are not set; see tests/recipes/bitte/first_start/README.md'
+    return 77
+  fi
+  sh tests/recipes/bitte/first_start/run.sh
+}
+
 prove_teranode_real_node() {
   if [ -z "${RUNBOOK_TERANODE:-}" ]; then
     echo 'RUNBOOK_TERANODE is not set; see tests/recipes/teranode/README.md'
