@@ -174,6 +174,7 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
   RunObserver observer;
   OpenedRun run{.id = unused_run_id(context.store),
                 .file = read_recipe_file(options.root, options.recipe, context.modules)};
+  run.edition = configured_edition(options, run.file);
   check_limit_applies(options, context.modules);
   run.vault = std::make_unique<SecretVault>(run.id, *observer.redactor);
   mask_store_secrets(context.store.shared(), *run.vault, *observer.redactor);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <sstream>
 #include <system_error>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/url.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/recipe/project_store.h"
 #include "engine/recipe/setting.h"
 
@@ -255,39 +257,83 @@ bool has_version_one(const Json& data) {
   return version == 1 || version == "1";
 }
 
-}  // namespace
-
-Configuration read_configuration(const std::filesystem::path& root) {
-  const std::filesystem::path path = root / kConfigurationFile;
-  Configuration configuration;
-  std::error_code absent;
-  configuration.exists = std::filesystem::exists(std::filesystem::symlink_status(path, absent));
-  if (!configuration.exists) {
-    return configuration;
-  }
-  std::string text;
-  Json data;
+/// Invalid YAML is an error if the file is ours and `is_needed`. Otherwise it gives null.
+Json parse_configuration(const std::string& text, bool is_needed) {
   try {
-    text = clean_text(read_file(path), kConfigurationFile);
+    return parse_yaml(text, kConfigurationFile);
   } catch (const Error& error) {
-    configuration.ignored = error.message;
-    return configuration;
-  }
-  try {
-    data = parse_yaml(text, kConfigurationFile);
-  } catch (const Error& error) {
-    if (has_version_line(text)) {
+    if (is_needed && has_version_line(text)) {
       refuse(Code::configuration_invalid, syntax_problem(error),
              fmt::format("correct {}, and run the command again", kConfigurationFile));
     }
+    return nullptr;
   }
+}
+
+/// Returns an empty string if the file is missing or unreadable, and notes that in `configuration`.
+std::string configuration_text(const std::filesystem::path& root, Configuration& configuration) {
+  const std::filesystem::path path = root / kConfigurationFile;
+  std::error_code absent;
+  configuration.exists = std::filesystem::exists(std::filesystem::symlink_status(path, absent));
+  try {
+    return configuration.exists ? clean_text(read_file(path), kConfigurationFile) : "";
+  } catch (const Error& error) {
+    configuration.ignored = error.message;
+    return {};
+  }
+}
+
+int read_edition_setting(const Setting& setting) {
+  const std::string text = setting.node().IsScalar() ? setting.node().Scalar() : "";
+  int edition = 0;
+  const char* end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, edition).ptr != end || edition < 1) {
+    setting.reject(fmt::format("must be an integer from 1 to {}", kLatestEdition));
+  }
+  if (edition > kLatestEdition) {
+    setting.reject(fmt::format(
+        "needs a later version of runbook; this one supports editions 1 to {}", kLatestEdition));
+  }
+  return edition;
+}
+
+std::optional<int> find_edition_setting(const Setting& file) {
+  for (const Setting& entry : file.entries()) {
+    if (entry.key() == "edition") {
+      return read_edition_setting(entry);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<int> read_project_edition(const std::filesystem::path& root) {
+  Configuration unused;
+  const std::string text = configuration_text(root, unused);
+  if (text.find("edition") == std::string::npos) {
+    return std::nullopt;
+  }
+  const bool has_key = text.starts_with("edition") || text.find("\nedition") != std::string::npos;
+  const bool is_ours = has_version_one(parse_configuration(text, has_key));
+  return is_ours ? find_edition_setting(Setting(load_yaml_tree(text), "", "", 1)) : std::nullopt;
+}
+
+Configuration read_configuration(const std::filesystem::path& root) {
+  Configuration configuration;
+  const std::string text = configuration_text(root, configuration);
+  if (!configuration.exists || !configuration.ignored.empty()) {
+    return configuration;
+  }
+  const Json data = parse_configuration(text, true);
   if (!has_version_one(data)) {
     configuration.ignored = "it does not have \"version: 1\"";
     return configuration;
   }
-  const auto fields =
-      Setting(load_yaml_tree(text), "", "", 1)
-          .fields({"version", "profiles", "state", "project", "lease", "clusters", "web"});
+  const Setting file(load_yaml_tree(text), "", "", 1);
+  find_edition_setting(file);  // validated first, because a later edition may have other keys
+  const auto fields = file.fields(
+      {"version", "edition", "profiles", "state", "project", "lease", "clusters", "web"});
   configuration.store = read_store_settings(fields);
   if (fields.contains("web")) {
     read_web_settings(fields.at("web"), configuration);

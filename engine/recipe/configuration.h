@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,5 +30,9 @@ struct Configuration {
 /// Returns the project's configuration; an empty one if there is no file. Executes nothing. Throws
 /// Error(configuration_invalid), which names the line and the key, but never a value.
 Configuration read_configuration(const std::filesystem::path& root);
+
+/// Returns the key `edition`. Throws Error(configuration_invalid) only if that key is invalid, or
+/// if a syntax error hides it, so that other mistakes in the file do not block a resume.
+std::optional<int> read_project_edition(const std::filesystem::path& root);
 
 }  // namespace runbook

@@ -159,8 +159,11 @@ void read_lock(const Declaration& recipe, Header& header) {
   }
 }
 
-int read_edition(const Json& header) {
-  const Json edition = header.contains("edition") ? header.at("edition") : Json(1);
+std::optional<int> read_edition(const Json& header) {
+  if (!header.contains("edition")) {
+    return std::nullopt;
+  }
+  const Json& edition = header.at("edition");
   for (int known = 1; known <= kLatestEdition; ++known) {
     if (edition == known) {
       return known;
@@ -179,9 +182,7 @@ int read_edition(const Json& header) {
 Header parse_header(const Json& value) {
   Header header;
   header.edition = read_edition(value);  // first, because a later edition may have other fields
-  if (header.edition >= 2) {
-    header.on_replay = OnReplay::ask;
-  }
+  header.on_replay = default_on_replay(header.edition.value_or(1));
   const Declaration recipe("recipe", value,
                            {"name", "version", "summary", "description", "params", "needs",
                             "target", "lock", "allow", "limits", "on_replay", "edition"});

@@ -162,7 +162,7 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   if (const auto& folder = session.settings.trace_folder; !folder.empty()) {
     session.inputs.set_idle_since(ChildrenRecord::closing_time(folder / "children.lock"));
   }
-  const int edition = run.file.header ? run.file.header->edition : 1;
+  const int edition = session_edition(run.edition, journal.state());
   host.edition =
       journal.state().sessions == 0 ? edition : recorded_edition(journal.state(), kDefaultsEdition);
   session.settings.stops = {edition, options.attendance(context.reporter.observer.can_ask())};
@@ -175,6 +175,7 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   if (!options.retry_failed) {
     session.held_failures = held_failures(journal.state());
   }
+  http.warn = [this](const std::string& text) { session.warn("warning: " + text); };
   host.answers = options.call_answers;
   host.shared_store = journal.shared_store();
   if (host.shared_store != nullptr) {

@@ -13,7 +13,9 @@
 #include "engine/base/text/normal_form.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/module/module.h"
+#include "engine/recipe/configuration.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/needs.h"
 #include "engine/session/admission.h"
@@ -103,12 +105,18 @@ OpenedRun opened(const RunContext& context, std::string id, RecipeFile file) {
   return run;
 }
 
+OpenedRun opened_from_disk(const RunContext& context, const RunOptions& options, std::string id) {
+  OpenedRun run = opened(context, std::move(id),
+                         read_recipe_file(options.root, options.recipe, context.modules));
+  run.edition = configured_edition(options, run.file);
+  return run;
+}
+
 /// Returns the lock that a new run would take: empty for none, and nullopt if it is unknown because
 /// the recipe or its parameters are not valid. Starting the run reports that.
 std::optional<std::string> lock_of_new_run(const RunContext& context, const RunOptions& options) {
   try {
-    OpenedRun run = opened(context, new_run_id(),
-                           read_recipe_file(options.root, options.recipe, context.modules));
+    OpenedRun run = opened_from_disk(context, options, new_run_id());
     if (run.file.header && run.file.header->has_lock) {
       run.inputs = first_inputs(*run.file.header, options, *run.vault);
     }
@@ -146,8 +154,7 @@ Json parameters_of_new_run(const RunContext& context, const RunOptions& options)
     return nullptr;
   }
   try {
-    OpenedRun run = opened(context, new_run_id(),
-                           read_recipe_file(options.root, options.recipe, context.modules));
+    OpenedRun run = opened_from_disk(context, options, new_run_id());
     return run.file.header ? first_inputs(*run.file.header, options, *run.vault).values : Json();
   } catch (const Error&) {
     return nullptr;
@@ -182,6 +189,17 @@ bool has_events(Store& store, const std::string& run) {
 
 }  // namespace
 
+std::optional<int> configured_edition(const RunOptions& options, const RecipeFile& file) {
+  if (file.edition()) {
+    return file.edition();
+  }
+  return options.project_edition ? options.project_edition : read_project_edition(options.root);
+}
+
+int session_edition(std::optional<int> configured, const RunState& state) {
+  return configured.value_or(recorded_edition(state, kProjectEdition));
+}
+
 OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
   if (!options.beside_others) {  // said first: it may make the parameters needless
     const auto rival = find_rival(context.store, options.project(), options.recorded_recipe());
@@ -189,8 +207,7 @@ OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
       throw refusal_of_start(context, options, *rival);
     }
   }
-  RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
-  OpenedRun run = opened(context, unused_run_id(context.store), std::move(file));
+  OpenedRun run = opened_from_disk(context, options, unused_run_id(context.store));
   check_beginning(context, options, run);
   run.lock = lock_run(context.store, run.id, options, context.clock);
   const std::filesystem::path folder = options.state_folder / "runs" / run.id;
@@ -224,8 +241,7 @@ std::optional<Rival> find_run_to_continue(Clock& clock, Store& store, const Modu
 
 OpenedRun open_run(const RunContext& context, const RunOptions& options,
                    std::unique_ptr<RunLock> held) {
-  RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
-  OpenedRun run = opened(context, options.run, std::move(file));
+  OpenedRun run = opened_from_disk(context, options, options.run);
   run.lock = held ? std::move(held) : lock_run(context.store, run.id, options, context.clock);
   run.resumed = has_events(context.store, run.id);
   if (!run.resumed) {  // it died before its first event was durable
@@ -256,6 +272,7 @@ OpenedRun open_record(const RunContext& context, const RunOptions& options,
   try {
     run.file =
         read_recipe_file(options.root, options.recipe, context.modules, source_of(run.recorded));
+    run.edition = run.file.edition();
   } catch (Error& error) {
     if (takes_edits) {  // without the flag, the undo would return to the stored copy
       error.hint = "correct the recipe, then run: " + repeated_command(options, run.id, "");

@@ -85,6 +85,9 @@ PreparedRun::PreparedRun(const RunContext& context, RunOptions& options, OpenedR
     parts.session.root.on_replay = opened.file.header->on_replay;
     parts.state.set_limits(limits_of(*opened.file.header));
   }
+  if (parts.session.root.on_replay == OnReplay::unset) {
+    parts.session.root.on_replay = default_on_replay(parts.session.settings.stops.edition);
+  }
 }
 
 lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {

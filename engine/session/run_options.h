@@ -94,6 +94,7 @@ struct RunOptions {
   CallAnswers* call_answers = nullptr;  ///< answers calls, so the run needs no tools
   std::string epilogue;           ///< Lua that runs after the recipe, as if it stood at its end
   std::vector<std::string> deny;  ///< steps that somebody says no to
+  std::optional<int> project_edition;  ///< replaces the edition in runbook.yaml
 
   Attendance attendance(bool can_prompt) const {
     if (can_prompt) {

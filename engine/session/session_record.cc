@@ -124,6 +124,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (parts.session.settings.stops.edition > 1 || parts.host.edition > 1) {
     started.options[kSessionEdition] = parts.session.settings.stops.edition;
     started.options[kDefaultsEdition] = parts.host.edition;
+    if (!run.file.edition()) {
+      started.options[kProjectEdition] = parts.session.settings.stops.edition;
+    }
   }
   if (options.retry_failed) {
     started.options["retry_failed"] = true;

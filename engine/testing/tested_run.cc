@@ -14,6 +14,7 @@
 #include "engine/journal/journal.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/replay_warning.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/lua/calls/call_answers.h"
 #include "engine/module/module.h"
 #include "engine/operator/settled_call.h"
@@ -184,6 +185,13 @@ RunOptions options_of(const Json& told, Store& store) {
   options.approve = told.at("approve").get<std::vector<std::string>>();
   options.deny = told.at("deny").get<std::vector<std::string>>();
   options.answers = told.at("answer").get<std::vector<std::string>>();
+  if (const Json edition = told.value("edition", Json()); !edition.is_null()) {
+    if (!edition.is_number_integer() || edition < 1 || edition > kLatestEdition) {
+      refuse(Code::usage,
+             "the `edition` option must be an integer from 1 to " + std::to_string(kLatestEdition));
+    }
+    options.project_edition = edition.get<int>();
+  }
   if (told.contains("timeout")) {
     options.timeout = parse_duration(told.at("timeout").get<std::string>());
   }

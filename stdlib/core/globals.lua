@@ -718,7 +718,8 @@ G.recipe = host.recipe
 --- @class recipe.Header
 --- @field edition? integer 2: the checks of `runbook explain stops` also stop an unattended run, on_replay defaults
 ---   to 'ask', and modules use their corrected defaults. 3: a run also stops if a finished step's code or a tracked
----   file that its commands read has changed, or if a write would lose an edit. Default: 1
+---   file that its commands read has changed, or if a write would lose an edit. Default: the `edition` in runbook.yaml,
+---   or 1
 --- @field name? string a name such as "site/publish", which commands accept instead of the file's path
 --- @field version? string the recipe's version, shown by `runbook show`
 --- @field summary? string a one-line description, shown by `runbook list`

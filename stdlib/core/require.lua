@@ -42,10 +42,8 @@ return function(name)
   check_cycle(chain, name)
   local chunk, functions, options, in_lua = find(name)
   chain[#chain + 1] = name
-  local handles = options and new_handles(options, in_lua, name)
-  if handles then
-    handles.at_session_end = at_session_end
-  end
+  local handles = new_handles(options or {}, in_lua or {}, name)
+  handles.at_session_end = at_session_end
   local ok, result = pcall(chunk, functions, handles)
   chain[#chain] = nil
   if not ok then

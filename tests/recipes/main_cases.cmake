@@ -1,5 +1,5 @@
-# Of these slow files in recipes/, the default tests run only the main cases. The part `extended` runs all cases.
-# Each recipe must keep a default test.
+# Of these slow files in recipes/, the default tests run only the main cases. The part `extended` runs all cases
+# in edition 3, and `crash_points` without an edition. Each recipe must keep a default test.
 
 # main_cases(<PROJECT/NAME> <text in the names of the cases> …)
 function(main_cases name)

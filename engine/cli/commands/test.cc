@@ -17,6 +17,7 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/module/module.h"
+#include "engine/recipe/configuration.h"
 #include "engine/runner/runner.h"
 #include "engine/store/memory_store.h"
 #include "engine/testing/answered_primitives.h"
@@ -242,6 +243,7 @@ void end_services(Clock& clock, const fs::path& state_folder) {
 
 int test(Context& context) {
   const Project project = project_of(context.arguments);
+  read_project_edition(project.root);  // reports an invalid key once, instead of in every test
   const TemporaryDirectory folder("runbook");  // a short name, since it holds sockets
   std::vector<Module> modules = context.modules.all();
   const Json settings = settings_of(context, project, modules);
@@ -254,6 +256,7 @@ int test(Context& context) {
     RunOptions options;
     options.root = project.root;
     options.recipe = file.path;
+    options.project_edition = 1;  // the project's edition is for the recipes under test
     options.state_folder = folder.path() / "session";
     options.inbox_every = std::chrono::milliseconds{0};
     Json told = settings;

@@ -25,20 +25,47 @@
 namespace runbook {
 namespace {
 
-/// Explains a missing profile if a runbook.yaml between here and the project root was passed over.
-void reject_nested_configuration(const RunOptions& options, const std::string& problem) {
-  std::filesystem::path directory = options.root;
-  for (const auto& name : std::filesystem::current_path().lexically_relative(options.root)) {
+/// Returns the directories between the project root and here whose runbook.yaml is passed over.
+std::vector<std::filesystem::path> nested_configurations(const std::filesystem::path& root) {
+  std::vector<std::filesystem::path> found;
+  std::filesystem::path directory = root;
+  for (const auto& name : std::filesystem::current_path().lexically_relative(root)) {
     if (name == "." || name == "..") {
-      return;
+      break;
     }
     directory /= name;
     if (std::error_code absent; std::filesystem::exists(directory / kConfigurationFile, absent)) {
-      refuse(Code::profile_not_found,
-             fmt::format("{}: {} is ignored, because the project root is {}", problem,
-                         (directory / kConfigurationFile).string(), options.root.string()),
-             "to make its directory a project of its own, run: mkdir " +
-                 shell_word((directory / ".runbook").string()));
+      found.push_back(directory);
+    }
+  }
+  return found;
+}
+
+[[noreturn]] void refuse_nested_configuration(Code code, const std::string& problem,
+                                              const std::filesystem::path& root,
+                                              const std::filesystem::path& directory) {
+  refuse(code,
+         fmt::format("{}: {} is ignored, because the project root is {}", problem,
+                     (directory / kConfigurationFile).string(), root.string()),
+         "to make its directory a project of its own, run: mkdir " +
+             shell_word((directory / ".runbook").string()));
+}
+
+/// Explains a missing profile if a runbook.yaml between here and the project root was passed over.
+void reject_nested_configuration(const RunOptions& options, const std::string& problem) {
+  if (const auto nested = nested_configurations(options.root); !nested.empty()) {
+    refuse_nested_configuration(Code::profile_not_found, problem, options.root, nested.front());
+  }
+}
+
+/// Keeps a new run from silently lacking the edition that a nested runbook.yaml sets.
+void reject_nested_edition(const std::filesystem::path& root) {
+  for (const std::filesystem::path& directory : nested_configurations(root)) {
+    const std::optional<int> edition = read_project_edition(directory);
+    if (edition && edition != read_project_edition(root)) {
+      refuse_nested_configuration(Code::configuration_invalid,
+                                  fmt::format("edition {} would not apply", *edition), root,
+                                  directory);
     }
   }
 }
@@ -171,6 +198,9 @@ void choose_profile(Context& context, Store& store, RunOptions& options) {
   const std::optional<std::string> recorded = recorded_profile(store, options.run);
   const std::string name =
       arguments.has("profile") ? arguments.text("profile") : recorded.value_or("");
+  if (!recorded) {
+    reject_nested_edition(options.root);
+  }
   if (name.empty() && !recorded) {
     note_unused_configuration(context, options);
   }

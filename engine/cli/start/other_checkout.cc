@@ -75,7 +75,7 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
       "directory",
       row->id, recipe, place_of(project, store, *row).root.string());
   if (!context.arguments.has("continue") &&
-      !must_stop(StopKind::other_clone, command_stop_context(context, options))) {
+      !must_stop(StopKind::other_clone, command_stop_context(context, options, RunState()))) {
     context.err.write(plain_text("warning: " + problem + ". This run may repeat its work") + "\n");
     return;
   }

@@ -68,12 +68,12 @@ std::string safe_restart_command(const Context& context, const RunState& state,
 
 }  // namespace
 
-StopContext command_stop_context(const Context& context, const RunOptions& options) {
+StopContext command_stop_context(const Context& context, const RunOptions& options,
+                                 const RunState& state) {
   StopContext stops{.attendance = options.attendance(can_ask(context.arguments))};
   try {
-    stops.edition = read_recipe_file(options.root, options.recipe, context.modules)
-                        .header.value_or(Header())
-                        .edition;
+    const RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
+    stops.edition = session_edition(configured_edition(options, file), state);
   } catch (const Error&) {  // the session reports this error before it acts
     stops.edition = 1;
   }
@@ -93,7 +93,7 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
   const bool was_accepted = state.session_started_time > newer->updated &&
                             must_stop(StopKind::newer_run, {.edition = recorded_edition(state)});
   if (options.accept_changes || was_accepted || state.cancel ||
-      !must_stop(StopKind::newer_run, command_stop_context(context, options)) ||
+      !must_stop(StopKind::newer_run, command_stop_context(context, options, state)) ||
       (can_ask(context.arguments) && is_confirmed(context, "Resume the older run?"))) {
     return;
   }
@@ -106,7 +106,7 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
 std::optional<Error> other_commit_error(const Context& context, Store& store, const RunState& state,
                                         const RunOptions& options) {
   if (options.accept_changes ||
-      !must_stop(StopKind::other_commit, command_stop_context(context, options))) {
+      !must_stop(StopKind::other_commit, command_stop_context(context, options, state))) {
     return std::nullopt;
   }
   const std::optional<OtherCommit> commits = find_other_commit(store, state, options);

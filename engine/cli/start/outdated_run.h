@@ -12,7 +12,9 @@
 namespace runbook {
 
 /// Returns the context of the session that the command would start. Reads the recipe's header.
-StopContext command_stop_context(const Context& context, const RunOptions& options);
+/// `state` is that of the run to continue, and is empty for a new run.
+StopContext command_stop_context(const Context& context, const RunOptions& options,
+                                 const RunState& state);
 
 /// Reports a later run of the recipe that has succeeded, and asks at a terminal. Throws
 /// Error(run_outdated) if the run must not continue.

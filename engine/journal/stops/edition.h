@@ -11,6 +11,8 @@ inline constexpr int kLatestEdition = 3;
 inline constexpr const char* kSessionEdition = "edition";
 /// The edition of the run's first session. It selects the defaults of modules for the whole run.
 inline constexpr const char* kDefaultsEdition = "defaults_edition";
+/// The edition that the session took from runbook.yaml, because the main recipe declares none.
+inline constexpr const char* kProjectEdition = "project_edition";
 
 /// Returns one of those options of the latest session.
 inline int recorded_edition(const RunState& state, const char* option = kSessionEdition) {
