@@ -10,7 +10,7 @@ import { Project, runbook, top } from '../support/project.mjs';
 function luaFiles(directory) {
   return readdirSync(join(top, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = `${directory}/${entry.name}`;
-    if (entry.isDirectory()) return /^(\.|node_modules$)/.test(entry.name) ? [] : luaFiles(path);
+    if (entry.isDirectory()) return /^(\.|node_modules$|tests$)/.test(entry.name) ? [] : luaFiles(path);
     return /(?<!_test)\.lua$/.test(path) ? [path] : [];
   });
 }
@@ -24,6 +24,10 @@ test('every shipped recipe sets on_replay in its header, and no example needs it
   assert.ok(recipes.length > 0 && examples.length > 0);
   assert.deepEqual(recipes.filter(contains(/^ {2}on_replay = 'repeat',$/m)), recipes);
   assert.deepEqual(examples.filter(contains(/on_replay/)), []);
+});
+
+test("no shipped recipe declares an edition, so each takes its project's", () => {
+  assert.deepEqual(recipes.filter(contains(/^ {2}edition = /m)), []);
 });
 
 // engine/check/right_recipes_test.cc checks recipes/ and examples/.

@@ -9,8 +9,8 @@ import { Project, top } from '../support/project.mjs';
 function luaSources(directory) {
   return fs.readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) return luaSources(path);
-    return /(?<!_test|for_tests)\.lua$/.test(path) ? [fs.readFileSync(path, 'utf8')] : [];
+    if (entry.isDirectory()) return entry.name === 'tests' ? [] : luaSources(path);
+    return /(?<!_test)\.lua$/.test(path) ? [fs.readFileSync(path, 'utf8')] : [];
   });
 }
 

@@ -119,8 +119,9 @@ local function used_by(path, is_test, into)
   for index, token in ipairs(tokens) do
     local before = tokens[index - 1] or {}
     local is_required = (before.text == '(' and tokens[index - 2] or before).text == 'require'
-    local used = is_required and ('%s/lib/%s.lua'):format(recipes, token.text)
-      or is_test and token.text:find '%.lua$' and token.text
+    local helper = ('%s/tests/lib/%s.lua'):format(recipes, token.text)
+    local used = is_required and (is_there[helper] and helper or ('%s/lib/%s.lua'):format(recipes, token.text))
+      or is_test and token.text:find '%.lua$' and token.text:gsub('^%.%.', recipes)
       or is_test and ('%s/%s.lua'):format(recipes, token.text)
     if token.kind == 'string' and used and not into[used] and (is_there[used] or io.open(used)) then
       into[used] = true
@@ -138,7 +139,7 @@ for path in all:gmatch '%S+' do
       size = size + 1
     end
     tests[#tests + 1] = { path = path, uses = uses, size = size, first = slips.read(path):match "test%('([^'\\]+)" }
-  elseif not path:find 'for_tests%.lua$' then
+  elseif not path:find '/tests/' then
     add_places(by_kind, path)
   end
 end

@@ -40,3 +40,17 @@ test('a restarted job does not use the consent of its resume for a later failure
   await expectExit(team.job(run, 2)(), 12, /RB1234/);
   assert.deepEqual(team.effects(), ['pay', 'pay']);
 });
+
+test('a job takes the edition from the runbook.yaml that was sent with it', async (t) => {
+  const team = cluster.team(t);
+  const alice = await team.checkout(RECIPE.replace('edition = 2', ''));
+  const run = await alice.submit();
+  await expectExit(team.job(run, 1)(), 1);
+  alice.write('runbook.yaml', JSON.stringify({ ...JSON.parse(alice.read('runbook.yaml')), edition: 3 }));
+  for (const [submission, ...flags] of [[2], [3, '--update']]) {
+    await expectExit(alice.runbook('resume', run, '--detach', ...flags), 0);
+    await expectExit(team.job(run, submission)(), 1);
+  }
+  const events = (await alice.runbook('show', run, '-o', 'json')).stdout.trim().split('\n').map((line) => JSON.parse(line));
+  assert.deepEqual(events.filter(({ type }) => type === 'session.started').map(({ options }) => options.edition ?? 1), [1, 1, 3]);
+});
