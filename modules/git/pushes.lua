@@ -193,6 +193,27 @@ local function report_superseded(failure, remote, refspec)
   })
 end
 
+--- Reports a failed push of refs that the remote already has: an error from edition 2, and otherwise a warning.
+--- @param failure table the error of git push
+--- @param remote string
+--- @param refspecs string[]
+local function report_needless(failure, remote, refspecs)
+  if handles.edition() >= 2 then
+    error(failure, 0)
+  end
+  handles.warn('rejected push', ('%s. The step continues, because %s already has %s; from edition 2, it fails'):format(
+    failure.message, client.without_credentials(remote), table.concat(refspecs, ', ')))
+end
+
+--- Returns whether a repository is readable and has all the refs.
+--- @param target git.PushTarget
+--- @param refspecs string[]
+--- @return boolean
+local function has_all(target, refspecs)
+  local is_known, refs = pcall(by_state, { target }, refspecs)
+  return is_known and not refs.missing[1]
+end
+
 --- Pushes the refspecs. Raises an error unless every push URL has received all of them.
 --- @param options git.Options
 --- @param remote string
@@ -205,12 +226,20 @@ function pushes.push(options, remote, url, refspecs)
   if is_pushed then
     return
   end
-  local is_known, refs = pcall(by_state, targets_of(options, remote, url), refspecs)
-  if not is_known or refs.missing[1] and not refs.superseded[1] then
+  local targets = targets_of(options, remote, url)
+  local is_known, refs = pcall(by_state, targets, refspecs)
+  local is_disabled = not is_known and #targets == 1 and targets[1].remote ~= remote -- the only push URL is unreadable
+  if is_disabled and handles.edition() < 2 and has_all({ options = options, remote = remote, url = url }, refspecs) then
+    return report_needless(failure, remote, refspecs)
+  elseif not is_known or refs.missing[1] and not refs.superseded[1] then
     name_rejected_ref(failure, remote, refspecs)
     error(failure, 0)
   elseif not refs.superseded[1] then -- either the response was lost, or git has another objection and repeats it
-    return send(options, remote, url, refspecs)
+    is_pushed, failure = pcall(send, options, remote, url, refspecs)
+    if not is_pushed then
+      report_needless(failure, remote, refspecs)
+    end
+    return
   end
   for _, refspec in ipairs(refs.superseded) do
     if not was_superseded or was_superseded[refspec] then

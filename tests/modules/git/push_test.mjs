@@ -5,12 +5,12 @@ import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
 
 /** Pushes `refs` from a branch "release", tagged v1, that has diverged from the remote's main. */
-async function push(t, refs, preparation = ':') {
+async function push(t, refs, preparation = ':', header = '') {
   const project = new Project(t);
   await project.sh(`git init -q --bare -b main origin.git; git init -q -b main; git remote add origin "$PWD/origin.git"
     commit() { git -c user.name=Ada -c user.email=ada@example.com commit -q --allow-empty -m $1; }
     commit base; commit theirs; git push -q origin main; git switch -qc release HEAD~; commit ours; git tag v1; ${preparation}`);
-  project.write('r.lua', `step('push', function() require('git').push { ${refs} } end)`);
+  project.write('r.lua', `${header}step('push', function() require('git').push { ${refs} } end)`);
   const result = await project.runbook('run', 'r.lua');
   return { ...result, tags: await project.sh('git -C origin.git tag') };
 }
@@ -29,6 +29,24 @@ test('the tag is pushed if the remote branch is merely ahead', async (t) => {
 test('a remote without atomic pushes gets an ordinary one', async (t) => {
   const { code, tags, output } = await push(t, "'release', 'v1'", 'git -C origin.git config receive.advertiseAtomic false');
   assert.deepEqual([code, tags], [0, 'v1'], output);
+});
+
+for (const [obstacle, command] of [
+  ['a pre-push hook', 'ln -s /bin/false .git/hooks/pre-push'],
+  ['a disabled push URL', 'git remote set-url --push origin DISABLED'],
+]) {
+  test(`without an edition, ${obstacle} only causes a warning if the remote has the commit`, async (t) => {
+    const { code, output } = await push(t, "'main'", command);
+    assert.equal(code, 0, output);
+    assert.match(output.replace(/\s+/g, ' '), /warning: .*origin already has main; from edition 2, it fails/);
+    assert.equal((await push(t, "'main', 'v1'", command)).code, 1);
+    assert.equal((await push(t, "'main'", command, 'recipe { edition = 2 }')).code, 1);
+  });
+}
+
+test('an unreachable second push URL fails the push', async (t) => {
+  const { code, output } = await push(t, "'release'", 'for url in origin absent; do git remote set-url --add --push origin $url.git; done');
+  assert.equal(code, 1, output);
 });
 
 /** An edition 2 recipe with one step, in a repository with three commits. Only the push URL of its remote exists. */
