@@ -20,7 +20,7 @@ file(GLOB manual RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
   ${CMAKE_SOURCE_DIR}/examples/*.lua ${CMAKE_SOURCE_DIR}/examples/parcel.sh ${CMAKE_SOURCE_DIR}/examples/lib/*.lua
   ${CMAKE_SOURCE_DIR}/examples/demo/*.md ${CMAKE_SOURCE_DIR}/examples/demo/*/*.md)
 file(GLOB_RECURSE pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
-  ${CMAKE_SOURCE_DIR}/docs/* ${CMAKE_SOURCE_DIR}/engine/*.md ${CMAKE_SOURCE_DIR}/modules/*.md
+  ${CMAKE_SOURCE_DIR}/docs/* ${CMAKE_SOURCE_DIR}/examples/github/* ${CMAKE_SOURCE_DIR}/engine/*.md ${CMAKE_SOURCE_DIR}/modules/*.md
   ${CMAKE_SOURCE_DIR}/recipes/*.md ${CMAKE_SOURCE_DIR}/stdlib/*.md ${CMAKE_SOURCE_DIR}/tests/*.md)
 list(FILTER pages EXCLUDE REGEX "/node_modules/")
 foreach(page IN LISTS manual pages)

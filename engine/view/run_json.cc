@@ -3,6 +3,7 @@
 #include "engine/advice/next_commands.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
@@ -181,6 +182,9 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
   }
   if (const auto context = recorded_context(state)) {
     json["context"] = OrderedJson(Json(*context));
+  }
+  if (const Json changes = git_changes_json(state); !changes.empty()) {
+    json["git_changes"] = OrderedJson(changes);
   }
   for (const OpenConflict& conflict : unanswered_conflicts(state)) {
     json["conflicts"].push_back({{"step", conflict.step},

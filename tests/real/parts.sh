@@ -67,7 +67,7 @@ prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs 
 prove_submissions() { offline node --test tests/engine/cluster/submissions_test.mjs; }
 prove_continuations() { offline node --test tests/engine/cluster/continuation_test.mjs; }
 prove_ci_jobs() { offline node --test tests/engine/cluster/ci_test.mjs; }
-prove_github_workflow() { node --test tests/engine/cli/github_workflow_test.mjs; }
+prove_github_workflow() { node --test tests/engine/cli/github_workflow_test.mjs tests/engine/cli/github_pushes_test.mjs; }
 prove_web_ui() {
   for file in browser nginx outage postgres; do node "tests/engine/web/${file}_test.mjs" || return; done
   offline node tests/engine/web/cluster_test.mjs

@@ -1,5 +1,5 @@
 // Executes the jobs of a GitHub Actions workflow, each in a fresh checkout. It follows GitHub's documentation of `needs`,
-// `if`, `environment`, `concurrency`, re-runs and cancellation, as far as the manual's workflow uses them.
+// `if`, `environment`, `concurrency`, re-runs and cancellation, as far as examples/github uses them.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -70,14 +70,14 @@ class WorkflowRun {
     if (job.environment && !(await review(this))) return { result: cancelled() ? 'cancelled' : 'failure', log: '' };
 
     const wasCancelled = cancelled();
-    const runner = this.#runner();
+    const runner = this.#runner(job);
     const outcome = { result: 'success' };
     const groups = [];
     for (const step of job.steps) {
       if (cancelled() && !wasCancelled) outcome.result = 'cancelled';
       if (!holds(step.if, { env: runner.env, cancelled, success: () => outcome.result === 'success' })) continue;
       assert.ok(step.run || step.uses.startsWith('actions/checkout@'));
-      const script = step.run ?? `git clone -q ${this.github.repository.root} .; git checkout -q --detach ${this.sha}`;
+      const script = step.run ?? this.#checkout();
       // Output goes to a file, which a process that outlives its step can still write to.
       this.#shell = spawn('sh', ['-ec', `exec >>../log 2>&1; ${script}`], { cwd: runner.path('work'), env: runner.env, detached: true });
       groups.push(this.#shell.pid);
@@ -89,13 +89,21 @@ class WorkflowRun {
     return { ...outcome, log: runner.read('log'), summary: runner.read('summary') };
   }
 
-  #runner() {
-    const { t, workflow, env } = this.github;
+  /** As actions/checkout does by default: one commit and no tags, on a local branch. */
+  #checkout() {
+    return `git init -q -b unborn; git remote add origin file://${this.github.repository.root}
+      git fetch -q --no-tags --depth=1 origin +${this.sha}:refs/remotes/origin/main; git checkout -q -B main origin/main`;
+  }
+
+  #runner(job) {
+    const { t, workflow, env, vars, environments } = this.github;
     const runner = (this.runner = new Project(t, env));
     runner.install('runbook', `exec '${runbook}' "$@"`);
     runner.write('summary', '');
     mkdirSync(runner.path('work'));
-    for (const [name, value] of Object.entries(workflow.env)) runner.env[name] = expand(value, { secrets: this.secrets });
+    const own = environments[job.environment];
+    const contexts = { secrets: { ...this.secrets, ...own?.secrets }, vars: { ...vars, ...own?.vars } };
+    for (const [name, value] of Object.entries({ ...workflow.env, ...job.env })) runner.env[name] = expand(value, contexts);
     Object.assign(runner.env, {
       CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_ACTOR: 'carol', GITHUB_SERVER_URL: 'https://github.example', GITHUB_REPOSITORY: 'acme/shop',
       GITHUB_RUN_ID: this.id, GITHUB_RUN_ATTEMPT: String(this.attempt), GITHUB_STEP_SUMMARY: runner.path('summary'),
@@ -109,9 +117,12 @@ export class GitHub {
   runs = [];
   #groups = new Map();
 
-  /** `workflow` is the parsed file, `repository` a Project with the branch main, and `env` the variables of every runner. */
-  constructor(t, { workflow, repository, secrets, env }) {
-    Object.assign(this, { t, workflow, repository, secrets, env });
+  /**
+   * `workflow` is the parsed file, `repository` a Project with the branch main, and `env` the variables of every runner.
+   * Each of the `environments` has `secrets` and `vars` that override the repository's.
+   */
+  constructor(t, { workflow, repository, secrets, vars, environments, env }) {
+    Object.assign(this, { t, workflow, repository, secrets, vars, environments, env });
   }
 
   /** Returns a workflow run for a commit, which `start()` executes. */

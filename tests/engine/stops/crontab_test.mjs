@@ -25,6 +25,7 @@ async function tick(project, entry, day, expected) {
   const { code, output } = await project.start('sh', '-c', entry).ended;
   assert.equal(code, expected, output);
   project.write('online', '');
+  return output.replace(/\s+/g, ' ');
 }
 
 test('the nightly entry gives up a failed night, and runs the next one', async (t) => {
@@ -34,6 +35,31 @@ test('the nightly entry gives up a failed night, and runs the next one', async (
   await tick(project, NIGHTLY, 'tuesday', 0);
   assert.deepEqual(project.lines('paid'), ['monday', 'tuesday']);
   project.expect('failed', 'blocked', 'succeeded');
+});
+
+const UPLOAD = "step('upload', function() require('process').sh { 'test -e online', idempotent = true } end)";
+
+test('a night that was given up names the payment that --fresh repeats', async (t) => {
+  const project = site(t);
+  project.write('nightly.lua', `${RECIPE.replace('; test -e online', '')}\n${UPLOAD}`);
+  await tick(project, NIGHTLY, 'monday', 1);
+  assert.match(await tick(project, NIGHTLY, 'monday', 12), /RB0123.*--fresh.*repeats .*echo monday >>paid/);
+  await tick(project, NIGHTLY.replace('--continue', '--fresh'), 'monday', 0);
+  assert.deepEqual(project.lines('paid'), ['monday', 'monday']);
+});
+
+test("the manual's backup step does not block the next night after its source has changed", async (t) => {
+  const [backup] = /^step\('back up', \{.*/m.exec(read('docs/cron-and-ci.md'));
+  const entry = NIGHTLY.replace(' --cancel-on-failure', '');
+  for (const [step, code] of [[backup, 0], [backup.replace("on_replay = 'reuse',", ''), 11]]) {
+    const project = site(t);
+    project.write('nightly.lua', `local fs = require 'fs'; recipe { edition = 3, params = { day = param.string {} } }\n${step}\n${UPLOAD}`);
+    project.write('data.db', 'monday');
+    await tick(project, entry, 'monday', 1);
+    project.write('data.db', 'tuesday');
+    await tick(project, entry, 'tuesday', code);
+    assert.equal(project.read('backup.db'), code === 0 ? 'tuesday' : 'monday');
+  }
 });
 
 test('without --cancel-on-failure, every blocked night notifies', async (t) => {
