@@ -131,7 +131,7 @@ prove_docker_current() {
 prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git; }
 prove_coophive() { node --test tests/fakes/coophive/services_test.mjs && node --test tests/fakes/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
-prove_coophive_stack() { node --test tests/recipes/coophive/stack_test.mjs; }
+prove_coophive_stack() { node --test tests/recipes/coophive/stack_test.mjs && node --test tests/recipes/coophive/resume_test.mjs; }
 prove_coophive_daily_loop() { node --test tests/recipes/coophive/daily_loop_test.mjs; }
 prove_coophive_real_programs() {
   if [ -z "${RUNBOOK_COOPHIVE:-}" ] || [ -z "${RUNBOOK_COOPHIVE_CHECKOUT:-}" ] || [ -z "${RUNBOOK_BACALHAU:-}" ]; then

@@ -28,7 +28,7 @@ local function is_chain(url)
 end
 
 local function is_solver(url)
-  local body = http.get({ url = url .. '/api/v1/resource_offers?active=true', timeout = '10s' }).body
+  local body = http.get({ url = url .. '/api/v1/resource_offers?active=true', timeout = '10s' }).body or ''
   return body:find '^%[' ~= nil or body:find '^null' ~= nil
 end
 

@@ -2,12 +2,13 @@
 // compiler are real. Docker is not available, and runbook is not on PATH.
 import { strict as assert } from 'node:assert';
 import { execFileSync } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { runbook, top } from '../../support/paths.mjs';
 import { environment } from '../../support/processes.mjs';
+import { edition, setEdition } from '../edition.mjs';
 import { Machine, api } from './machine.mjs';
 
 /// A Go program that prints its version, and then becomes the fake coophive.
@@ -59,6 +60,7 @@ test('the daily loop', async (t) => {
   writeFileSync(join(contracts, 'Extra.sol'), extraContracts);
   writeFileSync(join(checkout, 'hardhat/deploy/008_extra.ts'), extraScript);
   await machine.does('install');
+  writeFileSync(join(machine.folder, 'clean.sh'), machine.recipe('clean', "--approve 'remove the chain'"));
   machine.environment.DOCKER_HOST = `unix://${machine.folder}/no-daemon`;
 
   await t.test('boot continues with anvil, as its hint says', async () => {
@@ -96,10 +98,34 @@ test('the daily loop', async (t) => {
     assert.match(JSON.stringify(await machine.ask(`${api}/deals`)), /"hash":"v0\.0\.2"/);
   });
 
-  await t.test('stop and clean need no Docker', async () => {
+  await t.test('the offer follows offer_gpu when the solver is restarted', async () => {
+    await machine.does('services', '-p restart=solver -p offer_gpu=true');
+    const offers = await machine.ask(`${api}/resource_offers?active=true`);
+    assert.deepEqual(offers.map((offer) => offer.job_offer.spec.gpu), [1]);
+  });
+
+  await t.test('in another directory, stop and clean report the running stack, and keep its records', async (t) => {
+    const project = machine.directory;
+    t.after(() => (machine.directory = project));
+    machine.directory = checkout;
+    setEdition(checkout);
+    assert.match(await machine.does('stop', '', edition >= 3 ? 12 : 0), /a chain that this project did not start.*; a solver/);
+    assert.match(await machine.ends(`sh ${machine.folder}/clean.sh`, 12), /nothing was removed/);
+    assert.ok(existsSync(join(checkout, 'hardhat/deployments/geth/CoopHiveController.json')));
+  });
+
+  await t.test('stop ends the client of a killed job, whose resume then advises against a second job', async () => {
+    machine.tell('bacalhau', { takes: 600 });
+    await machine.kill(await machine.until('Deal agreed', machine.recipe('run_job')));
+    assert.match(await machine.ends('ps -e -o args'), /run cowsay/);
     await machine.does('stop');
+    assert.doesNotMatch(await machine.ends('ps -e -o args'), /run cowsay/);
+    assert.match(await machine.ends(`${runbook} resume`, 12), /submits a job[^]*Next: +\S*runbook cancel[^]*--rerun 'submit the job'/);
+  });
+
+  await t.test('stop and clean need no Docker', async () => {
+    assert.doesNotMatch(await machine.does('stop'), /warning/);
     assert.equal((await machine.does('status')).match(/is not started/g).length, 7);
-    writeFileSync(join(machine.folder, 'clean.sh'), machine.recipe('clean', "--approve 'remove the chain'"));
     assert.doesNotMatch(await machine.ends(`sh ${machine.folder}/clean.sh`), /warning/);
   });
 });

@@ -8,6 +8,7 @@ import { Programs, anvil, here } from '../../fakes/coophive/programs.mjs';
 import { cache, runbook, top } from '../../support/paths.mjs';
 import { environment, start } from '../../support/processes.mjs';
 import { waitForServer, waitUntil } from '../../support/wait.mjs';
+import { setEdition } from '../edition.mjs';
 
 export const api = 'http://127.0.0.1:8080/api/v1';
 const admin = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
@@ -23,6 +24,8 @@ export class Machine extends Programs {
     for (const name of ['project', 'eth-faucet']) mkdirSync(join(folder, 'site', name), { recursive: true });
     cpSync(join(here, '../../../examples/demo/coophive/checkout'), join(folder, 'site/coophive'), { recursive: true });
     writeFileSync(join(folder, 'site/eth-faucet/Dockerfile'), 'FROM box:1\n');
+    machine.directory = join(folder, 'site/project');
+    setEdition(machine.directory);
     return machine;
   }
 
@@ -32,12 +35,14 @@ export class Machine extends Programs {
     const daemon = start(['sh', join(top, 'tests/real/docker_daemon.sh'), folder], { env, stdio: 'inherit' });
     t.after(() => daemon.child.kill() && daemon.ended);
     await waitForServer(daemon, () => existsSync(join(folder, 'ready')), { seconds: 600 });
-    const pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
-    // What runs there ends at once when it is killed here.
-    this.inside =
-      `nsenter --target ${pid} --mount --net --pid=/proc/${pid}/ns/pid_for_children --wd=${this.folder}/site/project ` +
-      'setpriv --pdeathsig KILL';
+    this.pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
     Object.assign(this.environment, { DOCKER_HOST: `unix://${folder}/socket`, DOCKER_CONFIG: join(folder, 'config') });
+  }
+
+  /// The prefix that runs a command in `directory` on the machine. Killing the prefix also kills the command.
+  get inside() {
+    const { pid, directory } = this;
+    return `nsenter --target ${pid} --mount --net --pid=/proc/${pid}/ns/pid_for_children --wd=${directory} setpriv --pdeathsig KILL`;
   }
 
   start(words) {

@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { cache } from '../../support/paths.mjs';
 import { isFormat2Release, releasedRecipes } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
+import { setEdition } from '../edition.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Machine, api } from './machine.mjs';
 
@@ -37,6 +38,7 @@ test('the local stack after an upgrade', async (t) => {
   const machine = await Machine.begin(t);
   const installation = new Installation(t);
   const project = join(machine.folder, 'site/project');
+  setEdition(project, 1);
   const options = { cwd: project, env: machine.environment, wrap: machine.inside.split(' ') };
   const run = (...args) => installation.succeeds(['run', ...args], options);
   const containers = async () => (await machine.ends('docker ps --all --format {{.Names}}')).split('\n').filter(Boolean).sort();
@@ -83,6 +85,14 @@ test('the local stack after an upgrade', async (t) => {
       prepare: async () => (stopEvents = await run('coophive/stop')),
       check: async () => assert.equal(await machine.sent(), 26),
     });
+  });
+
+  await t.test('boot and stop under a parent recipe of edition 2', async () => {
+    writeFileSync(join(project, 'parent.lua'),
+      "recipe { edition = 2 }\nrun_recipe('coophive/stop')\nrun_recipe('coophive/boot', { node = 'anvil' })\n");
+    installation.installReleased();
+    if ((await machine.run(`${installation.program} check parent.lua`)).code !== 0) return t.diagnostic('the release has no edition 2');
+    await resumes(['parent.lua'], { check: async () => assert.equal(await machine.sent(), 26) });
   });
 
   await t.test('services', async () => {

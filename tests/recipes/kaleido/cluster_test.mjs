@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { Random, seed } from '../../support/random.mjs';
+import { edition, setEdition } from '../edition.mjs';
 import { writeKaleidoProject } from './kaleido_project.mjs';
 import { Project, numbers, writeNodes } from './project.mjs';
 
@@ -17,6 +18,7 @@ function opens(project, keystore, account, password) {
 
 /// Runs the recipe to its end, and kills it twelve times on the way, at instants that follow from a seed.
 async function bringUp(t, project, parameters = []) {
+  setEdition(project.folder);
   const random = new Random(seed, 'kills');
   t.diagnostic(`RUNBOOK_SEED=${seed} repeats the instants`);
   let ended = { code: null };
@@ -53,6 +55,21 @@ test('five nodes share a block', async (t) => {
   const own = project.object('secret/node-1').data;
   const { address } = JSON.parse(Buffer.from(own['account.json'], 'base64'));
   assert.ok(opens(project, join(nodes, 'qdata_1/ethereum/keystore'), address, Buffer.from(own.password, 'base64')));
+
+  // In a second run, a node is deleted after the proof. Only the cluster has the image.
+  const runbook = (...args) => project.run('runbook', ...args);
+  writeFileSync(join(project.folder, 'bin/local_images'), '');
+  writeFileSync(join(project.folder, 'bin/docker'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  const paused = runbook('run', 'recipes/kaleido/cluster', '--until', 'all nodes have this block');
+  assert.match(paused.stderr, /ok +wait for the block on all nodes/);
+  assert.equal(project.kubectl('delete', 'statefulset', 'node-3').status, 0);
+  const resumed = runbook('resume');
+  assert.equal(resumed.status, edition >= 3 ? 11 : 1, resumed.stderr);
+  assert.match(resumed.stderr, edition >= 3 ? /node-3[^]*--rerun 'apply the manifests'/ : /have been deleted: node-3/);
+  assert.equal(runbook('cancel', '@last').status, 0);
+  const restored = await project.bringUp();
+  assert.equal(restored.code, 0, restored.said);
+  await shareBlock(project, outputs);
 
   const down = project.run('runbook', 'run', 'recipes/kaleido/down', '--approve', 'delete the cluster');
   assert.equal(down.status, 0, down.stderr);
