@@ -36,6 +36,7 @@ function cloneTwice(flags, { fails, edition, options = '' } = {}) {
 
 const SECOND_URL = `git commit -qm v3 --allow-empty; ln -s /bin/false ../second.git/hooks/pre-receive
   for name in origin second; do git remote set-url --add --push origin ../$name.git; done`;
+const DECLINING_HOOK = 'ln -s /bin/false .git/hooks/pre-push';
 const CREATED_BY_PUSH = `git remote set-url origin ../new.git
   git config remote.origin.receivepack 'git init -q --bare ../new.git; git-receive-pack'`;
 
@@ -45,7 +46,8 @@ export const git = {
   'git: a forced push of an older commit': push('+v1^{}:main', { edition: 2 }),
   'git: a second push URL declines': push('main', { before: SECOND_URL }),
   'git: another tag of the same commit': push('v2', { before: 'git tag -fam corrected v2', edition: 2 }),
-  'git: a pre-push hook declines': push('main', { before: 'ln -s /bin/false .git/hooks/pre-push' }),
+  'git: a pre-push hook declines': push('main', { before: DECLINING_HOOK, edition: 2 }),
+  'git: a pre-push hook declines, without an edition': push('main', { before: DECLINING_HOOK, warns: /origin already has main/ }),
   'git: a push creates the repository': push('main', { before: CREATED_BY_PUSH, edition: 2 }),
   'git: clone --branch': cloneTwice(['--branch', 'v1']),
   'git: clone --no-tags': cloneTwice(['--no-tags']),
