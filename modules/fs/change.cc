@@ -9,6 +9,7 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/file_replacement.h"
+#include "modules/fs/creation_mode.h"
 #include "modules/fs/look.h"
 
 namespace runbook::files {
@@ -23,25 +24,13 @@ Error invalid(std::string message) {
   return Error(Code::option_invalid, std::move(message)).with_effect(EffectDone::none);
 }
 
-/// The umask of this process. umask(2) can only be read by changing it, for all threads.
-int read_umask() {
-  const std::string status = read_file("/proc/self/status");
-  const auto line = status.find("\nUmask:\t");
-  int mask = 022;
-  if (line != std::string::npos) {
-    const char* begin = status.data() + line + 8;
-    std::from_chars(begin, status.data() + status.size(), mask, 8);
-  }
-  return mask;
-}
-
 int mode_for(const fs::path& path, const std::string& wanted) {
   if (!wanted.empty()) {
     return parse_mode(wanted);
   }
   struct stat status {};
   return ::stat(path.c_str(), &status) == 0 ? static_cast<int>(status.st_mode & 07777U)
-                                            : without_umask(kNewFile);
+                                            : creation_mode(link_target(path), kNewFile);
 }
 
 /// Content and mode of a regular file are these already. False for one that cannot be read.
@@ -69,11 +58,6 @@ int parse_mode(std::string_view text) {
         fmt::format("fs.write: mode = \"{}\"; expected an octal string such as \"0644\"", text));
   }
   return mode;
-}
-
-int without_umask(int mode) {
-  static const int umask_of_process = read_umask();  // nobody changes it
-  return mode & ~umask_of_process;
 }
 
 void refuse_project_removal(const fs::path& path, const fs::path& root) {

@@ -11,7 +11,7 @@ namespace runbook::files {
 
 /// The options of fs.write.
 struct WriteOptions {
-  std::string mode;  ///< "0644"; empty: that of the file it replaces, else what the umask leaves
+  std::string mode;      ///< "0644"; empty: that of the file it replaces, else creation_mode()
   bool parents = false;  ///< makes missing folders
   bool in_place = false;
 };
@@ -33,8 +33,6 @@ void make_directory(const std::filesystem::path& path);
 
 /// Parses the mode option of fs.write. Throws Error(Code::option_invalid).
 int parse_mode(std::string_view text);
-/// Returns the permissions that the umask leaves of `mode`.
-int without_umask(int mode);
 /// Throws the error of remove_path() if `path` is `root` or contains it.
 void refuse_project_removal(const std::filesystem::path& path, const std::filesystem::path& root);
 /// Throws the error of remove_path() for a directory without `recursive`.

@@ -13,6 +13,7 @@
 #include "modules/diff_option.h"
 #include "modules/fs/change.h"
 #include "modules/fs/copy.h"
+#include "modules/fs/creation_mode.h"
 #include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
@@ -97,12 +98,13 @@ class FileEdit {
 
   /// Returns whether the file changes.
   bool write(const fs::path& path, Node file, const WriteOptions& options) {
-    const Node old = overlay_.resolve(path, Follow::yes).node;
+    const Resolved old = overlay_.resolve(path, Follow::yes);
     is_in_place_ = options.in_place;
     if (!options.mode.empty()) {
       file.mode = parse_mode(options.mode);
     } else {
-      file.mode = old.type == Node::Type::absent ? without_umask(0666) : old.mode;
+      file.mode =
+          old.node.type == Node::Type::absent ? creation_mode(old.path, 0666) : old.node.mode;
     }
     if (options.parents) {
       make_directories(path.parent_path());
@@ -110,7 +112,7 @@ class FileEdit {
     return replace_file(path, overlay_.resolve(path, Follow::yes), std::move(file));
   }
 
-  void make_directories(const fs::path& path, int mode = without_umask(0777)) {
+  void make_directories(const fs::path& path, std::optional<int> mode = {}) {
     if (!path.has_filename() && path.has_relative_path()) {
       make_directories(path.parent_path(), mode);
       return;
@@ -127,7 +129,8 @@ class FileEdit {
     if (place.node.type != Node::Type::absent) {
       fail(Code::file_unwritable, path, "creating the directory", ENOTDIR);
     }
-    put(path, place, {.type = Node::Type::directory, .mode = mode}, "creating the directory");
+    const int bits = mode.value_or(creation_mode(place.path, 0777));
+    put(path, place, {.type = Node::Type::directory, .mode = bits}, "creating the directory");
     add_note(place, path, "new directory");
   }
 

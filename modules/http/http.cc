@@ -193,7 +193,8 @@ std::vector<Option> download_options() {
       {"sha256", Type::string, Required::no,
        "the expected SHA-256 in hexadecimal; if the file already has it, no request is sent"},
       {"mode", Type::string, Required::no,
-       "octal, such as \"0755\"; default: the mode of the existing file, or 0666 minus the umask"},
+       "octal, such as \"0755\"; default: the mode of the existing file, or 0666 limited by the "
+       "umask or default ACL"},
       {"parents", Type::boolean, Required::no, "true: create missing parent directories"},
       {"decompress", Type::boolean, Required::no,
        "for a response with a Content-Encoding: true decompresses gzip or deflate, and false "

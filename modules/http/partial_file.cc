@@ -14,8 +14,8 @@
 #include "engine/base/fs/file_replacement.h"
 #include "engine/base/json.h"
 #include "engine/base/numbers/hash.h"
-#include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
+#include "modules/fs/creation_mode.h"
 
 namespace runbook::http {
 
@@ -221,7 +221,7 @@ void PartialFile::commit(std::optional<int> mode) {
     fail_writing(record_path_, errno);
   }
   replace_file(file_.get(), path_, destination_,
-               {.forced = mode, .of_new_file = files::without_umask(0666)});
+               {.forced = mode, .of_new_file = files::creation_mode(destination_, 0666)});
   file_.reset();
 }
 

@@ -2,6 +2,7 @@
 import { copyFileSync } from 'node:fs';
 
 import { runbook } from '../../support/paths.mjs';
+import { listen } from '../../support/traps.mjs';
 
 export const systems = {
   fs: () => () => undefined,
@@ -63,6 +64,12 @@ const STALE = /home\/d\/file, which has old content/;
 
 export const fs = {
   'fs.write keeps an ACL': row(WITH_ACL, OVERWRITE, `fs.write('home/d/file', 'new\\n')`),
+  'fs.write applies a default ACL': row('acl default .; ln -s d/linked ../link', 'mkdir home/d/sub; tee home/d/a home/d/sub/b home/link <new',
+    `for _, name in ipairs { 'd/a', 'd/sub/b', 'link' } do fs.write('home/' .. name, 'new\\n', { parents = true }) end`),
+  'http.download applies a default ACL': async (project) => {
+    const url = await listen(project, (_request, _body, response) => response.end('new'));
+    return row('acl default .', `curl -sS -o home/d/a ${url}`, `require('http').download('${url}', 'home/d/a')`)(project);
+  },
   'fs.copy keeps an ACL': row(WITH_ACL, OVERWRITE, `fs.copy('new', 'home/d/file')`),
   'stdout_file keeps an ACL': row(WITH_ACL, OVERWRITE, `process.run { 'cat', 'new', stdout_file = 'home/d/file' }`),
   'fs.copy backs up and restores a link': row(LINK, ...BACKUP, { edition: 2 }),
