@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
@@ -15,6 +14,7 @@
 #include "engine/base/secrets/redactor.h"
 #include "engine/base/session_masking.h"
 #include "engine/io/http/http.h"
+#include "engine/io/http/retry_after.h"
 #include "engine/io/process/process.h"
 
 namespace runbook {
@@ -38,14 +38,6 @@ struct DeliveryAttempt {
   bool may_retry = false;
   std::chrono::milliseconds retry_after{0};
 };
-
-std::chrono::milliseconds retry_after_of(const HttpResponse& response) {
-  int seconds = 0;  // also if the header has a date
-  if (const std::string* header = response.header("retry-after")) {
-    std::from_chars(header->data(), header->data() + header->size(), seconds);
-  }
-  return std::chrono::seconds(std::max(seconds, 0));
-}
 
 class Courier {
  public:

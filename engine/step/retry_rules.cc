@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/io/http/retry_after.h"
+#include "engine/step/options.h"
+
 namespace runbook {
 namespace {
 
@@ -27,6 +30,11 @@ bool is_of_recipe(Code code) {
 }
 
 }  // namespace
+
+std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error) {
+  const std::chrono::milliseconds requested = retry_after_of(error);
+  return std::max(policy.delay(failed), std::min(requested, policy.max));
+}
 
 bool may_pass(const Error& error) {
   const int exit = code_info(error.code).exit;

@@ -2,9 +2,17 @@
 // Which errors may be gone at the next attempt: `retry` repeats after them, and `wait_until` takes
 // them for "not yet".
 
+#include <chrono>
+
 #include "engine/base/error.h"
 
 namespace runbook {
+
+struct RetryPolicy;
+
+/// Returns the backoff after attempt number `failed`. A Retry-After in the error extends it, up to
+/// the policy's maximum.
+std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error);
 
 /// Returns whether another attempt may end otherwise. False for mistakes of the recipe, for what is
 /// missing on this machine, and for what a person has to change (a wrong option, `fail`, a program

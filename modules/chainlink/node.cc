@@ -7,6 +7,7 @@
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/io/http/http_text.h"
 #include "engine/io/http/http_url.h"
+#include "engine/io/http/retry_after.h"
 #include "modules/chainlink/document.h"
 
 namespace runbook::chainlink {
@@ -26,15 +27,6 @@ constexpr std::string_view kHidden = "…";
 constexpr std::string_view kCookieName = "clsession=";
 /// A session's own cookie is some hundred characters.
 constexpr std::size_t kMaxCookie = 4096;
-
-/// `Retry-After: 5`; a date, or nonsense, is no pause of its own.
-std::optional<std::chrono::milliseconds> retry_after(const HttpResponse& response) {
-  const std::string* text = response.header("retry-after");
-  const bool is_seconds = text != nullptr && !text->empty() && text->size() < 6 &&
-                          std::ranges::all_of(*text, [](char c) { return c >= '0' && c <= '9'; });
-  return is_seconds ? std::optional(std::chrono::milliseconds(std::stoi(*text) * 1000))
-                    : std::nullopt;
-}
 
 std::string session_cookie(const HttpResponse& response) {
   for (const auto& [name, value] : response.headers) {
@@ -174,14 +166,15 @@ Task<HttpResponse> Node::patiently(const NodeRequest& request, const std::string
     if (response.status != kTooMany) {
       co_return response;
     }
-    const std::chrono::milliseconds wait = retry_after(response).value_or(pause);
+    const std::chrono::milliseconds requested = retry_after_of(response);
+    const std::chrono::milliseconds wait = requested.count() > 0 ? requested : pause;
     if (wait >= left()) {
-      throw Error(
+      Error error(
           Code::chainlink_rate_limited,
           fmt::format("{} is rate limiting requests: {}", name_, words_of(response.body)),
-          "increase the timeout option or send fewer concurrent requests, then runbook resume")
-          .with_transient()
-          .with_effect(EffectDone::none);
+          "increase the timeout option or send fewer concurrent requests, then runbook resume");
+      add_retry_after(error, response);
+      throw error.with_transient().with_effect(EffectDone::none);
     }
     const std::string why = fmt::format("{} is rate limiting requests", name_);
     call_.waits(why, call_.host().loop.clock().now() + left().count());

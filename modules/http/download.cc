@@ -18,6 +18,7 @@
 #include "engine/io/http/http_headers.h"
 #include "engine/io/http/http_text.h"
 #include "engine/io/http/http_url.h"
+#include "engine/io/http/retry_after.h"
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
 #include "modules/fs/description.h"
@@ -35,6 +36,7 @@ namespace {
 
 constexpr int kMostFailuresWithoutProgress = 3;
 constexpr std::chrono::milliseconds kRetryDelay{500};
+constexpr std::chrono::seconds kLongestRetryDelay{60};
 constexpr std::chrono::milliseconds kLockInterval{100};
 
 std::string read_sha256(const Call& call) {
@@ -216,7 +218,10 @@ Task<void> receive_file(Download& download) {
     }
     download.call.log(Stream::err,
                       fmt::format("{}; retrying after {} bytes", failure->message, part.size()));
-    co_await download.call.host().loop.sleep(kRetryDelay * failures, download.call.cancel());
+    const std::chrono::milliseconds requested =
+        std::min(retry_after_of(*failure), kLongestRetryDelay);
+    const std::chrono::milliseconds delay = std::max(kRetryDelay * failures, requested);
+    co_await download.call.host().loop.sleep(delay, download.call.cancel());
   }
 }
 

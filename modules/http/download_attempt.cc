@@ -10,6 +10,7 @@
 #include "engine/base/numbers/hash.h"
 #include "engine/base/url.h"
 #include "engine/io/http/http_text.h"
+#include "engine/io/http/retry_after.h"
 #include "modules/http/content_encoding.h"
 #include "modules/http/content_range.h"
 
@@ -191,6 +192,7 @@ class DownloadSink final : public HttpBodySink {
               fmt::format("GET {} returned status {}{}", shown_url(download.request.url),
                           response.status, said_in(response.body)),
               hint, {{"status", response.status}});
+  add_retry_after(error, response);
   throw error.with_transient(is_transient_status(response.status)).with_effect(EffectDone::none);
 }
 

@@ -3,12 +3,14 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include <boost/algorithm/string/case_conv.hpp>
 
 #include "engine/base/json_exchange.h"
 #include "engine/base/text/utf8.h"
 #include "engine/base/unusable.h"
 #include "engine/io/http/http_text.h"
+#include "engine/io/http/retry_after.h"
 #include "engine/io/rpc/chain_resets.h"
 #include "modules/http/request.h"
 
@@ -24,13 +26,6 @@ bool is_expected(int status, const std::vector<int>& expected) {
 [[noreturn]] void throw_status(Call& call, const std::string& what, const HttpResponse& response) {
   std::string said;
   Json detail{{"status", response.status}};
-  if (const std::string* header = response.header("retry-after")) {
-    int seconds = 0;  // stays 0 for a date
-    std::from_chars(header->data(), header->data() + header->size(), seconds);
-    if (seconds > 0) {
-      detail["retry_after"] = seconds;
-    }
-  }
   // With `keep =` the body holds a secret that nobody has been told of yet. Where it is said in
   // which parts of an answer the secrets are, a refusal has none.
   constexpr int kRefusal = 400;
@@ -54,14 +49,18 @@ bool is_expected(int status, const std::vector<int>& expected) {
       fmt::format("fix the cause, then runbook resume; to accept this status, set expect = {}",
                   response.status),
       std::move(detail));
+  add_retry_after(error, response);
   error.with_transient(is_transient_status(response.status));
   throw error.with_effect(status_effect(response.status));
 }
 
 bool says_json(const HttpResponse& response) {
   const std::string* type = response.header("content-type");
-  const std::string_view media =
-      type == nullptr ? "" : std::string_view(*type).substr(0, type->find(';'));
+  if (type == nullptr) {
+    return false;
+  }
+  const std::string media = boost::to_lower_copy(
+      std::string(trimmed(std::string_view(*type).substr(0, type->find(';')))));
   return media == "application/json" || media.ends_with("+json");
 }
 

@@ -10,6 +10,7 @@
 #include "engine/base/session_masking.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_headers.h"
+#include "engine/io/http/retry_after.h"
 #include "engine/io/rpc/chain_forks.h"
 #include "engine/io/rpc/chain_resets.h"
 #include "engine/io/rpc/jsonrpc_methods.h"
@@ -118,8 +119,7 @@ Task<Json> ask(Call& call, int retries, std::function<Task<Json>()> attempt) {
     if (!failure->transient || retry > retries) {
       throw *failure;
     }
-    const std::chrono::seconds wanted(
-        failure->detail.is_object() ? failure->detail.value("retry_after", 0) : 0);
+    const std::chrono::seconds wanted = retry_after_of(*failure);
     if (wanted > kMostWaited) {
       throw *failure;
     }

@@ -7,6 +7,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_url.h"
+#include "engine/io/http/retry_after.h"
 #include "modules/declaration.h"
 #include "modules/nomad/diagnosis.h"
 #include "modules/nomad/fields.h"
@@ -117,6 +118,7 @@ Task<HttpResponse> Agent::ask(std::string method, std::string path, std::string 
     co_return response;
   }
   Error error = diagnose(method == "GET", response.status, response.body);
+  add_retry_after(error, response);
   if (error.code == Code::nomad_forbidden) {
     error = co_await who_may_not(std::move(method), std::move(path), error);
   }

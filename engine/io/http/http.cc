@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "engine/base/log.h"
 #include "engine/base/session_masking.h"
+#include "engine/io/http/ca_bundle.h"
 #include "engine/io/http/http_curl.h"
 #include "engine/io/http/http_multi.h"
 #include "engine/io/http/http_transfer.h"
@@ -161,10 +163,28 @@ const std::string* HttpResponse::header(std::string_view lower_case_name) const 
 
 struct HttpClient::Impl {
   Loop& loop;
-  std::shared_ptr<HttpMulti> multi;  // opened on first use; shared with what is in flight
+  std::shared_ptr<HttpMulti> multi;       // opened on first use; shared with what is in flight
+  std::unique_ptr<CaBundle> ca_bundle{};  // read on first use
+
+  /// Returns whether the environment has certificates that apply to the prepared transfer.
+  bool add_certificates(HttpTransfer& transfer, const HttpRequest& request,
+                        const std::function<void(const std::string&)>& on_warning) {
+    if (!transfer.is_tls() || !request.ca_file.empty()) {
+      return false;
+    }
+    if (!ca_bundle) {
+      ca_bundle = std::make_unique<CaBundle>(on_warning);
+    }
+    if (ca_bundle->path().empty()) {
+      return false;
+    }
+    transfer.set_ca_bundle(ca_bundle->path());
+    return true;
+  }
 };
 
-HttpClient::HttpClient(Loop& loop) : impl_(std::make_unique<Impl>(Impl{loop, nullptr})) {}
+HttpClient::HttpClient(Loop& loop)
+    : warn(log_warning), impl_(std::make_unique<Impl>(Impl{loop, nullptr})) {}
 
 HttpClient::~HttpClient() {
   if (impl_->multi) {
@@ -182,8 +202,9 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
   BorrowedTransfer lease(impl_->multi);
   Clock& clock = impl_->loop.clock();
   const auto started = clock.steady();
-  for (int redirects = 0;; ++redirects) {
+  for (int redirects = 0;;) {
     lease.transfer().prepare(request, request.timeout - since(clock, started));
+    const bool has_bundle = impl_->add_certificates(lease.transfer(), request, warn);
     if (ends_request(*cancel, request)) {
       throw Cancelled(cancel->reason());
     }
@@ -198,6 +219,10 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
     if (abortable.is_aborted) {
       log.write("cancelled");
       throw Cancelled(cancel->reason());
+    }
+    if (has_bundle && lease.transfer().result == CURLE_SSL_CACERT_BADFILE) {  // nothing was sent
+      impl_->ca_bundle->discard();
+      continue;
     }
     HttpResponse response;
     try {
@@ -219,6 +244,7 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
       drop_credentials(request);
     }
     request.url = std::move(*target);
+    ++redirects;
   }
 }
 

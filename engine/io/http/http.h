@@ -1,6 +1,6 @@
 #pragma once
-// The HTTP client. It always verifies certificates, and takes proxies from the environment. libcurl
-// is loaded when the first request is made.
+// The HTTP client. It always verifies certificates, and takes proxies and additional CA bundles
+// from the environment. libcurl is loaded when the first request is made.
 
 #include <chrono>
 #include <functional>
@@ -97,6 +97,8 @@ class HttpClient {
 
   /// Set in a dry run. JsonRpcClient then rejects every method that sends or changes something.
   bool is_dry_run = false;
+  /// Reports an unusable CA bundle in the environment. Default: the debug log.
+  std::function<void(const std::string& text)> warn;
 
  private:
   struct Impl;

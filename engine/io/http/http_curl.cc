@@ -38,6 +38,7 @@ CurlApi open_api() {
   find(library, "curl_global_init", api.global_init);
   find(library, "curl_version_info", api.version_info);
   find(library, "curl_free", api.free);
+  find(library, "curl_getdate", api.getdate);
   find(library, "curl_slist_append", api.slist_append);
   find(library, "curl_slist_free_all", api.slist_free_all);
   find(library, "curl_easy_init", api.easy_init);

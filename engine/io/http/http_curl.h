@@ -11,6 +11,7 @@ struct CurlApi {
   decltype(&::curl_global_init) global_init;
   decltype(&::curl_version_info) version_info;
   decltype(&::curl_free) free;
+  decltype(&::curl_getdate) getdate;
   decltype(&::curl_slist_append) slist_append;
   decltype(&::curl_slist_free_all) slist_free_all;
   decltype(&::curl_easy_init) easy_init;

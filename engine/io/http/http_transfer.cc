@@ -135,11 +135,15 @@ void HttpTransfer::prepare(const HttpRequest& request, std::chrono::milliseconds
   set_headers(request);
 }
 
+void HttpTransfer::set_ca_bundle(const std::string& file) {
+  set(CURLOPT_CAINFO, file.c_str());
+  worn_ = true;
+}
+
 void HttpTransfer::set_url(const HttpRequest& request) {
   if (!request.ca_file.empty()) {
-    set(CURLOPT_CAINFO, request.ca_file.c_str());
+    set_ca_bundle(request.ca_file);
     set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));  // else the system's are good as well
-    worn_ = true;
   }
   if (!request.client_certificate.empty()) {
     set(CURLOPT_SSLCERT, request.client_certificate.c_str());
@@ -371,6 +375,11 @@ HttpResponse HttpTransfer::finish(const HttpRequest& request) {
     error.detail["unknown_host"] = true;
   } else if (result == CURLE_SSL_CERTPROBLEM) {
     error.hint = "check that the client certificate and its key are readable PEM files, and match";
+  } else if (code == Code::http_tls && request.ca_file.empty()) {
+    error.hint =
+        "check the host name and the clock. For a private certificate authority, name its CA "
+        "bundle in SSL_CERT_FILE, or in ca_file if the call has that option; verification cannot "
+        "be disabled";
   }
   error.with_effect(was_sent() ? EffectDone::unknown : EffectDone::none);
   error.with_transient(code != Code::url_invalid && code != Code::http_tls &&

@@ -36,6 +36,9 @@ class HttpTransfer {
   /// `timeout` replaces its own. Throws Error(url_invalid), and Error(option_invalid) for a method
   /// or header that HTTP cannot have. REQUIRES: not in flight.
   void prepare(const HttpRequest& request, std::chrono::milliseconds timeout);
+  bool is_tls() const { return origin_.is_tls(); }
+  /// Replaces the system's CA bundle until the next prepare(). Its CA directory still applies.
+  void set_ca_bundle(const std::string& file);
   /// Returns the response without `duration`; throws as HttpClient::send(). REQUIRES: it has ended.
   HttpResponse finish(const HttpRequest& request);
 

@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include "engine/base/json_exchange.h"
@@ -11,6 +10,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_headers.h"
 #include "engine/io/http/http_text.h"
+#include "engine/io/http/retry_after.h"
 #include "engine/io/rpc/jsonrpc_methods.h"
 #include "engine/io/rpc/node_answer.h"
 
@@ -72,9 +72,7 @@ struct Context {
   std::string where() const { return shown_url(endpoint.url); }
   void note(const HttpResponse& response) {
     status = response.status;
-    if (const std::string* wanted = response.header("retry-after")) {
-      std::from_chars(wanted->data(), wanted->data() + wanted->size(), retry_after);
-    }
+    retry_after = static_cast<int>(retry_after_of(response).count());
   }
 };
 
@@ -97,9 +95,7 @@ Error invalid_answer(const Context& context, const std::string& why, std::string
                   {"url", context.where()},
                   {"status", response.status},
                   {"body", body_excerpt(response.body)}};
-  if (context.retry_after > 0) {
-    error.detail["retry_after"] = context.retry_after;
-  }
+  add_retry_after(error, response);
   error.with_transient(is_transient_status(response.status));
   throw error.with_effect(status_effect(response.status));
 }

@@ -225,8 +225,18 @@ const Meaning& of_code(const Json& code) {
   return code == 429 ? kNotNow : kUnknown;
 }
 
+/// eth_sendRawTransactionSync has put the transaction into the pool, but has no receipt (EIP-7966).
+/// The data is its hash, and not the reason for a revert.
+bool is_pending_in_pool(const Json& error) {
+  constexpr int kTimeoutCode = 4;
+  constexpr int kNotReadyCode = 5;
+  const Json code = error.value("code", Json());
+  return (code == kTimeoutCode || code == kNotReadyCode) &&
+         !bytes_of(error.value("data", Json())).empty();
+}
+
 const Meaning& meaning_of(const Json& error) {
-  if (!error.is_object()) {
+  if (!error.is_object() || is_pending_in_pool(error)) {
     return kUnknown;
   }
   const Json status = error.value("status", Json());

@@ -1,0 +1,54 @@
+#include "engine/io/http/retry_after.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <ctime>
+#include <limits>
+#include <string>
+
+#include "engine/io/http/http.h"
+#include "engine/io/http/http_curl.h"
+
+namespace runbook {
+namespace {
+
+std::chrono::seconds bounded_delay(double seconds) {
+  constexpr double kLongestDelay = std::numeric_limits<int>::max();
+  return std::chrono::seconds(static_cast<int>(std::clamp(std::ceil(seconds), 0.0, kLongestDelay)));
+}
+
+/// Returns -1 if the header is absent or is not a date.
+std::time_t date_in_header(const std::string* header) {
+  return header == nullptr ? -1 : curl_api().getdate(header->c_str(), nullptr);
+}
+
+}  // namespace
+
+std::chrono::seconds retry_after_of(const HttpResponse& response) {
+  const std::string* header = response.header("retry-after");
+  if (header == nullptr) {
+    return {};
+  }
+  if (header->find_first_not_of("0123456789.") == std::string::npos) {
+    double seconds = 0;
+    std::from_chars(header->data(), header->data() + header->size(), seconds);
+    return bounded_delay(seconds);
+  }
+  const std::time_t sent = date_in_header(response.header("date"));  // the clocks may differ
+  return bounded_delay(std::difftime(date_in_header(header), sent < 0 ? std::time(nullptr) : sent));
+}
+
+void add_retry_after(Error& error, const HttpResponse& response) {
+  if (const auto seconds = retry_after_of(response).count(); seconds > 0) {
+    error.detail["retry_after"] = seconds;
+  }
+}
+
+std::chrono::seconds retry_after_of(const Error& error) {
+  const auto found = error.detail.find("retry_after");
+  return bounded_delay(found != error.detail.end() && found->is_number() ? found->get<double>()
+                                                                         : 0);
+}
+
+}  // namespace runbook

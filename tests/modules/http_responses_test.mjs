@@ -1,0 +1,88 @@
+// Retry-After and media types as in RFC 9110, and the errors of EIP-7966.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { DownloadProject, FILE, send } from './download_project.mjs';
+
+const DATE = 'Sun, 06 Nov 1994 08:49:37 GMT';
+
+/** The first request gets status 429. Returns the delay that the step records before its retry. */
+async function backoff(t, call, retryAfter, max = '1m') {
+  const project = new DownloadProject(t);
+  const url = await project.listen((_, response, count) => {
+    if (count === 0) response.writeHead(429, { Date: DATE, 'Retry-After': retryAfter });
+    response.end('{ "jsonrpc": "2.0", "id": 1, "result": 1 }'.repeat(count));
+  });
+  project.recipe(`local url, jsonrpc = '${url}', require 'jsonrpc'
+    step('call', { retry = { initial = '10ms', max = '${max}', jitter = false } }, function() ${call} end)`);
+  const events = await project.exits(0, 'run', 'r.lua', '--output', 'json');
+  return Number(/"delay_ms":(\d+)/.exec(events)[1]);
+}
+
+for (const call of ['http.post(url)', `http.download(url, 'file')`, `jsonrpc.call { url, 'create' }`]) {
+  test(`a step waits for Retry-After before it repeats ${call}`, async (t) => assert.equal(await backoff(t, call, '1'), 1000));
+}
+
+test(`a date in Retry-After refers to the server's clock`, async (t) => {
+  const dates = ['Sun, 06 Nov 1994 08:49:38 GMT', 'Sunday, 06-Nov-94 08:49:38 GMT', 'Sun Nov  6 08:49:38 1994'];
+  assert.deepEqual(await Promise.all(dates.map((date) => backoff(t, 'http.get(url)', date))), [1000, 1000, 1000]);
+});
+
+test('retry.max limits Retry-After', async (t) => assert.equal(await backoff(t, 'http.get(url)', '9'.repeat(30), '50ms'), 50));
+
+test('a Retry-After that is invalid or in the past leaves the backoff unchanged', async (t) => {
+  for (const value of ['0', '-5', 'soon', 'Sat, 05 Nov 1994 08:49:37 GMT']) assert.equal(await backoff(t, 'http.get(url)', value), 10);
+});
+
+test('the retry of a single call waits for Retry-After', async (t) => {
+  const project = new DownloadProject(t);
+  const times = [];
+  const url = await project.listen((_, response) => response.writeHead(times.push(performance.now()) === 1 ? 403 : 200, { 'Retry-After': 1 }).end());
+  project.recipe(`step('get', { retry = { initial = '10ms' } }, function() http.get '${url}' end)`);
+  await project.exits(0, 'run', 'r.lua');
+  assert.ok(times[1] - times[0] > 990, String(times));
+});
+
+test('a broken download waits for Retry-After before it continues', async (t) => {
+  const project = new DownloadProject(t);
+  const times = [];
+  await project.prepare((request, response, count) => {
+    times.push(performance.now());
+    if (count === 1) response.writeHead(503, { 'Retry-After': 1 }).end();
+    else send(request, response, { stop: count === 0 && 'close' });
+  });
+  await project.exits(0, 'run', 'r.lua');
+  project.assertFile(FILE);
+  assert.ok(times[2] - times[1] > 990, String(times));
+});
+
+test('a JSON media type may have any case, and spaces before its parameters', async (t) => {
+  const project = new DownloadProject(t);
+  const types = ['Application/JSON', 'application/json ; charset=UTF-8', 'application/problem+JSON', 'text/plain; a=b+json'];
+  const url = await project.listen((_, response, count) => response.writeHead(200, { 'Content-Type': types[count] }).end('7'));
+  project.recipe(`step('get', function()
+    for _, expected in ipairs { 7, 7, 7, false } do assert((http.get('${url}').value or false) == expected) end
+  end)`);
+  await project.exits(0, 'run', 'r.lua');
+});
+
+test('a raw body is sent without a Content-Type', async (t) => {
+  const project = new DownloadProject(t);
+  const url = await project.listen((_, response) => response.end());
+  project.recipe(`step('post', function() http.post { '${url}', body = 'a=1' } end)`);
+  await project.exits(0, 'run', 'r.lua');
+  assert.equal(project.requests[0]['content-type'], undefined);
+});
+
+for (const [code, message] of [[4, 'not processed in 2s'], [5, 'not processed: a missing nonce or insufficient funds']]) {
+  test(`error ${code} of eth_sendRawTransactionSync is an unknown outcome`, async (t) => {
+    const project = new DownloadProject(t);
+    const error = { code, message, data: `0x${'ab'.repeat(32)}` };
+    const url = await project.listen((_, response) => response.end(JSON.stringify({ jsonrpc: '2.0', id: 1, error })));
+    project.recipe(`local jsonrpc = require 'jsonrpc'
+      step('pay', { retry = { initial = '10ms' } }, function() jsonrpc.call { '${url}', 'eth_sendRawTransactionSync', params = { '0x02' } } end)`);
+    await project.exits(11, 'run', 'r.lua');
+    await project.exits(11, 'resume');
+    assert.equal(project.requests.length, 1);
+  });
+}
