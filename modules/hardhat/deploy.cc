@@ -218,6 +218,9 @@ Task<Output> run_deploy(Call& call, Chain& chain, HardhatNetwork network) {
 Task<void> finish_earlier_deploy(Call& call, Chain& chain, const DeploymentsFolder& folder) {
   const std::chrono::milliseconds patience = call.duration_or("patience", kPatience);
   if (uses_rocketh(call)) {
+    if (!folder.chain_id() && folder.read().empty()) {
+      folder.ensure_chain_id(chain.id());  // rocketh rejects a folder that has only our backups
+    }
     co_await await_rocketh_pending(call, chain, folder, patience);
     co_return;
   }

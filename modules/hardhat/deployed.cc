@@ -25,6 +25,7 @@ Task<bool> matches_artifact(Call& call, const Deployment& deployment, const std:
 }
 
 Task<std::string> trouble_of(Call& call, Chain& chain, const Deployment& deployment,
+                             const std::vector<Deployment>& all,
                              const std::filesystem::path& artifacts) {
   if (!deployment.was_deployed()) {
     co_return std::string();
@@ -39,6 +40,11 @@ Task<std::string> trouble_of(Call& call, Chain& chain, const Deployment& deploym
     if (!delegate.empty()) {
       const std::string delegated = co_await chain.code(delegate);
       is_same = co_await matches_artifact(call, deployment, delegated, artifacts);
+      // After an upgrade by another signer, the record is outdated until the scripts run again.
+      const Deployment* upgraded = saved_implementation(all, deployment, delegate);
+      if (!is_same && upgraded != nullptr) {
+        is_same = co_await matches_artifact(call, *upgraded, delegated, artifacts);
+      }
     }
   }
   co_return is_same
@@ -65,7 +71,7 @@ Task<std::vector<std::string>> troubles_of(Call& call, Chain& chain,
   co_await chain.catch_up(newest_block(deployments));
   std::vector<std::string> troubles;
   for (const Deployment& deployment : deployments) {
-    std::string trouble = co_await trouble_of(call, chain, deployment, artifacts);
+    std::string trouble = co_await trouble_of(call, chain, deployment, deployments, artifacts);
     if (!trouble.empty()) {
       troubles.push_back(std::move(trouble));
     }

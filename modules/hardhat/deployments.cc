@@ -123,6 +123,12 @@ std::optional<std::string> DeploymentsFolder::chain_id() const {
   return text;
 }
 
+void DeploymentsFolder::ensure_chain_id(const std::string& id) const {
+  if (std::filesystem::exists(path_) && !std::filesystem::exists(path_ / ".chainId")) {
+    write_file_atomically(path_ / ".chainId", id, kReadableByAll);
+  }
+}
+
 Json DeploymentsFolder::pending() const {
   if (std::filesystem::exists(path_ / kRockethPendingFile)) {
     return from_rocketh_pending(read_json(path_ / kRockethPendingFile));
@@ -162,9 +168,7 @@ void DeploymentsFolder::write(const std::string& name, const Json& deployment, c
   if (const Json libraries = linked_libraries(deployment); !libraries.empty()) {
     content["libraries"] = libraries;
   }
-  if (!std::filesystem::exists(path_ / ".chainId")) {
-    write_file_atomically(path_ / ".chainId", chain_id, kReadableByAll);
-  }
+  ensure_chain_id(chain_id);
   save(name, std::move(content));
   keep_input(path_ / "solcInputs", deployment);
 }

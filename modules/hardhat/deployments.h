@@ -32,6 +32,8 @@ class DeploymentsFolder {
   /// Returns the chain's id in decimal digits; nullopt if no file says it. Throws
   /// Error(Code::json_invalid) for a file that holds none.
   std::optional<std::string> chain_id() const;
+  /// Writes .chainId if the folder exists and lacks it. Throws as write_file_atomically().
+  void ensure_chain_id(const std::string& id) const;
   /// Returns the transactions that hardhat-deploy has sent and not seen mined: hash → { name,
   /// deployment, rawTx | decoded }; empty if there are none. Throws Error(Code::json_invalid).
   Json pending() const;

@@ -103,6 +103,17 @@ Task<std::string> delegate_of(Chain& chain, std::string address, std::string cod
   co_return address_in_word(result.is_string() ? result.get<std::string>() : std::string());
 }
 
+const Deployment* saved_implementation(const std::vector<Deployment>& all, const Deployment& proxy,
+                                       const std::string& delegate) {
+  const Deployment* bare = deployment_of(all, proxy.name + std::string(kProxy));
+  if (bare == nullptr || checksummed(bare->address()) != checksummed(proxy.address())) {
+    return nullptr;
+  }
+  const auto found = std::ranges::find_if(
+      all, [&](const Deployment& one) { return checksummed(one.address()) == delegate; });
+  return found == all.end() ? deployment_of(all, proxy.name + kImplementation) : &*found;
+}
+
 Task<void> complete_proxies(Chain& chain, const DeploymentsFolder& folder) {
   const std::vector<Deployment> all = folder.read();
   for (const Deployment& proxy : all) {

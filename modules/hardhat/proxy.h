@@ -11,6 +11,11 @@ namespace runbook::hardhat {
 /// for other contracts. `code` is that at `address`.
 Task<std::string> delegate_of(Chain& chain, std::string address, std::string code);
 
+/// Returns the record whose code the implementation of NAME must have: the one at `delegate`, or
+/// else NAME_Implementation. Null if there is none, or if hardhat-deploy did not create the proxy.
+const Deployment* saved_implementation(const std::vector<Deployment>& all, const Deployment& proxy,
+                                       const std::string& delegate);
+
 /// Writes NAME if a deploy was cut off after NAME_Proxy, because hardhat-deploy does not go on
 /// without it. If no file has the implementation that the chain names, throws as check_proxies(),
 /// or does nothing without NAME_Implementation. Also throws as DeploymentsFolder::save().
