@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 #include <sstream>
 
 #include <kainjow/mustache.hpp>
@@ -39,6 +40,15 @@ class Source {
     runbook::refuse(Code::template_invalid,
                     fmt::format("{}:{}:{}: {}", name_, line, column, reason), std::move(hint),
                     {{"line", line}, {"column", column}});
+  }
+
+  /// Returns the start of the line up to `offset`, if it has only spaces and tabs.
+  std::optional<std::string> indentation_at(std::size_t offset) const {
+    const std::size_t begin = std::string_view(text_).substr(0, offset).find_last_not_of(" \t") + 1;
+    if (begin > 0 && text_[begin - 1] != '\n') {
+      return std::nullopt;
+    }
+    return text_.substr(begin, offset - begin);
   }
 
   /// The tree of tags.
@@ -91,6 +101,31 @@ class Source {
   const std::string& text_;
   std::string name_;
 };
+
+/// The line of a partial tag that has only whitespace around it.
+struct StandaloneLine {
+  std::string indentation;
+  std::size_t last = 0;  ///< the index of the line's last component
+};
+
+std::optional<StandaloneLine> standalone_line(const Source& source, const Component& parent,
+                                              std::size_t index) {
+  const std::vector<Component>& parts = parent.children;
+  if (parts[index].tag.type != Tag::partial) {
+    return std::nullopt;
+  }
+  std::size_t next = index + 1;
+  while (next < parts.size() && parts[next].is_non_newline_whitespace()) {
+    ++next;
+  }
+  const bool ends_line =
+      next < parts.size() ? parts[next].is_newline() : !parent.tag.is_section_begin();
+  const std::optional<std::string> indentation = source.indentation_at(parts[index].position);
+  if (!ends_line || !indentation) {
+    return std::nullopt;
+  }
+  return StandaloneLine{*indentation, std::min(next, parts.size() - 1)};
+}
 
 /// Returns the text with `indentation` before each line but the first. Empty lines stay empty.
 std::string indented(std::string_view text, std::string_view indentation) {
@@ -150,8 +185,19 @@ class Renderer {
 
  private:
   void render_children(const Source& source, const Component& parent) {
-    for (const Component& child : parent.children) {
-      render(source, child);
+    for (std::size_t index = 0; index < parent.children.size(); ++index) {
+      const Component& child = parent.children[index];
+      const std::optional<StandaloneLine> line = standalone_line(source, parent, index);
+      if (line && options_.has_standalone_partials) {
+        standalone_partial(source, child, line->indentation);
+        index = line->last;
+      } else {
+        render(source, child);
+        if (line && line_.empty() && parent.children[line->last].is_newline() &&
+            options_.on_empty_line) {
+          options_.on_empty_line(child.tag.name);
+        }
+      }
       check_size(source, child);
     }
   }
@@ -227,7 +273,7 @@ class Renderer {
     scopes_.pop_back();
   }
 
-  void partial(const Source& source, const Component& part) {
+  const std::string& partial_text(const Source& source, const Component& part) const {
     const std::string& name = part.tag.name;
     if (!options_.partials.is_object() || !options_.partials.contains(name) ||
         !options_.partials[name].is_string()) {
@@ -237,11 +283,25 @@ class Renderer {
     if (depth_ == kDeepestPartial) {
       source.refuse(part.position, fmt::format("the partial \"{}\" includes itself", name));
     }
+    return options_.partials[name].get_ref<const std::string&>();
+  }
+
+  void partial(const Source& source, const Component& part) {
     const bool starts_line = line_.find_first_not_of(" \t") == std::string::npos;
     line_has_value_ = true;
+    render_partial(part.tag.name, indented(partial_text(source, part), starts_line ? line_ : ""));
+  }
+
+  void standalone_partial(const Source& source, const Component& part,
+                          const std::string& indentation) {
+    line_.resize(line_.size() - indentation.size());
+    render_partial(part.tag.name,
+                   indented("\n" + partial_text(source, part), indentation).substr(1));
+    end_line("");
+  }
+
+  void render_partial(const std::string& name, const std::string& text) {
     ++depth_;
-    const std::string text =
-        indented(options_.partials[name].get_ref<const std::string&>(), starts_line ? line_ : "");
     const Source inner(text, name);
     render_children(inner, inner.parse());
     --depth_;
