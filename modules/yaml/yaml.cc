@@ -36,7 +36,10 @@ Json set_yaml_value(Call& call) {
     document = call.integer_or("document", 1);
   }
   const Json& options = call.options();
-  return set_in_yaml(call.text("text"), options.at("path"), options.at("value"), document);
+  // The text may be an argument of a once call, which an unfinished run has recorded.
+  const bool keeps_blocks = call.host().edition >= 3;
+  return set_in_yaml(call.text("text"), options.at("path"), options.at("value"), document,
+                     keeps_blocks);
 }
 
 const Option kText = positional({"text", Type::string, Required::yes,

@@ -9,6 +9,8 @@ export class Document {
   text = '';
   /** For each value: its `path`, its range from `begin` to `end`, and for a collection the part that would add an entry (`next`). */
   values = [];
+  /** For each comment that ends the first line of an entry: its unique `text`, and the entry's `path`. */
+  comments = [];
 
   constructor(random, format) {
     this.random = random;
@@ -25,6 +27,12 @@ export class Document {
 
   #write(text, column = 0) {
     this.text += text.replaceAll('\n', this.newline + ' '.repeat(column));
+  }
+
+  #comment(path) {
+    if (this.random.pick(true, false)) return '';
+    this.comments.push({ path, text: ` # note ${this.comments.length}.` });
+    return this.comments.at(-1).text;
   }
 
   #parts(isMap, least) {
@@ -76,12 +84,19 @@ export class Document {
     const mayHaveAnchor = isInMap || kind === 0; // yaml-cpp rejects some anchored list items that have several lines
     const anchor = mayHaveAnchor ? this.random.pick('', '', ` &a${this.text.length}`) : '';
     this.#write(anchor);
-    if (kind === 0) return this.#inline(path, column + 2);
-    if (kind === 1) return this.#write(` ${this.random.pick(...YAML_BLOCKS)}`, column + 2);
+    if (kind === 0) {
+      const next = this.#inline(path, column + 2);
+      if (next === undefined) this.#write(this.#comment(path));
+      return next;
+    }
+    if (kind === 1) {
+      const block = this.random.pick(...YAML_BLOCKS).replace(/^[|>].*/, (header) => header + this.#comment(path));
+      return this.#write(` ${block}`, column + 2);
+    }
     const isMap = kind === 2;
     const isCompact = !isInMap && !anchor;
     const inner = column + (isCompact ? 2 : this.random.pick(isInMap && !isMap ? 0 : 2, 4));
-    this.#write(isCompact ? ' ' : this.random.pick('\n', ' # note\n'), inner);
+    this.#write(isCompact ? ' ' : `${this.#comment(path)}\n`, inner);
     return this.#block(path, inner, isMap);
   }
 }

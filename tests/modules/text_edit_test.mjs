@@ -9,13 +9,14 @@ import { Document } from './text_edit_documents.mjs';
 const VALUES = ['v2', 'no', '', `it's: "a" # b\n`, 7, 1.5, false, [], ['a', { b: [1] }], { a: { 'b c': 'é' }, d: true }];
 
 /** Applies each edit. Returns its `text` and the values `before` and `after` it, or its `error`. */
-async function applyEdits(t, format, edits) {
+async function applyEdits(t, format, edits, edition = 3) {
   const project = new Project(t);
   project.write('edits.json', JSON.stringify(edits));
-  project.write('r.lua', `local fs, json, format = require 'fs', require 'json', require '${format}'
+  project.write('r.lua', `recipe { edition = ${edition} }
+    local fs, json, format = require 'fs', require 'json', require '${format}'
     local function apply(edit)
-      if edit.document then return { text = format.set(edit.text, edit.path, edit.value, { document = edit.document }) } end
-      local text = format.set(edit.text, edit.path, edit.value)
+      local text = format.set(edit.text, edit.path, edit.value, { document = edit.document })
+      if edit.is_text_only then return { text = text } end
       return { text = text, before = format.decode(edit.text), after = format.decode(text) }
     end
     step('edit', function()
@@ -31,10 +32,10 @@ async function applyEdits(t, format, edits) {
 }
 
 function randomEdit(random, format) {
-  const { text, values } = new Document(random, format);
+  const { text, values, comments } = new Document(random, format);
   const { path, begin, end, next } = random.pick(...values);
   const adds = next !== undefined && random.pick(true, false);
-  return { text, path: adds ? [...path, next] : path, value: random.pick(...VALUES), begin, end, adds };
+  return { text, path: adds ? [...path, next] : path, value: random.pick(...VALUES), begin, end, adds, comments };
 }
 
 function setValue(holder, [part, ...rest], value) {
@@ -49,6 +50,15 @@ function isInsertion(before, after) {
   return after.endsWith(before.slice(same));
 }
 
+/** A comment disappears only with its entry, and that of the edited entry stays on its line. */
+function assertComments({ text, path, comments }, edited, context) {
+  for (const comment of comments) {
+    const lineIn = (whole) => whole.split('\n').findIndex((line) => line.includes(comment.text));
+    if (path.some((part, index) => part !== comment.path[index])) assert.notEqual(lineIn(edited), -1, context);
+    else assert.equal(lineIn(edited), comment.path.length === path.length ? lineIn(text) : -1, context);
+  }
+}
+
 for (const format of ['yaml', 'json']) {
   test(`${format}.set changes only the value at its path (seed ${seed})`, async (t) => {
     const random = new Random(seed, format);
@@ -60,10 +70,46 @@ for (const format of ['yaml', 'json']) {
       assert.deepEqual(result.after, setValue(result.before, path, value), context);
       assert.ok(result.text.startsWith(text.slice(0, begin)) && result.text.endsWith(text.slice(end)), context);
       assert.ok(!adds || isInsertion(text, result.text), context);
+      assertComments(edits[index], result.text, context);
     }
   });
 }
 
+const LINES = ['a: 1', '  indented', '\ttab', '# hash', '---', '"\\n"', 'é ', ''];
+
+test(`yaml.set keeps a block scalar (seed ${seed})`, async (t) => {
+  const random = new Random(seed, 'blocks');
+  const edits = [];
+  while (edits.length < 300) {
+    const edit = randomEdit(random, 'yaml');
+    const value = random.sample(LINES, 2 + random.below(3)).join('\n') + random.pick('', '\n', '\n\n');
+    if (/^( &\w+)? [|>]/.test(edit.text.slice(edit.begin))) edits.push({ ...edit, value });
+  }
+  for (const [index, result] of (await applyEdits(t, 'yaml', edits)).entries()) {
+    const { text, path, value, begin, end } = edits[index];
+    const context = JSON.stringify({ text, path, value, result: result.text ?? result.error });
+    assert.deepEqual(result.after, setValue(result.before, path, value), context);
+    assert.match(result.text.slice(begin), /^( &\w+)? [|>]/, context);
+    assert.ok(result.text.startsWith(text.slice(0, begin)) && result.text.endsWith(text.slice(end)), context);
+    assertComments(edits[index], result.text, context);
+  }
+});
+
+test('before edition 3, a block scalar becomes a quoted string', async (t) => {
+  const [result] = await applyEdits(t, 'yaml', [{ text: 'a: |\n  x\n', path: 'a', value: 'y\n' }], 2);
+  assert.equal(result.text, 'a: "y\\n"\n');
+});
+
+test(`other values' tags and a final --- do not affect yaml.set (seed ${seed})`, async (t) => {
+  const random = new Random(seed, 'tags');
+  const decorate = (text) => `${text.replaceAll('!!str', '!vault')}---\n`;
+  const edits = Array.from({ length: 200 }, () => randomEdit(random, 'yaml')).filter(({ text, begin, end }) => !text.slice(begin, end).includes('!!'));
+  const plain = await applyEdits(t, 'yaml', edits);
+  const decorated = await applyEdits(t, 'yaml', edits.map((edit) => ({ ...edit, text: decorate(edit.text), is_text_only: true })));
+  for (const [index, result] of decorated.entries()) assert.equal(result.text ?? result.error, decorate(plain[index].text));
+});
+
+const TAGGED = 'a: !reset []\nb: !reset null\nc: !reset\nd: !vault |\n  6162\ne: !override\n  - 1\n';
 const SHARED = 'a: &a\n  b: { c: 1 }\nd: *a\ne:\n  <<: *a\n';
 
 /** The text, the path, the value, the result or error, and the document. */
@@ -78,6 +124,16 @@ const EXAMPLES = {
     ['a: &v 1\nb: *v\n', 'b', 2, 'a: &v 1\nb: 2\n'],
     ['a: 1\n---\na: 1\n', 'a', 2, 'a: 1\n---\na: 2\n', 2],
     ['a: 1\n---\na: 1\n', 'a', 2, /"document" must select/],
+    ['a: # why\n  b: 1 # old\n', 'a', { c: 2 }, 'a: # why\n  c: 2\n'],
+    ['a: [\n  1 # one\n ]\n', 'a.2', 2, 'a: [\n  1, # one\n  2\n ]\n'],
+    ['a: [\n  1, # one\n ]\n', 'a.2', 2, 'a: [\n  1, # one\n  2,\n ]\n'],
+    ['a: |\n    x\n\nb: 1\n', 'a', 'x\n\ny\n', 'a: |\n    x\n\n    y\n\nb: 1\n'],
+    ['a: |\n  x\n\nb: 1\n', 'a', 'x\n\n', 'a: "x\\n\\n"\n\nb: 1\n'],
+    ['a: | # why\n  x\n', 'a', 'x\r\n', 'a: "x\\x0d\\n" # why\n'],
+    ['a: |\n  x', 'a', 'y\n', 'a: |\n  y\n'],
+    ['a: [1]\n', 'a', {}, 'a: {}\n'],
+    [TAGGED, 'e.2', 2, `${TAGGED}  - 2\n`],
+    [TAGGED, 'd', 'plain', /the old value has the tag !vault/],
     [SHARED, 'e.b', 2, `${SHARED}  b: 2\n`],
     [SHARED, 'e.b.c', 2, /comes from a merge key/],
     [SHARED, 'd.b', 2, /is an alias/],
@@ -91,13 +147,17 @@ const EXAMPLES = {
   json: [
     ['{\n\t"z": 1\n}\n', 'a.b', true, '{\n\t"z": 1,\n\t"a": {\n\t\t"b": true\n\t}\n}\n'],
     ['{"a":1,"\\u0061":2}', 'a', 3, '{"a":1,"\\u0061":3}'],
+    ['{}', 'a.1', 3, '{"a": [3]}'],
+    ['{}', ['a', '1'], 3, '{"a": {"1":3}}'],
+    ['{}', 'a.137', 3, /a new list starts at position 1/],
     ['{"a":', 'a', 3, /text/],
   ],
 };
 
 for (const [format, examples] of Object.entries(EXAMPLES)) {
   test(`the layout and the errors of ${format}.set`, async (t) => {
-    const results = await applyEdits(t, format, examples.map(([text, path, value, , document]) => ({ text, path, value, document })));
+    const edits = examples.map(([text, path, value, , document]) => ({ text, path, value, document, is_text_only: true }));
+    const results = await applyEdits(t, format, edits);
     for (const [index, [, , , expected]] of examples.entries()) {
       const found = results[index].text ?? results[index].error;
       if (expected instanceof RegExp) assert.match(found, expected);
@@ -113,6 +173,17 @@ test('a secret is escaped, and survives another edit', async (t) => {
     step('write', function() fs.write('out', yaml.set(yaml.set("a: 'x'\\nb: 1\\n", 'a', word), 'b', 2)) end)`);
   await project.exits(0, 'run', 'r.lua');
   assert.equal(project.read('out'), `a: ${JSON.stringify(WORD)}\nb: 2\n`);
+});
+
+test('a secret keeps its whitespace in place of a block scalar', async (t) => {
+  for (const [WORD, written] of [['one: "line"', '|-\n  one: "line"'], [' first\nsecond\n', '" first\\nsecond\\n"']]) {
+    const project = new Project(t, { WORD });
+    project.write('r.lua', `recipe { edition = 3 }
+      local fs, yaml, word = require 'fs', require 'yaml', secret('word', { env = 'WORD' })
+      step('write', function() fs.write('out', yaml.set('a: |\\n  x\\n', 'a', word)) end)`);
+    await project.exits(0, 'run', 'r.lua');
+    assert.equal(project.read('out'), `a: ${written}\n`);
+  }
 });
 
 test('check suggests set only if a file is rewritten', async (t) => {

@@ -32,8 +32,8 @@ TEST_CASE("toml.decode keeps dates and times as text", "[toml]") {
 }
 
 TEST_CASE("toml.decode names line and column of what is wrong", "[toml]") {
-  for (const char* text :
-       {"a = ", "a = 1\na = 2", "[x", "a = inf", "a = 99999999999999999999", "a = \"\xff\""}) {
+  for (const char* text : {"a = ", "a = 1\na = 2", "[x", "a = {\n b = 1 }", "a = inf",
+                           "a = 99999999999999999999", "a = \"\xff\""}) {
     INFO(text);
     const Error error = expect_error(Code::toml_invalid, [&] { decode(text); });
     INFO(error.message);

@@ -91,7 +91,7 @@ class YamlTreeBuilder final : public YAML::EventHandler {
   SourceNode& open(SourceNode::Kind kind, const YAML::Mark& mark, const std::string& tag) {
     open_.push_back({.kind = kind,
                      .anchor = std::exchange(anchor_, {}),
-                     .has_tag = tag.size() > 1,
+                     .tag = tag.size() > 1 ? tag : "",
                      .entry = static_cast<std::size_t>(mark.pos)});
     return open_.back();
   }
@@ -174,7 +174,7 @@ void locate_yaml_children(SourceCursor& cursor, SourceNode& node) {
 
 void locate_yaml_node(SourceCursor& cursor, SourceNode& node) {
   node.slot = cursor.at();
-  for (const bool has_property : {node.has_tag, !node.anchor.empty()}) {
+  for (const bool has_property : {!node.tag.empty(), !node.anchor.empty()}) {
     if (has_property && cursor.take("!&")) {
       cursor.skip_word();
     }

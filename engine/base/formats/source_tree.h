@@ -16,7 +16,7 @@ struct SourceNode {
   std::string key{};     ///< in the enclosing map
   std::string scalar{};  ///< YAML only: without quotes and escapes
   std::string anchor{};
-  bool has_tag = false;
+  std::string tag{};
   bool is_flow = false;   ///< a collection in brackets
   std::size_t entry = 0;  ///< the start of its key or dash, or else of the value
   std::size_t slot = 0;   ///< YAML only: directly after its colon or dash

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <span>
+#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -55,6 +56,10 @@ std::string own_line_indent(std::string_view text, const SourceNode& node) {
   return std::string(before.find_first_not_of(" \t") == std::string_view::npos ? before : "");
 }
 
+std::string_view rest_of_source_line(std::string_view text, std::size_t at) {
+  return text.substr(at, source_line_end(text, at) - at);
+}
+
 TextSplice append_in_brackets(std::string_view text, const SourceNode& parent,
                               const std::string& entry) {
   if (parent.children.empty()) {
@@ -62,6 +67,13 @@ TextSplice append_in_brackets(std::string_view text, const SourceNode& parent,
   }
   const SourceNode& last = parent.children.back();
   const std::string indent = own_line_indent(text, last);
+  const std::string rest(rest_of_source_line(text, last.end));
+  const std::size_t next = rest.find_first_not_of(" \t,");
+  if (!indent.empty() && next != std::string::npos && rest[next] == '#') {  // it stays on its line
+    const bool has_comma = rest.find(',') < next;
+    return {last.end, last.end + rest.size(),
+            has_comma ? rest + "\n" + entry + "," : "," + rest + "\n" + entry, indent};
+  }
   return {last.end, last.end, (indent.empty() ? ", " : ",\n") + entry, indent};
 }
 
@@ -108,20 +120,100 @@ TextSplice append_yaml_entry(std::string_view text, const EditPlace& place) {
   return {end, end, "\n" + yaml_block_text(entry), std::string(column, ' ')};
 }
 
+bool is_block_scalar(std::string_view text, const SourceNode& node) {
+  return node.kind == SourceNode::Kind::scalar && node.begin < node.end &&
+         (text[node.begin] == '|' || text[node.begin] == '>');
+}
+
+bool is_block_collection(const SourceNode& node) {
+  return node.is_collection() && !node.is_flow;
+}
+
+/// Returns the line's comment, with the spaces before it. REQUIRES: no scalar follows `at`.
+std::string yaml_comment_after(std::string_view text, std::size_t at) {
+  const std::string_view line = rest_of_source_line(text, at);
+  const std::size_t space = std::min(line.find(" #"), line.find("\t#"));
+  return std::string(
+      space == std::string_view::npos ? "" : line.substr(line.find_last_not_of(" \t", space) + 1));
+}
+
+/// Returns the comments on the entry itself. Those inside a collection describe its old entries.
+std::string yaml_entry_comment(std::string_view text, const SourceNode& node) {
+  std::string comment = yaml_comment_after(text.substr(0, node.begin), node.slot);
+  if (!is_block_collection(node)) {
+    comment += yaml_comment_after(text, is_block_scalar(text, node) ? node.begin : node.end);
+  }
+  return comment;
+}
+
+/// Returns the edit that keeps the style of a block scalar, if the new value allows it.
+std::optional<TextSplice> replace_block_scalar(std::string_view text, const EditPlace& place) {
+  if (place.node == nullptr || !is_block_scalar(text, *place.node) || !place.node->tag.empty() ||
+      !place.value.is_string() || !fits_block_scalar(place.value.get<std::string>())) {
+    return std::nullopt;
+  }
+  const SourceNode& node = *place.node;
+  const auto& value = place.value.get_ref<const std::string&>();
+  const auto first_indent = [](std::string_view lines) {
+    lines = lines.substr(0, lines.find_first_not_of(" \r\n"));
+    return lines.size() - (lines.rfind('\n') + 1);
+  };
+  const std::size_t outer = line_before_entry(text, node).size();
+  const std::size_t written = first_indent(text.substr(source_line_end(text, node.begin)));
+  const std::size_t content = first_indent(node.scalar);
+  const std::size_t step = written > outer + content ? written - content - outer : 2;
+
+  const bool is_one_line = value.find('\n') >= value.size() - 1;  // so folding changes nothing
+  std::string block(1, is_one_line ? text[node.begin] : '|');
+  if (const char first = value[value.find_first_not_of('\n')]; first == ' ' || first == '\t') {
+    block += std::to_string(step);
+  }
+  if (!value.ends_with('\n')) {
+    block += '-';
+  } else if (value.ends_with("\n\n")) {
+    block += '+';
+  }
+  block += yaml_comment_after(text, node.begin);
+  std::istringstream lines(value);
+  for (std::string line; std::getline(lines, line);) {
+    block.append("\n").append(line.empty() ? 0 : outer + step, ' ').append(line);
+  }
+  return TextSplice{node.begin, node.end, node.end == text.size() ? block + "\n" : block};
+}
+
 TextSplice replace_yaml_value(std::string_view text, const EditPlace& place) {
   const SourceNode& node = *place.node;
-  const std::string anchor = node.anchor.empty() ? "" : " &" + node.anchor;
-  const bool is_flow = node.is_flow || place.parent->is_flow;
-  if (!is_flow && place.value.is_structured() && !place.value.empty()) {
-    const bool follows_dash = place.parent->kind == SourceNode::Kind::list && anchor.empty();
-    return {node.slot, node.end,
-            anchor + (follows_dash ? " " : "\n") + yaml_block_text(place.value),
-            std::string(line_before_entry(text, node).size() + 2, ' ')};
+  const bool becomes_block = !node.is_flow && !place.parent->is_flow &&
+                             place.value.is_structured() && !place.value.empty();
+  if (!becomes_block && !is_block_collection(node) && node.tag.empty() && node.begin < node.end) {
+    const std::string header_comment =
+        is_block_scalar(text, node) ? yaml_comment_after(text, node.begin) : "";
+    return {node.begin, node.end,
+            yaml_text_like(text.substr(node.begin), place.value) + header_comment};
   }
-  if (node.has_tag || node.begin == node.end || (node.is_collection() && !node.is_flow)) {
+  const std::string anchor = node.anchor.empty() ? "" : " &" + node.anchor;
+  if (place.parent->is_flow) {
     return {node.slot, node.end, anchor + " " + yaml_flow_text(place.value)};
   }
-  return {node.begin, node.end, yaml_text_like(text.substr(node.begin), place.value)};
+  const std::string comment = yaml_entry_comment(text, node);
+  const std::size_t end = node.end + yaml_comment_after(text, node.end).size();
+  if (!becomes_block) {
+    return {node.slot, end, anchor + " " + yaml_flow_text(place.value) + comment};
+  }
+  const std::string head = anchor + comment;
+  const bool follows_dash = place.parent->kind == SourceNode::Kind::list && head.empty();
+  return {node.slot, end, head + (follows_dash ? " " : "\n") + yaml_block_text(place.value),
+          std::string(line_before_entry(text, node).size() + 2, ' ')};
+}
+
+/// An application's tag may be right for the new value (!override), or wrong (!vault).
+void check_replaced_tag(const EditPlace& place, const Json& path) {
+  const std::string tag = place.node == nullptr ? "" : place.node->tag;
+  if (!tag.empty() && !tag.starts_with("tag:yaml.org,2002:")) {
+    refuse(Code::yaml_invalid,
+           fmt::format("cannot set {}: the old value has the tag {}", dump_json(path), tag),
+           "remove the tag from the text, or set an entry inside the tagged map or list");
+  }
 }
 
 TextSplice yaml_splice(std::string_view text, const EditPlace& place) {
@@ -138,7 +230,7 @@ TextSplice yaml_splice(std::string_view text, const EditPlace& place) {
 
 bool is_same_source(const SourceNode& one, const SourceNode& other) {
   return one.kind == other.kind && one.key == other.key && one.scalar == other.scalar &&
-         one.anchor == other.anchor &&
+         one.anchor == other.anchor && one.tag == other.tag &&
          std::ranges::equal(one.children, other.children, is_same_source);
 }
 
@@ -158,7 +250,7 @@ std::string yaml_edit_problem(std::vector<SourceNode> before, const std::string&
                               std::size_t document, const EditPlace& place) {
   std::vector<Json> decoded;
   try {
-    decoded = parse_yaml_documents(edited, "the result");
+    decoded = parse_yaml_documents(edited, "the result", UnknownTags::ignore);
   } catch (const Error& error) {
     return error.message;
   }
@@ -173,7 +265,15 @@ std::string yaml_edit_problem(std::vector<SourceNode> before, const std::string&
   return is_exact ? "" : "the edit would change other values";
 }
 
-std::size_t yaml_document_index(std::optional<std::int64_t> document, std::size_t count) {
+/// Without a number, empty documents do not count, such as the one after a final "---".
+std::size_t yaml_document_index(std::optional<std::int64_t> document,
+                                const std::vector<Json>& documents) {
+  const auto has_content = [](const Json& one) { return !one.is_null(); };
+  if (!document && std::ranges::count_if(documents, has_content) == 1) {
+    return static_cast<std::size_t>(std::ranges::find_if(documents, has_content) -
+                                    documents.begin());
+  }
+  const std::size_t count = documents.size();
   const std::int64_t number = document.value_or(count == 1 ? 1 : 0);
   if (number < 1 || std::cmp_greater(number, count)) {
     refuse(Code::option_invalid,
@@ -213,16 +313,24 @@ TextSplice json_splice(std::string_view text, const SourceNode& root, const Edit
 }  // namespace
 
 std::string set_in_yaml(std::string_view text, const Json& path, const Json& value,
-                        std::optional<std::int64_t> document) {
-  std::vector<Json> decoded = parse_yaml_documents(text, "text");
+                        std::optional<std::int64_t> document, bool keeps_blocks) {
+  std::vector<Json> decoded = parse_yaml_documents(text, "text", UnknownTags::ignore);
   const std::string mark = take_order_mark(text);
   std::vector<SourceNode> trees = yaml_source_trees(text);
   if (trees.empty()) {
     decoded.emplace_back();
     trees.push_back({.begin = text.size(), .end = text.size()});
   }
-  const std::size_t index = yaml_document_index(document, trees.size());
+  const std::size_t index = yaml_document_index(document, decoded);
   const EditPlace place = find_edit_place(trees.at(index), decoded.at(index), path, value);
+  check_replaced_tag(place, path);
+  // Unlike a quoted string, a block can absorb the blank lines and comments that follow it.
+  if (const auto block = keeps_blocks ? replace_block_scalar(text, place) : std::nullopt) {
+    const std::string with_block = apply_splice(text, *block);
+    if (yaml_edit_problem(trees, with_block, index, place).empty()) {
+      return mark + with_block;
+    }
+  }
   const std::string edited = apply_splice(text, yaml_splice(text, place));
   if (const std::string problem = yaml_edit_problem(trees, edited, index, place);
       !problem.empty()) {

@@ -119,7 +119,9 @@ EditPlace find_edit_place(const SourceNode& root, const Json& decoded, const Jso
   for (std::size_t left = parts.size(); left > used; --left) {
     const Json& part = parts[left - 1];
     if (part.is_number() && part != 1) {
-      reject_value_path(path, "a new list starts at position 1");
+      reject_value_path(
+          path, "a new list starts at position 1",
+          "if the number is a key, pass the path as a list of strings: { 'networks', '137' }");
     }
     Json outer;
     (part.is_number() ? outer[0] : outer[path_part_text(part)]) = std::move(value);

@@ -99,7 +99,8 @@ struct AnchoredNode {
 
 class Reader final : public YAML::EventHandler {
  public:
-  Reader(std::string_view text, std::string_view what) : text_(text), what_(what) {}
+  Reader(std::string_view text, std::string_view what, UnknownTags tags)
+      : text_(text), what_(what), tags_(tags) {}
 
   std::vector<Json> take_documents() { return std::move(documents_); }
   std::size_t count() const { return documents_.size(); }
@@ -301,6 +302,9 @@ class Reader final : public YAML::EventHandler {
                   (tag == fmt::format("{}bool", kCoreTag) && value->is_boolean()) ||
                   (tag == fmt::format("{}null", kCoreTag) && value->is_null()));
     if (!fits) {
+      if (tags_ == UnknownTags::ignore) {
+        return text;
+      }
       refuse(mark,
              fmt::format("the tag {} is not supported or does not match its value",
                          with_question_marks_restored(tag)),
@@ -310,7 +314,8 @@ class Reader final : public YAML::EventHandler {
   }
 
   void check_tag(const YAML::Mark& mark, const std::string& tag, std::string_view kind) const {
-    if (!tag.empty() && tag != "?" && tag != "!" && tag != fmt::format("{}{}", kCoreTag, kind)) {
+    if (tags_ == UnknownTags::reject && !tag.empty() && tag != "?" && tag != "!" &&
+        tag != fmt::format("{}{}", kCoreTag, kind)) {
       refuse(mark, fmt::format("the tag {} is not supported", with_question_marks_restored(tag)),
              Quotes::text);
     }
@@ -318,6 +323,7 @@ class Reader final : public YAML::EventHandler {
 
   std::string_view text_;
   std::string_view what_;
+  UnknownTags tags_;
   std::vector<Json> documents_;
   Json document_;
   std::vector<Open> open_;
@@ -337,13 +343,14 @@ void check_last_quote(std::string_view text, const Reader& reader) {
 
 }  // namespace
 
-std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what) {
+std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what,
+                                       UnknownTags tags) {
   check_input_size(text, what, Code::yaml_invalid);
   check_bytes(text, what);
   if (text.starts_with("\xef\xbb\xbf")) {
     text.remove_prefix(3);  // yaml-cpp does not count it
   }
-  Reader reader(text, what);
+  Reader reader(text, what, tags);
   try {
     std::istringstream stream{with_inner_question_marks_replaced(std::string(text))};
     YAML::Parser parser(stream);
@@ -357,7 +364,7 @@ std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view w
     if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR || error.msg == YAML::ErrorMsg::DOC_IN_SCALAR) {
       // An end within quotes: read up to there, as a line, it is known where they begin.
       const auto end = static_cast<std::size_t>(error.mark.pos);
-      parse_yaml_documents(fmt::format("{}\n", text.substr(0, end)), what);
+      parse_yaml_documents(fmt::format("{}\n", text.substr(0, end)), what, tags);
     }
     const auto line = static_cast<std::size_t>(error.mark.line + 1);
     check_indentation(text, what, line);

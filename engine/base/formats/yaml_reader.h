@@ -2,12 +2,16 @@
 // Reads YAML as data, by the core schema of YAML 1.2: `no` is a string. It refuses what yaml-cpp
 // lets pass, and expands merge keys.
 
+#include <cstdint>
 #include <string_view>
 #include <vector>
 
 #include "engine/base/json.h"
 
 namespace runbook {
+
+/// An edit ignores tags such as !vault, because it keeps their text.
+enum class UnknownTags : std::uint8_t { reject, ignore };
 
 /// Returns the only document of the text; null if there is none. Which numbers stay text is said at
 /// resolve_plain_scalar(). Throws Error(yaml_invalid), which names `what`, line and column: for
@@ -17,6 +21,7 @@ namespace runbook {
 Json parse_yaml(std::string_view text, std::string_view what);
 /// Returns all documents of the text; none for an empty one. Fails as parse_yaml() does, but not
 /// for several, unless they are more than 100,000.
-std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what);
+std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what,
+                                       UnknownTags tags = UnknownTags::reject);
 
 }  // namespace runbook

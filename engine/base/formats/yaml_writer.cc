@@ -179,4 +179,15 @@ std::string dump_yaml_for_diff(const Json& value) {
   return yaml_document(value, true);
 }
 
+bool fits_block_scalar(std::string text) {
+  // Private-use characters mark the ends of a secret, and hide the whitespace that selects a
+  // header.
+  constexpr std::string_view kPrivateUse = "\xF3\xB0";
+  if (trimmed(text).empty() || text.find(kPrivateUse) != std::string::npos) {
+    return false;
+  }
+  std::erase_if(text, [](char c) { return c == '\n' || c == '\t' || c == '"' || c == '\\'; });
+  return scalar(text).find('\\') == std::string::npos;
+}
+
 }  // namespace runbook

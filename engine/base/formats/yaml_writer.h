@@ -15,4 +15,8 @@ std::string dump_yaml(const Json& value);
 /// their lines. The result is for display and may not be valid YAML.
 std::string dump_yaml_for_diff(const Json& value);
 
+/// Returns whether a block scalar, which has no escapes, can hold the string. Throws as
+/// dump_yaml().
+bool fits_block_scalar(std::string text);
+
 }  // namespace runbook
