@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/algorithm/string/erase.hpp>
 #include <yaml-cpp/yaml.h>
 
 #include "engine/base/error.h"
@@ -240,6 +241,13 @@ bool has_version_line(const std::string& text) {
   return false;
 }
 
+std::string missing_version_reason(const std::string& text) {
+  const bool has_wrong_space =
+      !has_version_line(text) && has_version_line(boost::erase_all_copy(text, "\xC2\xA0"));
+  return has_wrong_space ? "its \"version\" line has a non-breaking space; use a regular space"
+                         : "it does not have \"version: 1\"";
+}
+
 /// The parser's own message may quote a secret, so only its line and safe reason are used.
 std::string syntax_problem(const Error& error) {
   const Json detail = error.detail.is_object() ? error.detail : Json::object();
@@ -327,7 +335,7 @@ Configuration read_configuration(const std::filesystem::path& root) {
   }
   const Json data = parse_configuration(text, true);
   if (!has_version_one(data)) {
-    configuration.ignored = "it does not have \"version: 1\"";
+    configuration.ignored = missing_version_reason(text);
     return configuration;
   }
   const Setting file(load_yaml_tree(text), "", "", 1);

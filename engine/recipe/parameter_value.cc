@@ -228,6 +228,18 @@ ParameterReading read_whole_number(const Parameter& declared, const Json& data) 
                                     : data.dump());
 }
 
+/// Returns 3 for "3". A leading zero may mean an octal number, so "012" stays a string.
+Json unquoted_number(const Json& data) {
+  const Json parsed =
+      data.is_string() ? Json::parse(data.get<std::string>(), nullptr, false) : Json();
+  return parsed.is_number() ? parsed : data;
+}
+
+ParameterReading read_number_data(const Parameter& declared, const Json& data) {
+  return data.is_number() ? in_range(declared, data)
+                          : wrong(fmt::format("must be a number, not {}", json_kind(data)));
+}
+
 ParameterReading read_list_data(const Parameter& declared, const Json& data,
                                 const std::filesystem::path& root) {
   if (data.is_object() && data.empty()) {
@@ -286,10 +298,9 @@ ParameterReading read_parameter_data(const Parameter& declared, const Json& data
   }
   switch (declared.type) {
     case ParameterType::integer:
-      return read_whole_number(declared, data);
+      return read_whole_number(declared, unquoted_number(data));
     case ParameterType::number:
-      return data.is_number() ? in_range(declared, data)
-                              : wrong(fmt::format("must be a number, not {}", json_kind(data)));
+      return read_number_data(declared, unquoted_number(data));
     case ParameterType::bigint:
       return read_bigint_data(data);
     case ParameterType::boolean:
