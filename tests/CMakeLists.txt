@@ -104,7 +104,8 @@ foreach(suite streams elsewhere masks responses resumed_secrets replay targets)
 endforeach()
 
 foreach(suite modules/chainlink/node_behavior modules/devspace/messages modules/safe/module engine/cli/absent_secrets
-    modules/devspace/custom_work modules/hardhat/observer modules/text_edit support/harness support/hosted_endpoint)
+    modules/devspace/custom_work modules/hardhat/observer modules/text_edit modules/http_responses modules/template_partials
+    modules/eth/log_filters engine/cli/written_values support/harness support/hosted_endpoint)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 

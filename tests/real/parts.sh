@@ -141,6 +141,7 @@ prove_coophive_real_programs() {
   node --test tests/recipes/coophive/real_programs_test.mjs
 }
 prove_crib_published_contracts() { node --test tests/recipes/crib/published_contracts_test.mjs tests/recipes/crib/plan_test.mjs; }
+prove_http_certificates() { offline node tests/modules/http_certificates_test.mjs; }
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
 prove_hardhat_campaign() { offline node tests/modules/hardhat/campaign_test.mjs; }
