@@ -52,7 +52,7 @@ local function restart(server, servers)
       }
     end
   end
-  systemd.restart { 'vault', host = server.host }
+  systemd.restart('vault', { host = server.host })
 end
 
 --- Restarts each unregistered Vault, one at a time, and waits until it is registered and unsealed.
