@@ -1,13 +1,34 @@
 // What applying manifests would change.
 
+#include <algorithm>
+
 #include "modules/declaration.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/diff_text.h"
 #include "modules/kubectl/manifests.h"
+#include "modules/kubectl/preview.h"
 
 namespace runbook::kubectl {
 
 namespace {
+
+/// Predicts the removals that `kubectl diff --server-side` omits.
+Task<MigrationsByFile> pending_migrations(Call& call, tool::Command compare) {
+  MigrationsByFile migrations;
+  tool::Command get =
+      with_manifests_of(call, compare, {"get", "--ignore-not-found", "--show-managed-fields"});
+  ObjectsByName live = co_await read_objects(call, std::move(get));
+  if (std::ranges::none_of(live, awaits_field_migration, &ObjectsByName::value_type::second)) {
+    co_return migrations;
+  }
+  tool::Command dry_run = on_server_only(with_manifests_of(
+      call, compare, {"apply", "--server-side", "--validate=false", "--show-managed-fields"}));
+  const ObjectsByName applied = co_await read_objects(call, std::move(dry_run));
+  for (const auto& [name, object] : applied) {
+    migrations[diff_file_name(object)] = field_migration(live[name], object);
+  }
+  co_return migrations;
+}
 
 Task<Json> diff(Call& call) {
   tool::Command command = command_of(
@@ -20,7 +41,7 @@ Task<Json> diff(Call& call) {
   command.logged = tool::Logged::errors;
   command.capture = std::size_t{64} << 20;
   command.env.emplace_back("KUBECTL_EXTERNAL_DIFF", kWholeObjectDiff);
-  const tool::Output ran = co_await run(call, std::move(command));
+  const tool::Output ran = co_await run(call, command);
   if (ran.exit != 0 && ran.out.empty()) {
     throw diagnose({"kubectl diff", ran.out, ran.err, ran.exit});
   }
@@ -28,7 +49,12 @@ Task<Json> diff(Call& call) {
     refuse(Code::tool_output, "the output of kubectl diff is larger than 64 MiB",
            "compare fewer manifests in one call");
   }
-  co_return Json{{"changed", ran.exit != 0}, {"text", readable_diff(ran.out)}};
+  MigrationsByFile migrations;
+  if (call.flag("server_side")) {
+    migrations = co_await pending_migrations(call, std::move(command));
+  }
+  const std::string text = readable_diff(ran.out, migrations);
+  co_return Json{{"changed", ran.exit != 0 || !text.empty()}, {"text", text}};
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "engine/step/masked_diff.h"
 #include "modules/kubectl/object_difference.h"
 #include "modules/kubectl/redaction.h"
+#include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
 
@@ -93,10 +94,27 @@ std::string masked_object_diff(const ComparedFiles& files) {
 
 }  // namespace
 
-std::string readable_diff(std::string_view text) {
+std::string diff_file_name(const Json& object) {
+  std::string api = text_at(object, "/apiVersion");
+  std::ranges::replace(api, '/', '.');
+  return fmt::format("{}.{}.{}.{}", api, text_at(object, "/kind"),
+                     text_at(object, "/metadata/namespace"), text_at(object, "/metadata/name"));
+}
+
+std::string readable_diff(std::string_view text, const MigrationsByFile& migrations) {
   std::string readable;
   for (const ComparedFiles& files : compared_files(text)) {
-    readable += masked_object_diff(files) + '\n';
+    const std::string shown = masked_object_diff(files);
+    const bool has_notes =
+        migrations.contains(files.name) && !migrations.at(files.name).notes(files.name).empty();
+    if (!has_notes || shown != files.name + kOnlyLastAppliedChanges) {
+      readable += shown + '\n';
+    }
+  }
+  for (const auto& [name, migration] : migrations) {
+    for (const std::string& line : migration.notes(name)) {
+      readable += line + '\n';
+    }
   }
   return readable;
 }

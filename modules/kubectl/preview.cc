@@ -7,6 +7,7 @@
 #include "engine/module/planned_objects.h"
 #include "modules/diff_option.h"
 #include "modules/kubectl/diagnosis.h"
+#include "modules/kubectl/field_migration.h"
 #include "modules/kubectl/object_difference.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/previewed_objects.h"
@@ -63,20 +64,42 @@ Preview preview_of_rejected(const tool::Output& ran, const Json& outcomes) {
   return preview;
 }
 
-/// Returns the command that gets the live versions of the objects in the manifests of `apply`.
-tool::Command live_objects_command(Call& call, const tool::Command& apply) {
-  tool::Command get = command_of(call, {.name = "get",
-                                        .words = {"get", "--ignore-not-found"},
-                                        .is_namespaced = is_namespaced(call, "")});
-  std::ranges::copy_if(apply.arguments, std::back_inserter(get.arguments),
-                       [](const std::string& argument) {
-                         return argument.starts_with("--filename=") || argument == "--recursive";
-                       });
-  get.input = apply.input;
-  return get;
+/// Like add_difference(), but includes the fields that only the real server-side apply removes.
+void add_applied_object(Call& call, const std::string& name, const Json& live, Json dry_run,
+                        Preview& preview) {
+  const FieldMigration migration =
+      call.flag("server_side") ? field_migration(live, dry_run) : FieldMigration();
+  const std::vector<std::string> notes = migration.notes(name);
+  if (!notes.empty()) {  // the annotation is not the only change
+    const auto annotation = Json::json_pointer("/metadata/annotations") / kLastApplied;
+    dry_run[annotation] = live.value(annotation, Json());
+  }
+  add_difference(call, name, live, dry_run, preview);
+  for (const std::string& line : notes) {
+    add_note(preview, line);
+  }
+  for (const std::string& field : migration.removed) {
+    preview.verdict = Preview::Verdict::change;
+    report_object_change(call, ObjectChange::Action::remove, fmt::format("{} of {}", field, name));
+  }
+  if (migration.is_incomplete && preview.verdict == Preview::Verdict::unchanged) {
+    preview.verdict = Preview::Verdict::unknown;
+  }
 }
 
 }  // namespace
+
+tool::Command with_manifests_of(Call& call, const tool::Command& source,
+                                const std::vector<std::string>& words) {
+  tool::Command command = command_of(
+      call, {.name = words.front(), .words = words, .is_namespaced = is_namespaced(call, "")});
+  std::ranges::copy_if(source.arguments, std::back_inserter(command.arguments),
+                       [](const std::string& argument) {
+                         return argument.starts_with("--filename=") || argument == "--recursive";
+                       });
+  command.input = source.input;
+  return command;
+}
 
 std::string full_name_of(const Json& object) {
   const std::string space = text_at(object, "/metadata/namespace");
@@ -133,7 +156,7 @@ void add_difference(Call& call, const std::string& name, const Json& before, con
 }
 
 Task<Preview> preview_manifests(Call& call, tool::Command apply) {
-  tool::Command get = live_objects_command(call, apply);
+  tool::Command get = with_manifests_of(call, apply, {"get", "--ignore-not-found"});
   apply = on_server_only(std::move(apply));
   // With --output=json, kubectl prints no outcomes, and nothing at all if any object is rejected.
   tool::Command listing = apply;
@@ -151,13 +174,17 @@ Task<Preview> preview_manifests(Call& call, tool::Command apply) {
     }
     co_return preview_of_rejected(ran, preview.result);
   }
+  if (call.flag("server_side")) {
+    get.arguments.emplace_back("--show-managed-fields");
+    apply.arguments.emplace_back("--show-managed-fields");
+  }
   ObjectsByName live = co_await read_objects(call, std::move(get));
   const ObjectsByName applied = co_await read_objects(call, std::move(apply));
   if (applied.empty() || preview.result.empty()) {
     refuse(Code::tool_output, "kubectl did not report the result of its dry run");
   }
   for (const auto& [name, object] : applied) {
-    add_difference(call, name, live[name], object, preview);
+    add_applied_object(call, name, live[name], object, preview);
   }
   co_return preview;
 }

@@ -11,6 +11,10 @@ namespace runbook::kubectl {
 /// Objects by full_name_of().
 using ObjectsByName = std::map<std::string, Json>;
 
+/// Returns the command kubectl WORDS for the same manifests as `source`.
+tool::Command with_manifests_of(Call& call, const tool::Command& source,
+                                const std::vector<std::string>& words);
+
 /// Returns "deployment.apps/web in shop", or "namespace/shop" for a cluster-scoped object.
 std::string full_name_of(const Json& object);
 

@@ -84,6 +84,10 @@ const KUBECTL = {
     steps: step('deploy', `k():apply 'v1.json'`), meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
   'kubectl: undo of an apply and a patch': { steps: APPLY + PATCH, meanwhile: UNDO, answer: 'rewind' },
+  'kubectl: undo of a patched image': {
+    steps: step('deploy', `k():patch('deployment/web', { spec = { template = { spec = { containers = { { name = 'web', image = 'v2' } } } } } })`),
+    meanwhile: UNDO, answer: '--rerun',
+  },
   'kubectl: on_replay only warns': { header: `edition = 2, on_replay = 'reuse'`, meanwhile: UNDO, prints: /warning:.* was reverted/ },
   'kubectl: scaled and restarted': { meanwhile: 'kubectl scale deployment/web --replicas 1; kubectl rollout restart deployment/web' },
   'kubectl: an apply that is repeated': { steps: step('deploy', `k():apply 'v2.json' ${VERIFY}`), meanwhile: UNDO },
