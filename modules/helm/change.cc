@@ -99,6 +99,14 @@ Task<Change> change_now(Call& call) {
               fmt::format("another operation has created revision {} of {} after this call's",
                           history.back().revision, call.text("release")));
   }
+  const Json warnings = intent.value(kChartWarnings, Json::object());
+  for (const auto& [kind, text] : warnings.items()) {
+    if (change.outcome.kind == Outcome::Kind::done) {
+      call.warn(kind, text.get<std::string>());
+    } else {
+      call.announce("warning: " + text.get<std::string>());
+    }
+  }
   co_return change;
 }
 

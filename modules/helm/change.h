@@ -7,6 +7,10 @@
 
 namespace runbook::helm {
 
+/// The intent's warnings, by kind. They are recorded only once the revision is deployed, so that a
+/// run does not end with a warning whose cause was corrected after a failure.
+inline constexpr const char* kChartWarnings = "warnings";
+
 /// The field of an intent that identifies its call in every attempt.
 inline constexpr const char* kCall = "call";
 

@@ -97,9 +97,9 @@ constexpr std::array kReasons{
     conflict("conflict occurred while applying object"), conflict("Apply failed with"),
     Row{"failed to create: namespaces \"", Code::kubernetes_not_found, "there is no such namespace",
         "set create_namespace = true to create the namespace"},
-    Row{"field not declared in schema", Code::kubernetes_invalid,
-        "the chart is not compatible with server-side apply",
-        "flags = { [\"server-side\"] = \"false\" }"},
+    Row{"field not declared in schema", Code::kubernetes_invalid, kUndeclaredField,
+        "correct the field, or update its CustomResourceDefinition. To deploy without the field, "
+        "which the cluster then discards, set flags = { [\"server-side\"] = \"false\" }"},
     Row{"failed to create typed patch object", Code::kubernetes_invalid,
         "a field in the chart does not have the type that the cluster expects"},
     Row{"removed kubernetes api(s)", Code::helm_failed,

@@ -5,6 +5,10 @@
 
 namespace runbook::helm {
 
+/// Part of the message when server-side apply rejects an unknown field.
+inline constexpr const char* kUndeclaredField =
+    "the chart sets a field that the cluster does not know";
+
 /// The commands that a person types for the same release.
 struct TypedCommands {
   std::string helm;     ///< "helm --kube-context x -n web"

@@ -13,6 +13,7 @@
 #include "modules/helm/connection.h"
 #include "modules/helm/crd_changes.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/dependencies.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/history.h"
 #include "modules/helm/manifest_diff.h"
@@ -128,7 +129,7 @@ Task<Json> planned_record(Call& call, const CrdPlan& crds, bool is_install) {
 
 Task<Json> diff(Call& call) {
   const UpgradePlan plan = co_await plan_upgrade(call);
-  const auto& [history, is_install, crds, planned, deployed] = plan;
+  const auto& [history, is_install, crds, planned, deployed, warnings] = plan;
   std::vector<std::string> lines = crds.changes;
   std::ranges::move(
       manifest_changes(objects_of(deployed), objects_of(planned), call.text("namespace")),
@@ -137,7 +138,7 @@ Task<Json> diff(Call& call) {
               {"hooks", hooks_of(planned, deployed.is_null() ? "-install" : "-upgrade")},
               {"chart", chart_of(planned)},
               {"version", text_at(planned, "/chart/metadata/version")}};
-  lines.insert(lines.end(), crds.warnings.begin(), crds.warnings.end());
+  lines.insert(lines.end(), warnings.begin(), warnings.end());
   result["text"] = fmt::format("{}", fmt::join(lines, "\n"));
   if (!crds.outdated.empty()) {
     result["outdated_crds"] = crds.outdated;
@@ -168,6 +169,11 @@ Task<UpgradePlan> plan_upgrade(Call& call) {
   plan.is_install = plan.history.empty() || plan.history.back().status == "uninstalled";
   plan.crds = co_await plan_crds(call, plan.is_install);
   plan.planned = co_await planned_record(call, plan.crds, plan.is_install);
+  plan.warnings = plan.crds.warnings;
+  const std::string outdated = co_await outdated_dependency_warning(call);
+  if (!outdated.empty()) {
+    plan.warnings.push_back("! " + outdated);
+  }
   for (auto release = plan.history.rbegin(); release != plan.history.rend(); ++release) {
     if (release->status == "deployed") {
       plan.deployed = co_await record_of(call, *release);

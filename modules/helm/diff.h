@@ -20,6 +20,7 @@ struct UpgradePlan {
   CrdPlan crds;
   Json planned;   ///< the record of the new revision
   Json deployed;  ///< the record of the deployed revision; null if there is none
+  std::vector<std::string> warnings;  ///< lines about the CRDs and the dependencies
 };
 
 /// Changes nothing in the cluster. Throws the errors of helm and kubectl.

@@ -293,7 +293,7 @@ void add_release_changes(const Call& call, const UpgradePlan& plan, Preview& pre
   for (const std::string& line : plan.crds.changes) {
     note_change(preview, line);
   }
-  for (const std::string& line : plan.crds.warnings) {
+  for (const std::string& line : plan.warnings) {
     add_note(preview, line);
   }
   if (!flag_is(call, "no-hooks", true)) {

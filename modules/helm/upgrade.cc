@@ -1,8 +1,9 @@
 // A release installed or upgraded, done once: its revision bears a mark of the call.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
@@ -12,14 +13,17 @@
 #include "modules/helm/connection.h"
 #include "modules/helm/crd_changes.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/dependencies.h"
 #include "modules/helm/deployed_release.h"
 #include "modules/helm/deployment_ids.h"
 #include "modules/helm/describe.h"
+#include "modules/helm/diagnosis.h"
 #include "modules/helm/finished_hooks.h"
 #include "modules/helm/preview.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/preview.h"
+#include "modules/kubectl/words.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
@@ -57,6 +61,10 @@ Task<Intent> prepare_upgrade(Call& call) {
   skip_finished_hooks(call, history, intent);
   intent = co_await retry_as_install(call, history, std::move(intent));
   co_await note_deployed_revision(call, history);
+  const std::string outdated = co_await outdated_dependency_warning(call);
+  if (!outdated.empty()) {
+    intent[kChartWarnings]["outdated_dependencies"] = outdated;
+  }
   const bool is_first = std::ranges::none_of(history, [](const Revision& release) {
     return release.status == "deployed" || release.status == "superseded";
   });
@@ -81,25 +89,71 @@ Task<std::string> crds_for_upgrade(Call& call, bool is_install) {
   co_return "";
 }
 
-/// Logs the CRDs that will still differ from the chart's after the upgrade, and adds them to the
-/// result. That is part of the intent, so it survives an interruption.
-Task<void> report_outdated_crds(Call& call, std::string crds, bool is_install, int version) {
+/// Adds the CRDs that will still differ from the chart's after the upgrade to the intent's result
+/// and warnings.
+Task<void> note_outdated_crds(Call& call, std::string crds, bool is_install, int version) {
   std::vector<CrdChange> changes;
   try {
     changes = co_await crd_changes(call, std::move(crds));
   } catch (const Error& error) {  // upgrading a release does not require access to CRDs
-    call.log(Stream::err, "cannot compare the chart's CRDs with the cluster: " + error.message);
+    call.announce("note: cannot compare the chart's CRDs with the cluster: " + error.message);
+  }
+  std::erase_if(changes, [&](const CrdChange& change) {
+    return is_applied_by_helm(call, change, is_install, version);
+  });
+  if (changes.empty()) {
+    co_return;
   }
   Json intent = call.intent();
+  std::vector<std::string> others;
   for (const CrdChange& change : changes) {
-    if (!is_applied_by_helm(call, change, is_install, version)) {
-      call.log(Stream::err, "warning: " + outdated_crd_warning(change));
-      intent["result"]["outdated_crds"].push_back(change.name);
+    intent["result"]["outdated_crds"].push_back(change.name);
+    others.push_back(change.name);
+  }
+  others.erase(others.begin());
+  intent[kChartWarnings]["outdated_crds"] =
+      outdated_crd_warning(changes.front()) +
+      (others.empty() ? "" : fmt::format(". Also outdated: {}", fmt::join(others, ", ")));
+  co_await call.amend(std::move(intent));
+}
+
+/// Returns the field in the API server's `Warning: unknown field "spec.size"`, whose quotes helm
+/// may have escaped. Returns an empty string for other lines.
+std::string discarded_field_in(std::string line) {
+  std::erase(line, '\\');
+  return line.find("warnings.go") == std::string::npos && line.find("Warning:") == std::string::npos
+             ? ""
+             : kubectl::quoted_after(line, "unknown field \"");
+}
+
+/// Runs helm, and reports fields that the cluster does not know. Server-side apply rejects them,
+/// but a client-side apply succeeds without them.
+Task<Json> run_upgrade(Call& call, tool::Command command) {
+  std::set<std::string> discarded;
+  command.on_line = [&discarded](Stream stream, std::string_view line) {
+    if (stream == Stream::err) {
+      discarded.insert(discarded_field_in(std::string(line)));
     }
+  };
+  Json result;
+  try {
+    result = co_await run_change(call, std::move(command));
+  } catch (Error& error) {
+    const bool needs_schema = error.code == Code::kubernetes_type_unknown ||
+                              error.message.find(kUndeclaredField) != std::string::npos;
+    if (needs_schema && call.intent().at("result").contains("outdated_crds")) {
+      error.hint =
+          "the chart's CRDs are outdated in the cluster: set crds = true, then runbook resume";
+    }
+    throw;
   }
-  if (intent != call.intent()) {
-    co_await call.amend(std::move(intent));
+  discarded.erase("");
+  if (!discarded.empty()) {
+    call.warn("discarded_fields",
+              fmt::format("the cluster has discarded these unknown fields of release {}: {}",
+                          call.text("release"), fmt::join(discarded, ", ")));
   }
+  co_return result;
 }
 
 Task<Json> upgrade(Call& call) {
@@ -130,9 +184,9 @@ Task<Json> upgrade(Call& call) {
   if (call.flag("crds")) {
     co_await apply_crds(call, std::move(crds));
   } else {
-    co_await report_outdated_crds(call, std::move(crds), is_install, version);
+    co_await note_outdated_crds(call, std::move(crds), is_install, version);
   }
-  co_return co_await run_change(call, std::move(command));
+  co_return co_await run_upgrade(call, std::move(command));
 }
 
 std::vector<Option> upgrade_options() {
