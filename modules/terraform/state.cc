@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/io/process/line_splitter.h"
 #include "modules/terraform/workspace.h"
 
@@ -29,6 +31,13 @@ std::string with_controls_escaped(std::string_view json) {
   return escaped;
 }
 
+/// Terraform 1.15.0 and 1.15.1 print a backend's warnings after the JSON. No line of JSON can start
+/// like a warning, and `plan` reports the same ones.
+std::string without_trailing_warnings(const std::string& out) {
+  const std::size_t json = out.find('{');
+  return out.substr(0, std::min(out.find("\nWarning: ", json), out.find("\n╷\n│ Warning: ", json)));
+}
+
 }  // namespace
 
 Task<Json> read_json(Call& call, tool::Command command) {
@@ -43,7 +52,7 @@ Task<Json> read_json(Call& call, tool::Command command) {
   };
   const std::string name = fmt::format("{} {}", call.text("program"), command.name);
   tool::Output ran = co_await run_with_variables(call, std::move(command));
-  ran.out = tool::plain_output(with_controls_escaped(raw));
+  ran.out = without_trailing_warnings(tool::plain_output(with_controls_escaped(raw)));
   co_return ran.out.find('{') == std::string::npos ? Json() : tool::json_in(ran, name);
 }
 

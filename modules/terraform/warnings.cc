@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "engine/base/text/utf8.h"
 #include "modules/terraform/diagnosis.h"
@@ -14,6 +15,19 @@ namespace {
 void join_line(std::string& text, std::string_view line) {
   text += text.empty() ? "" : " ";
   text += trimmed(line);
+}
+
+/// Returns whether terraform starts an operation here. No blank line separates that from a
+/// backend's warning.
+bool starts_operation(std::string_view line) {
+  constexpr std::array kAfterAddress{
+      ": Creating...", ": Destroying...",       ": Importing...", ": Modifying...",
+      ": Opening...",  ": Preparing import...", ": Reading...",   ": Refreshing state..."};
+  return line.starts_with("Acquiring state lock.") || line.starts_with("Releasing state lock.") ||
+         line.starts_with("Action started: ") ||
+         std::ranges::any_of(kAfterAddress, [line](const char* words) {
+           return line.find(words) != std::string_view::npos;
+         });
 }
 
 }  // namespace
@@ -32,7 +46,8 @@ void Warnings::read(std::string_view line) {
     part_ = Part::summary;
     return;
   }
-  if (part_ == Part::outside) {
+  if (part_ == Part::outside || (!line.starts_with(' ') && starts_operation(line))) {
+    part_ = Part::outside;
     return;
   }
   if (trimmed(line).empty()) {
