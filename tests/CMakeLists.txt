@@ -118,7 +118,7 @@ foreach(suite modules/local_plan modules/devspace/plan modules/git/plan
   runbook_command_test("plan: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
-foreach(suite modules/eth/lagging_nodes modules/eth/node_signer modules/diff_masking modules/download_encoding modules/git/push
+foreach(suite modules/eth/lagging_nodes modules/eth/node_signer modules/eth/warnings modules/diff_masking modules/download_encoding modules/git/push
     modules/download modules/download_ranges engine/cluster/doctor engine/cluster/kubernetes_manifest engine/cluster/scheduled_time engine/store/prune
     engine/cli/gate_values engine/web/approvers engine/web/access engine/web/actions engine/web/answers engine/web/pages engine/web/review
     recipes/crib/node_outage)

@@ -112,7 +112,7 @@ prove_terraform() {
   offline build/tests/engine/cli/test_outliving '[.terraform]' &&
     offline build/tests/modules/terraform/test_modules_terraform '[.terraform]' && plans terraform &&
     offline node --test tests/modules/terraform/checkouts_test.mjs tests/modules/terraform/copied_project_test.mjs \
-      tests/modules/terraform/interrupted_apply_test.mjs
+      tests/modules/terraform/interrupted_apply_test.mjs tests/modules/terraform/warnings_test.mjs
 }
 prove_deployment_kills() { node tests/modules/eth/deployment_kills_test.mjs; }
 prove_safe() { node --test tests/modules/safe/versions_test.mjs tests/modules/safe/proposals_test.mjs; }
@@ -262,6 +262,8 @@ prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]' && p
 prove_vault() { offline env RUNBOOK_TEST_VAULT=real build/tests/modules/vault/test_modules_vault '[vault],[.aws]' && plans vault; }
 prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul/test_modules_consul && plans consul; }
 prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]' && plans kubectl && offline node --test tests/modules/kubectl/diff_test.mjs; }
+prove_helm_warnings() { offline node tests/modules/helm/warnings_test.mjs; }
+prove_kubectl_migration() { offline node tests/modules/kubectl/field_migration_test.mjs; }
 prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
 prove_crib_pods() { node --test tests/recipes/crib/pods_test.mjs; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
