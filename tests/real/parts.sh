@@ -268,7 +268,10 @@ prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
 prove_crib_pods() { node --test tests/recipes/crib/pods_test.mjs; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
 prove_recipe_plans() { build/runbook test --plan recipes/*/tests/*_test.lua; }
-prove_crib_kills() { kill_recipes 180 recipes/crib/tests/01_deploy_contracts_test.lua recipes/crib/tests/02_deploy_jobspecs_test.lua; }
+prove_crib_kills() {
+  node --test tests/recipes/crib/resume_test.mjs &&
+    kill_recipes 180 recipes/crib/tests/01_deploy_contracts_test.lua recipes/crib/tests/02_deploy_jobspecs_test.lua
+}
 prove_crib_provisioning_kills() { kill_recipes 240 recipes/crib/tests/provision_test.lua; }
 
 # A slow figure does not fail the program; an error does.
