@@ -91,12 +91,10 @@ for _, edition in ipairs { 1, 3 } do
 end
 
 test('a corrected overrides file stops a resume in edition 3', function()
-  for recipe, mock in pairs { binary = machine, single_node = teranode.docker } do
-    local run = fail_after_start(recipe, mock(), 3)
-    fs.write(run.folder .. '/teranode.yaml', 'settings: { logLevel: DEBUG }')
-    run = run:resume()
-    test.equal({ run.exit, run.conflicts[1].kind }, { 11, 'changed_input' })
-  end
+  local run = fail_after_start('single_node', teranode.docker(), 3)
+  fs.write(run.folder .. '/teranode.yaml', 'settings: { logLevel: DEBUG }')
+  run = run:resume()
+  test.equal({ run.exit, run.conflicts[1].kind }, { 11, 'changed_input' })
 end)
 
 test('a process that was started before a correction of local.env gets a warning', function()

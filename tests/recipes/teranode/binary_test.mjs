@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { top } from '../../support/paths.mjs';
 import { sampledTest } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
+import { setEdition } from '../edition.mjs';
 import { Machine, filesWith } from './machine.mjs';
 import { oneNode, threeNodes } from './scenarios.mjs';
 import { freePort, startDependencies } from '../../fakes/teranode/node.mjs';
@@ -88,6 +89,52 @@ test('a node keeps its chain when it is stopped, and loses it only when somebody
   await machine.ends(machine.start(approve));
   await machine.ends(machine.start('runbook resume'));
   assert.deepEqual([running(machine), existsSync(join(machine.folder, 'teranode/regtest'))], [{}, false]);
+});
+
+sampledTest('stop and clean report a node that was started manually, and keep it and its data', async (t) => {
+  const machine = new Machine(t);
+  const clean = () => machine.start(['runbook', 'run', `${top}recipes/teranode/clean.lua`, '--approve', 'remove the nodes']);
+  await machine.ends(machine.recipe('binary', `-p from=program -p ports=${machine.ports}`));
+  await machine.ends(machine.recipe('stop'));
+  const manual = machine.start('teranode/regtest/start/teranode');
+  await waitUntil(() => running(machine)['regtest blockchain'], { process: manual, seconds: 600, retryOn: Error });
+  for (const [edition, exit] of [[1, 0], [3, 12]]) {
+    setEdition(machine.folder, edition);
+    assert.match(await machine.ends(machine.recipe('stop'), exit), /regtest is still running/);
+    assert.match(await machine.ends(clean(), 12), new RegExp(`kill ${manual.child.pid};`));
+    assert.deepEqual([manual.hasEnded, existsSync(join(machine.folder, 'teranode/regtest/wallet_key'))], [false, true]);
+  }
+  manual.child.kill();
+  await manual.ended;
+  await machine.ends(clean());
+});
+
+sampledTest('stopping a stopped node does not affect another node on its ports', async (t) => {
+  const machine = new Machine(t, 'standin_blocks_per_second=5');
+  const words = `-p from=program -p ports=${machine.ports}`;
+  await machine.ends(machine.recipe('binary', `${words} -p network=testnet`));
+  await machine.ends(machine.recipe('stop'));
+  await machine.ends(machine.recipe('binary', words));
+  assert.doesNotMatch(await machine.ends(machine.recipe('stop', '-p node=testnet')), /still running/);
+  assert.match(await machine.ends(machine.recipe('status', '-p node=regtest')), /RUNNING/);
+});
+
+sampledTest('in edition 3, a resume applies a corrected local.env, and warns of a corrected teranode.yaml', async (t) => {
+  const machine = new Machine(t);
+  setEdition(machine.folder, 3);
+  const [overrides, local] = ['teranode.yaml', 'teranode/regtest/local.env'].map((name) => join(machine.folder, name));
+  mkdirSync(join(local, '..'), { recursive: true });
+  writeFileSync(local, "standin_never_healthy='asset'\n");
+  writeFileSync(overrides, 'settings: { logLevel: INFO }\n');
+  const words = ['-p', 'from=program', '-p', `ports=${machine.ports}`, '--until', 'start blockchain'];
+  await machine.ends(machine.start(['runbook', 'run', `${top}recipes/teranode/binary.lua`, ...words]));
+  await machine.ends(machine.start('runbook resume -p patience=1s'), 1);
+
+  writeFileSync(local, '');
+  writeFileSync(overrides, 'settings: { logLevel: DEBUG }\n');
+  assert.match(await machine.ends(machine.start('runbook resume -p patience=5m')), /warning.*teranode\.yaml has changed/);
+  assert.doesNotMatch(await machine.ends(machine.recipe('binary', `-p from=program -p ports=${machine.ports}`)), /warning/);
+  assert.match(readFileSync(join(local, '../settings.env'), 'utf8'), /logLevel='DEBUG'/);
 });
 
 sampledTest('one node starts through a kill, and is removed after a crash', (t) => oneNode(new Machine(t)));

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 
 import { top } from '../../support/paths.mjs';
 import { killCount } from '../../support/share.mjs';
+import { setEdition } from '../edition.mjs';
 import { Kubernetes } from './kubernetes.mjs';
 
 const miners = ['miner1', 'miner2', 'miner3'];
@@ -127,4 +128,26 @@ test('the operator starts without its deleted proxy image, and an overrides file
   await does('scale', '-p service=validator -p pods=2');
   suggested(/To stop it, run: (.*)/);
   cluster.kubectl(['wait', '--namespace=miner1', '--for=delete', 'deployment/validator', '--timeout=2m']);
+});
+
+test('edition 3 notices a corrected file and a deleted release, and a removal names the remaining volumes', async (t) => {
+  const cluster = await Kubernetes.begin(t, 'miner1');
+  setEdition(cluster.folder, 3);
+  const runbook = (exit, ...words) => cluster.ends(cluster.start(['runbook', ...words]), exit);
+  const run = (name, ...words) => runbook(0, 'run', `${top}recipes/teranode/${name}.lua`, '-p', 'operator=operator', ...words);
+  const setLevel = (level) => writeFileSync(join(cluster.folder, 'teranode.yaml'), `settings: { logLevel: ${level} }\n`);
+  cluster.kubectl(['create', 'namespace', 'miner1']);
+  setLevel('INFO');
+  await run('environment', '-p', 'miners=1', '-p', 'services=blockchain', '--until', 'bring up the dependencies');
+
+  setLevel('DEBUG');
+  assert.match(await runbook(11, 'resume'), /teranode\.yaml has changed/);
+  setLevel('INFO');
+  cluster.does('helm', ['uninstall', 'dependencies', '--namespace=miner1', '--wait']);
+  assert.match(await runbook(11, 'resume'), /dependencies.* was removed/);
+  await runbook(0, 'resume', '--rerun', 'bring up the dependencies/miner1');
+  assert.equal(cluster.list('statefulsets', 'miner1').length, 2);
+
+  const removed = await run('remove_miner', '-p', 'miner=miner1', '--approve', 'remove miner1');
+  assert.match(removed, /still has volumes.* delete pvc data-postgres-0 data-queue-0/);
 });

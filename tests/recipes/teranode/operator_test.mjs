@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { waitUntil } from '../../support/wait.mjs';
+import { setEdition } from '../edition.mjs';
 import { Installation } from '../upgrade.mjs';
 import { Kubernetes } from './kubernetes.mjs';
 
@@ -15,6 +16,7 @@ const TOPIC = 'kafka_validatortxsConfig';
 
 class Site {
   constructor(t, cluster) {
+    setEdition(cluster.folder, 1);
     this.cluster = cluster;
     this.installation = new Installation(t);
   }

@@ -49,14 +49,14 @@ test('a node keeps running after its periodic work, and continues from its data 
 async function generatedSettings(machine) {
   const path = join(machine.folder, 'generated.json');
   cpSync(join(top, 'recipes/teranode'), join(machine.folder, 'copy'), { recursive: true });
-  writeFileSync(join(machine.folder, 'copy/generate_test.lua'), `
+  writeFileSync(join(machine.folder, 'copy/tests/generate_test.lua'), `
     local fs, json, miners, test = require 'fs', require 'json', require 'miners_for_tests', require 'test'
     test('generate the settings', function()
       local played = miners.cluster()
-      test.run('environment.lua', { calls = played.calls, params = { miners = 1 } })
+      test.run('../environment.lua', { calls = played.calls, params = { miners = 1 } })
       fs.write('${path}', json.encode(played.objects()['miner1/configmap/teranode-config'].data))
     end)`);
-  await machine.ends(machine.start('runbook test copy/generate_test.lua'));
+  await machine.ends(machine.start('runbook test copy/tests/generate_test.lua'));
   return JSON.parse(readFileSync(path, 'utf8'));
 }
 

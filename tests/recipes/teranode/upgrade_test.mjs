@@ -7,6 +7,7 @@ import { test } from 'node:test';
 
 import { isBeforeV03, isFormat2Release } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
+import { setEdition } from '../edition.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Host } from './host.mjs';
 import { Kubernetes } from './kubernetes.mjs';
@@ -30,6 +31,7 @@ const after = (events, step) => events.slice(events.findIndex((event) => event.t
 /// A machine with the fake program and an overrides file, and the arguments that start a node on it.
 function localNode(t, network) {
   const machine = new Machine(t, 'standin_blocks_per_second=5', LENIENT);
+  setEdition(machine.folder, 1);
   writeFileSync(join(machine.folder, 'teranode.yaml'), OVERRIDES);
   return [machine, ['teranode/binary', '-p', 'from=program', '-p', `network=${network}`, '-p', `ports=${machine.ports}`]];
 }
@@ -74,6 +76,7 @@ for (const network of ['regtest', 'testnet']) {
 if (isBeforeV03()) {
   test('processes: a run that failed on the released peer settings succeeds after the upgrade', async (t) => {
     const [installation, machine] = [new Installation(t), new Machine(t)];
+    setEdition(machine.folder, 1);
     const values = ['from=program', 'nodes=2', `ports=${machine.ports}`, 'patience=1s'];
     const failed = await installation.runbook(['run', 'teranode/binary', ...values.flatMap((value) => ['-p', value])], optionsOf(machine));
     assert.equal(failed.exit, 1);
@@ -146,6 +149,7 @@ test('processes: a copy of a released file works, or the run names it', async (t
 
 test('containers: copies of released files, and resumed runs', async (t) => {
   const host = await Host.begin(t, LENIENT);
+  setEdition(host.folder, 1);
   // The release with format 2 needs a version number, and the compose build of these tests prints "dev".
   const docker = (await host.does(['sh', '-c', 'command -v docker'])).trim();
   const wrapper = `#!/bin/sh\ncase "$*" in 'compose version'*) echo 'Docker Compose version v5.5.1' ;; *) exec ${docker} "$@" ;; esac\n`;
@@ -201,6 +205,7 @@ test('containers: copies of released files, and resumed runs', async (t) => {
 /// A cluster on which the released version can install the operator, and a project with an overrides file.
 async function kubernetes(t, ...namespaces) {
   const cluster = await Kubernetes.begin(t, ...namespaces);
+  setEdition(cluster.folder, 1);
   for (const name of namespaces) writeFileSync(join(cluster.folder, 'cluster', name, 'settings_local.conf'), `${LENIENT}\nstandin_lenient_rpc=true\n`);
   writeFileSync(join(cluster.folder, 'cluster/slow'), ''); // otherwise, released versions cannot upgrade rpc
   const values = read(cluster, 'operator/values.yaml').replace('proxyIsCached: false', 'proxyIsCached: true');
