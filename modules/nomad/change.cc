@@ -196,6 +196,10 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
     }
     co_await call.amend(intent);
   }
+  if (!warnings.empty()) {  // before the wait, whose failure they may explain
+    call.announce(fmt::format("warning: Nomad accepted job {} with {}", string_field(intent, "id"),
+                              warnings));
+  }
   const bool changed = intent.contains("index") && intent.at("index") != before;
   JobVersion version{.id = string_field(intent, "id"),
                      .index = changed ? number_in(intent, "index") : before,
@@ -203,7 +207,6 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
   Json result = co_await follow(call, agent, std::move(version));
   result["changed"] = changed;
   if (!warnings.empty()) {
-    call.log(Stream::err, "Nomad warning: " + warnings);
     result["warnings"] = warnings;
   }
   co_return result;

@@ -69,6 +69,15 @@ test('nomad jobs', async (t) => {
     await project.follow(0);
   });
 
+  await scenario("Nomad's own warning is printed, even if the job then fails", async (project) => {
+    writeRecipe(project, [RUN]);
+    for (const code of [0, 1]) {
+      writeJob(project, `exit ${code}`);
+      project.write('job.json', project.read('job.json').replace('"CPU"', '"IOPS":1,"CPU"'));
+      assert.match(await project.run(code), /warning: Nomad accepted job \S+ with 1 warning.*IOPS has been deprecated/);
+    }
+  });
+
   await scenario('revert does nothing after a rejected update', async (project) => {
     writeRecipe(project, [RUN]);
     for (const version of ['1', '2']) {
