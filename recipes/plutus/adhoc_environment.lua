@@ -208,8 +208,8 @@ core.deploy(p, cluster, branch, not has_namespace, 'make the namespace ' .. p.en
 core.wait(cluster, p.environment)
 
 -- A resume keeps the rendered jobs. Until the first one is deployed, it is enough to render the merged files again.
-local start_over = 'cancel this run with `runbook cancel @last`, and start a new run, which will include the later '
-  .. 'merges'
+local start_over = ('cancel this run with `runbook cancel %s`, and start a new run, which will include the later '
+  .. 'merges'):format(run_id())
 local render_again = start_over
 if edit ~= '' then
   render_again = "runbook resume --rerun 'check what was merged'"

@@ -17,7 +17,7 @@ local p = recipe {
 }
 
 --- A resume keeps the rendered jobs and their plans, so a corrected job needs a new run.
-local START_OVER = 'then cancel this run with `runbook cancel @last`, and start a new run'
+local START_OVER = ('then cancel this run with `runbook cancel %s`, and start a new run'):format(run_id())
 
 local cluster = jobs.cluster(p)
 local rendered, check_current = rendering.run(p)

@@ -36,7 +36,7 @@ local function find_cue(folder)
     problem.message = ('the cue on PATH rejects the checkout (%s), and the nix dev shell is unavailable: %s'):format(
       vetted.stderr:match '[^\n]*', shell.message)
     problem.hint = 'run `cue mod fix` in plutus-ops and push the change; then cancel this run with `runbook cancel '
-      .. '@last`, and start a new run. Or put cue 0.4 on PATH (go install cuelang.org/go/cmd/cue@v0.4.0); then '
+      .. run_id() .. '`, and start a new run. Or put cue 0.4 on PATH (go install cuelang.org/go/cmd/cue@v0.4.0); then '
       .. 'runbook resume'
   else
     return {} -- the checkout is invalid, which jobs.rendered reports

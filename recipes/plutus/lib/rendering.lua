@@ -8,7 +8,7 @@ local json = require 'json'
 
 local rendering = {}
 
-local HINT = 'to deploy the current checkout, run `runbook cancel @last`, and start a new run. To continue with the '
+local ADVICE = 'To deploy the current checkout, run `runbook cancel %s`, and start a new run. To continue with the '
   .. 'earlier jobs, restore the checkout; then runbook resume'
 
 --- Returns why the recorded jobs are outdated, or false.
@@ -39,7 +39,7 @@ function rendering.run(p)
   end)
   return rendered, function()
     if change and handles.edition() >= 3 then
-      fail { change, hint = HINT }
+      fail(('%s. %s'):format(change, ADVICE:format(run_id()))) -- the error of a loop omits its items' hints
     elseif change then
       handles.warn('changed jobs', change .. '. This run deploys the earlier jobs')
     end

@@ -128,8 +128,8 @@ test('a job that somebody has deployed since is not taken back, unless it is the
   test.equal(run.status, 'failed')
   told.fails, told.changed = nil, true
   run = run:resume()
-  test.equal(run.steps['deploy/play'].error.hint,
-    'review the other change; then cancel this run with `runbook cancel @last`, and start a new run, which will '
+  test.equal(run.steps['deploy/play'].error.hint:gsub('cancel %x+%-[%l-]+', 'cancel ID'),
+    'review the other change; then cancel this run with `runbook cancel ID`, and start a new run, which will '
       .. 'include the later merges')
   local other, _, nomad
   other, _, nomad = world {

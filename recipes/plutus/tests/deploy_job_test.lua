@@ -82,8 +82,8 @@ test('the hint for an invalid job does not suggest a resume, which would submit 
   local options, nomad = world()
   options.params.environment = 'staging'
   nomad['nomad.plan'] = test.failure('RB3605', 'the job is invalid')
-  test.equal(test.run('../deploy_job.lua', options).error.hint,
-    'fix the job in plutus-ops; then cancel this run with `runbook cancel @last`, and start a new run')
+  test.equal(test.run('../deploy_job.lua', options).error.hint:gsub('cancel %x+%-[%l-]+', 'cancel ID'),
+    'fix the job in plutus-ops; then cancel this run with `runbook cancel ID`, and start a new run')
 end)
 
 test('the hint of the nomad module stays if the type of a job has changed', function()

@@ -10,6 +10,7 @@ import { cache, runbook } from '../../support/paths.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
+import { setEdition } from '../edition.mjs';
 import { Site } from './site.mjs';
 
 const kills = killCount(2);
@@ -154,12 +155,39 @@ test('a current cue deploys a job after cue mod fix', async (t) => {
   const params = { environment: 'staging', job: 'marlowe-website' };
   const rejected = await site.run('deploy_job', params);
   assert.equal(rejected.code, 40, rejected.output);
-  assert.match(rejected.output, /run `cue mod fix` in plutus-ops .* `runbook cancel RUN_ID`/);
+  assert.match(rejected.output, /run `cue mod fix` in plutus-ops .* `runbook cancel [a-z\d-]+`/);
 
   site.must(['cue', 'mod', 'fix'], join(site.folder, 'plutus-ops'));
-  const cancelled = site.runbook('cancel', /run=(\S+)/.exec(rejected.output)[1]);
+  const cancelled = site.runbook('cancel', /`runbook cancel (\S+)`/.exec(rejected.output)[1]);
   assert.equal((await cancelled.ended).code, 0, cancelled.output);
   const deployed = await site.run('deploy_job', params, '--approve', 'approve');
   assert.equal(deployed.code, 0, deployed.output);
   assert.equal((await site.nomad('/v1/job/marlowe-website?namespace=staging')).Status, 'running');
+});
+
+test('edition 3 notices a deleted job and a corrected job', async (t) => {
+  const site = await Site.begin(t, { settings: { environments: 'plutus-staging' }, told: { merged_at_look: 1 } });
+  setEdition(site.folder, 3);
+  await site.startNomad();
+  await site.startProxy(t, ['web-ghc', 'plutus-playground'].map((part) => `${part}-erin.plutus.test`));
+  const exits = async (expected, ended) => {
+    const { code, output } = await ended;
+    assert.equal(code, expected, output);
+    return output;
+  };
+  const resume = (...words) => site.runbook('resume', ...words).ended;
+  assert.doesNotMatch(await exits(10, site.run('adhoc_environment', { environment: 'erin', variant: 'plutus' })), /shows +\{\}/);
+  await exits(0, resume('--approve', 'publish it', '--until', 'deploy'));
+  site.must(['nomad', 'job', 'stop', '-purge', '-namespace=erin', 'web-ghc-server']);
+  assert.match(await exits(11, resume()), /web-ghc-server.* was removed/);
+  await exits(0, resume('--rerun', 'deploy/web-ghc-server'));
+
+  const revise = (digit) => site.push('plutus-ops', 'revisions/erin/plutus.cue', (text) => text.replace(/"\w+"/, `"${digit.repeat(40)}"`));
+  revise('1');
+  await exits(10, site.run('deploy_job', { environment: 'erin' }));
+  revise('2');
+  assert.match(await exits(1, resume('--approve', 'approve')), /the jobs in the checkout have changed[^]*`runbook cancel [a-z\d-]+`/);
+  assert.equal((await site.nomad('/v1/job/web-ghc-server?namespace=erin')).Version, 0);
+  revise('1');
+  await exits(0, resume());
 });

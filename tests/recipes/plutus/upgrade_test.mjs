@@ -1,13 +1,14 @@
 // Runs that the released version started are resumed by the current build, and a project's own copies of released files
 // keep working. Needs git, cue and nomad, as root in its own network and mount namespaces (README.md).
 import { strict as assert } from 'node:assert';
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { environment as explicitEnvironment } from '../../support/processes.mjs';
 import { isFormat2Release } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
+import { setEdition } from '../edition.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Site } from './site.mjs';
 
@@ -18,6 +19,7 @@ const built = { check_runs: [{ name: 'hydra', status: 'completed', conclusion: '
 /// Runs the installed recipes in a site.
 class Upgrades {
   constructor(t, site) {
+    setEdition(site.folder, 1);
     this.t = t;
     this.installation = new Installation(t);
     this.options = { cwd: site.folder, env: site.env };
@@ -133,6 +135,17 @@ test('adhoc_environment and remove_environment resume, and open one pull request
   assert.equal(site.show('plutus-ops', 'deploy.cue'), initial);
 });
 
+test('an approval of the push stays valid after the upgrade', async (t) => {
+  const site = await Site.begin(t, { settings: { environments: 'plutus-staging' } });
+  await site.startNomad();
+  const { installation, options } = new Upgrades(t, site);
+  const { args } = Upgrades.arguments('adhoc_environment', { environment: 'erin', variant: 'plutus' }, ['publish it']);
+  await installation.succeeds(['run', ...args, '--until', 'publish it'], options);
+  installation.installCurrent();
+  await installation.succeeds(['resume', '--until', 'open the pull request'], options);
+  assert.equal(site.github.count('POST pulls'), 1);
+});
+
 test('deploy_job and redeploy_changed resume, and register each job once', async (t) => {
   const site = await Site.begin(t, { settings: { environments: 'plutus-staging' } });
   await site.startNomad();
@@ -163,7 +176,10 @@ test('a released copy of any one recipe or library works with the current other 
     cpSync(shipped, project, { recursive: true });
     cpSync(join(released, file), join(project, file));
     // autodeploy's outputs are worded differently in the release with format 2, so it is checked by its own test.
-    if (isFormat2Release && file === 'autodeploy.lua') cpSync(join(released, 'autodeploy_test.lua'), join(project, 'autodeploy_test.lua'));
+    if (isFormat2Release && file === 'autodeploy.lua') {
+      const text = readFileSync(join(released, 'autodeploy_test.lua'), 'utf8');
+      writeFileSync(join(project, 'tests/autodeploy_test.lua'), text.replaceAll("'autodeploy.lua'", "'../autodeploy.lua'"));
+    }
     const filter = file === 'redeploy_changed.lua' ? 'one job that fails' : 'through crashes';
     const { exit, events, stderr } = await installation.runbook(['test', '--filter', filter], { cwd: project, env });
     assert.equal(exit, 0, `${file}: ${stderr}${JSON.stringify(events)}`);
