@@ -61,8 +61,8 @@ step('write the kubeconfig', function()
     fail {
       ('the terraform output %s is missing or does not contain a kubeconfig'):format(p.output),
       hint = #names > 0 and 'run `runbook resume -p output=NAME`, where NAME is one of ' .. table.concat(names, ', ')
-        or ('add to the modules: output "%s" { value = …, sensitive = true }. To apply it, run `runbook cancel @last`, '
-          .. 'and run this recipe again'):format(p.output),
+        or ('add to the modules: output "%s" { value = …, sensitive = true }. To apply it, run `runbook cancel %s`, '
+          .. 'and run this recipe again'):format(p.output, run_id()),
     }
   end
   local file = p.modules .. '/' .. found

@@ -9,14 +9,14 @@ local node = require 'node'
 
 local final_check = {}
 
-local ADVICE = 'If it does not recover, run `runbook cancel @last`, and run this recipe again'
+local ADVICE = 'If it does not recover, run `runbook cancel %s`, and run this recipe again'
 
 --- Waits until no node has a problem. Before edition 3, checks once and warns.
 local function check(nodes, patience, find_problem)
   if handles.edition() >= 3 then
     return node.wait_for(nodes, 'wait for all services', { timeout = patience, every = '2s' }, function(one)
       local problem = find_problem(one)
-      return not problem, problem and ('%s. %s'):format(problem, ADVICE) or ''
+      return not problem, problem and ('%s. %s'):format(problem, ADVICE:format(run_id())) or ''
     end)
   end
   for _, one in ipairs(nodes) do
