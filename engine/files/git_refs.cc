@@ -203,7 +203,9 @@ GitChanges GitRefs::take_changes() {
     add_repacked_refs();
     may_have_changed = true;
   }
-  Values present{{"HEAD", resolve("HEAD")}, {kCurrentBranch, current_branch()}};
+  Values present{{"HEAD", resolve("HEAD")},
+                 {kCurrentBranch, current_branch()},
+                 {kFullHistory, is_shallow() ? "" : "full"}};
   if (may_have_changed) {
     read_loose_refs("refs/heads", present);
     read_loose_refs("refs/tags", present);

@@ -48,6 +48,7 @@ class GitRefs {
   std::string resolve(const std::string& name) const;
   /// Returns the full name of the checked-out branch; empty if HEAD is detached.
   std::string current_branch() const;
+  bool is_shallow() const { return link_status(common_, "shallow").st_mode != 0; }
   HeldGitFile hold_index() const;
   /// Returns the changes of refs and of the current branch since the previous call; none at the
   /// first call.

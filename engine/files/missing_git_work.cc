@@ -30,6 +30,9 @@ class GitComparison {
     compare_head();
     compare_branches();
     compare_tags();
+    if (const LeftRef& history = left_[kFullHistory]; !history.id.empty() && here_.is_shallow()) {
+      add(history, {.kind = WorkKind::advisory, .subject = "the fetched history"});
+    }
     compare_submodules();
     compare_index();
     return std::move(missing_);
@@ -179,9 +182,13 @@ class GitComparison {
         (ref.is_fetched ? fetched : made).add(name, ref);
       }
     }
+    std::vector<std::string> fetch{"fetch", "origin"};  // fails unless the tags were pushed
+    for (const std::string& name : made.names) {
+      fetch.insert(fetch.end(), {"tag", name});
+    }
     add(made, {.kind = WorkKind::ref,
                .subject = made.names.size() == 1 ? "the run's tag " : "the run's tags ",
-               .command = git_command_text(top_, {"fetch", "--tags", "origin"})});
+               .command = git_command_text(top_, fetch)});
     add(fetched, {.kind = WorkKind::advisory,
                   .subject = fetched.names.size() == 1 ? "the fetched tag " : "the fetched tags "});
   }

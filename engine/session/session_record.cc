@@ -12,6 +12,8 @@
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/suggestion.h"
+#include "engine/base/text/valid_text.h"
+#include "engine/files/git_refs.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
@@ -21,6 +23,7 @@
 #include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/variables.h"
 #include "engine/session/given_answers.h"
+#include "engine/session/location/run_commits.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/title_record.h"
 #include "engine/step/loops/item_limit.h"
@@ -107,6 +110,10 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   started.options["directory"] = working_directory_id(options);
   if (options.root != journal.state().created.root) {
     started.options["root"] = options.root.string();
+  }
+  if (context.git && !context.git->commit.empty()) {
+    started.options[kSessionBranch] =
+        parts.redactor.redact(valid_text(GitRefs(options.root).current_branch()));
   }
   started.options[kGivenAnswers] = given_answers(options, parts.vault);
   std::optional<CiJob> ci = current_ci_job();

@@ -48,9 +48,12 @@ apply_change() {
   [ -z "$branch" ] || git checkout --quiet -B "$branch"
 }
 
-# Gives this checkout the run's tags, commits and branches that the remote has. runbook stops if the run needs others.
+# Gives this checkout the run's history, tags, commits and branches that the remote has. runbook stops if the run needs others.
 fetch_pushed_work() {
   has '.git_changes and .state != "ok"' || return 0
+  if has 'any(.git_changes[]; .unshallow)' && [ "$(git rev-parse --is-shallow-repository)" = true ]; then
+    git fetch --quiet --no-tags --unshallow origin "$GITHUB_SHA"
+  fi
   remote_tags=$(git ls-remote --tags origin | sort)
   tags=$(query '[.git_changes[].refs] | add | to_entries[] | "\(.value)\t\(.key)"' | sort | comm -12 - <(echo "$remote_tags"))
   [ -z "$tags" ] || tr '\t' : <<<"$tags" | git fetch --quiet --no-tags --force --stdin origin
@@ -60,7 +63,7 @@ fetch_pushed_work() {
     if fetch_commits "$change"; then
       apply_change "$change"
     else
-      echo "Could not fetch the commit of step $(jq .step <<<"$change"). It may not have been pushed."
+      echo "Could not fetch the commit of step $(jq .step <<<"$change"). That is harmless if the run has replaced it, or makes it again."
     fi
   done
 }

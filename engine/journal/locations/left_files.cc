@@ -249,10 +249,16 @@ Json git_changes_json(const RunState& state) {
   Json changes = Json::array();
   for (const auto& record : sorted_git_records(state)) {
     Json change{{"step", record.scope}, {"refs", record.value.at("refs")}};
-    if (const Json work = record.value.value("work", Json()); work.contains(kCurrentBranch)) {
+    const Json work = record.value.value("work", Json::object());
+    if (work.contains(kCurrentBranch)) {
       change["branch"] = work.at(kCurrentBranch);
     }
-    if (!change.at("refs").empty() || change.contains("branch")) {
+    // A repeated `git fetch --unshallow` fails in a complete clone.
+    if (!string_field(work, kFullHistory).empty() &&
+        are_refs_kept(state, record.scope, record.value, {})) {
+      change["unshallow"] = true;
+    }
+    if (!change.at("refs").empty() || change.contains("branch") || change.contains("unshallow")) {
       changes.push_back(std::move(change));
     }
   }

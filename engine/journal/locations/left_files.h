@@ -61,6 +61,8 @@ RecordedEdits recorded_edits(const RunState& state, const std::vector<std::strin
 // A part of the Git state is named "HEAD", by the full name of a ref, or in one of these ways.
 /// The value is the full name of the checked-out branch.
 inline constexpr const char* kCurrentBranch = "branch";
+/// The value is empty for a shallow clone.
+inline constexpr const char* kFullHistory = "history";
 /// A path follows. The value is a fingerprint of its index entry, or kStagedDeletion.
 inline constexpr std::string_view kStagedPrefix = "staged ";
 inline constexpr const char* kStagedDeletion = "deleted";
@@ -69,7 +71,7 @@ inline constexpr std::string_view kSubmoduleEditPrefix = "submodule ";
 
 struct GitChange {
   std::string value{};                  ///< empty if that part no longer exists
-  std::optional<std::string> before{};  ///< only for HEAD and the current branch
+  std::optional<std::string> before{};  ///< not for the refs and paths
   bool is_fetched = false;              ///< a remote has supplied the value
 };
 using GitChanges = std::map<std::string, GitChange>;

@@ -158,8 +158,10 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .code = Code::run_outdated,
      .without_edition = When::never,
      .edition = 3,
-     .condition = "Another working directory is not at the commit that the last session left",
-     .answers = {{{Answer::other, "`git switch`"}, {Answer::other, "`--accept-changes`"}}}},
+     .condition = "Another working directory is not at the commit that the last session left, or "
+                  "has uncommitted changes of other tracked files",
+     .answers = {{{Answer::other, "`git switch` or `git stash`"},
+                  {Answer::other, "`--accept-changes`"}}}},
     {.kind = StopKind::newer_run,
      .name = "newer_run",
      .code = Code::run_outdated,

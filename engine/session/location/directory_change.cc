@@ -122,6 +122,15 @@ void DirectoryChange::check_sources() {
 }
 
 void DirectoryChange::check_files() {
+  if (has_moved_ && options_.purpose == Purpose::run && options_.submission == 0) {
+    if (!options_.accept_changes && !options_.accept_files &&
+        must_stop(StopKind::changed_commit, run_.parts.session.settings.stops)) {
+      reject_uncommitted_changes(state_, options_, files.run_files());
+    }
+    if (!commit_warning_) {
+      branch_warning_ = other_branch_warning(state_, options_);
+    }
+  }
   files.check(notices, warnings);
 }
 
@@ -129,6 +138,9 @@ void DirectoryChange::record() {
   files.record();
   if (commit_warning_) {
     run_.parts.journal.append(*commit_warning_);
+  }
+  if (branch_warning_) {
+    run_.parts.session.record_warning({}, "changed_branch", *branch_warning_);
   }
   if (!sources_) {
     return;

@@ -32,7 +32,7 @@ class DirectoryChange {
   /// Throws Error(sources_differ), unless --accept-changes is given. A cancel and an undo pass,
   /// because they execute the recorded sources.
   void check_sources();
-  /// See OutputCheck::check().
+  /// See reject_uncommitted_changes() and OutputCheck::check().
   void check_files();
   /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: all
   /// checks have passed, and the start of the session is recorded.
@@ -51,6 +51,7 @@ class DirectoryChange {
   const RunState& state_;
   bool has_moved_ = false;
   std::optional<event::ValueRecorded> commit_warning_;
+  std::optional<std::string> branch_warning_;
   std::string origin_;  ///< "host:/root" of the previous session
   std::optional<std::map<std::string, std::string>> sources_;  ///< of reachable_sources()
 };

@@ -153,6 +153,12 @@ void OutputCheck::load_edits(SharedStore* shared) {
   }
 }
 
+std::vector<std::string> OutputCheck::run_files() const {
+  std::vector<std::string> files = recorded_files(state_);
+  std::ranges::copy(edits_.edited, std::back_inserter(files));
+  return files;
+}
+
 // A stop precedes the restoration, because --rerun and `git pull` need the unedited files.
 // The exception is a stop for the index, because `git add` needs the edited ones.
 void OutputCheck::check(std::vector<std::string>& notices, std::vector<std::string>& warnings) {

@@ -58,7 +58,7 @@ std::string transfer_advice(const RunOptions& options, const RunState& state,
   } else if (found.can_stage) {
     remedy = "stage the content that the run staged";
   } else if (found.files.empty()) {
-    remedy = "give the files the content that the run left";
+    remedy = "stash your own changes, or give the files the content that the run left";
   } else if (is_job_session(state.session)) {
     remedy = "download the files with " + command_text("files", {run}, "--download");
     next = repeated_command(options, run, "--here");

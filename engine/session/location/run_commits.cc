@@ -4,13 +4,18 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <set>
+#include <sstream>
 #include <utility>
 #include <variant>
 
 #include "engine/base/error.h"
+#include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/files/git_commands.h"
 #include "engine/files/git_refs.h"
+#include "engine/files/missing_work.h"
+#include "engine/files/tracked_files.h"
+#include "engine/io/process/git_query.h"
 #include "engine/journal/load.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/locations/working_directories.h"
@@ -27,13 +32,13 @@ namespace {
 /// Returns the commits of the sessions since an operator last moved the run. At an earlier one of
 /// these, a checkout only lacks the run's own commits, which missing_git_work() reports and --rerun
 /// can make again.
-std::set<std::string> commits_since_move(const std::vector<RecordedCommand>& sessions) {
-  std::set<std::string> commits;
+std::vector<std::string> commits_since_move(const std::vector<RecordedCommand>& sessions) {
+  std::vector<std::string> commits;
   for (const RecordedCommand& session : sessions) {
-    if (!session.first_commit.empty() && !commits.contains(session.first_commit)) {
+    if (!session.first_commit.empty() && std::ranges::count(commits, session.first_commit) == 0) {
       commits = {session.first_commit};
     }
-    commits.insert(session.later_commits.begin(), session.later_commits.end());
+    commits.insert(commits.end(), session.later_commits.begin(), session.later_commits.end());
   }
   return commits;
 }
@@ -76,20 +81,26 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
     return std::nullopt;
   }
   const std::vector<RecordedCommand> sessions = recorded_commands(store, options.run, state);
-  if (commits_since_move(sessions).contains(here)) {
+  const std::vector<std::string> commits = commits_since_move(sessions);
+  if (std::ranges::count(commits, here) > 0) {
     return std::nullopt;
   }
   if (!sessions.back().later_commits.empty()) {  // a killed session has no recorded end
     left = commit_or_empty(sessions.back().later_commits.back());
   }
   if (is_elsewhere && !options.accept_changes && must_stop(StopKind::changed_commit, stops)) {
+    // The run may not have pushed its own commit. At its base, the next stop offers a fetch and a
+    // rerun.
+    const bool is_unavailable =
+        !recorded_heads(state).empty() && !git_succeeds(options.root, {"cat-file", "-e", left});
+    const std::string offered = is_unavailable ? commit_or_empty(commits.at(0)) : left;
     throw Error(
         Code::run_outdated,
         fmt::format("run {} last ran at commit {:.12} in {}, but this checkout is at {:.12}",
                     options.run, left, directory_text(state, state.last), here),
         fmt::format("check out the run's commit: {} && {}\nor run the remaining steps at this "
                     "commit, under the approvals already given: {}",
-                    switch_command_text(options.root, left),
+                    switch_command_text(options.root, offered),
                     repeated_command(options, options.run, {}),
                     repeated_command(options, options.run, "--accept-changes")),
         Json{{"run", options.run}, {"commit", left}});
@@ -103,6 +114,56 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
       .text = fmt::format("the run was at commit {:.12}, and was resumed at commit {:.12}", left,
                           here)};
   return records::kReplayWarning.event(warning, warning.kind + " " + here);
+}
+
+void reject_uncommitted_changes(const RunState& state, const RunOptions& options,
+                                const std::vector<std::string>& run_files) {
+  const GitState before =
+      recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
+  const GitState here = inspect_git(options.root);
+  if (!before.changes || here.commit.empty() || here.files.empty() ||
+      here.changes == before.changes) {
+    return;
+  }
+  const std::filesystem::path top = git_work_tree(options.root);
+  std::vector<std::string> files;
+  std::istringstream status(git_output(
+      top, {"status", "-z", "--no-renames", "--untracked-files=no", "--ignore-submodules"}));
+  for (std::string entry; std::getline(status, entry, '\0');) {
+    const std::string path = entry.substr(3);  // after the status "XY "
+    const std::string name = name_from_root(options.root, top, path);
+    if (std::ranges::count(before.files, path) == 0 &&
+        std::ranges::none_of(run_files,
+                             [&name](const std::string& own) { return is_under(name, own); })) {
+      files.push_back(path);
+    }
+  }
+  if (files.empty()) {
+    return;
+  }
+  throw Error(
+      Code::run_outdated,
+      fmt::format("run {} last ran in {}, without this checkout's uncommitted changes of {}",
+                  options.run, directory_text(state, state.last),
+                  plain_text(file_list(files, ", "))),
+      fmt::format("set your changes aside: {} && {}\nor run the remaining steps with them, under "
+                  "the approvals already given: {}",
+                  git_command_text(top, {"stash"}), repeated_command(options, options.run, {}),
+                  repeated_command(options, options.run, "--accept-changes")),
+      Json{{"run", options.run}});
+}
+
+std::optional<std::string> other_branch_warning(const RunState& state, const RunOptions& options) {
+  const std::string before = string_field(state.session.options, kSessionBranch);
+  const std::string here = GitRefs(options.root).current_branch();
+  if (!before.starts_with(kBranchPrefix) || here.empty() || here == before ||
+      left_refs(state, {}).contains(kCurrentBranch)) {
+    return std::nullopt;
+  }
+  return plain_text(
+      fmt::format("the run was on the branch {0}, and was resumed on {1}. A step that commits or "
+                  "pushes HEAD uses {1}",
+                  before.substr(kBranchPrefix.size()), here.substr(kBranchPrefix.size())));
 }
 
 }  // namespace runbook

@@ -12,6 +12,9 @@
 
 namespace runbook {
 
+/// The option of `session.started` with the full name of the checked-out branch.
+inline constexpr const char* kSessionBranch = "branch";
+
 /// The commits and answers of one session.
 struct RecordedCommand {
   std::string first_commit{};                ///< empty if it is unknown
@@ -29,5 +32,15 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
 std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
                                                      const RunOptions& options,
                                                      const StopContext& stops, bool is_elsewhere);
+
+/// For another working directory: throws Error(run_outdated) if it has uncommitted changes of
+/// tracked files that the last session did not have. `run_files` are the files that the run itself
+/// has changed.
+void reject_uncommitted_changes(const RunState& state, const RunOptions& options,
+                                const std::vector<std::string>& run_files);
+
+/// For another working directory: returns a warning if it is on another branch, although no step
+/// has switched.
+std::optional<std::string> other_branch_warning(const RunState& state, const RunOptions& options);
 
 }  // namespace runbook

@@ -197,8 +197,8 @@ ResumeNeeds resume_needs(const Site& site, Store& store, const RunView& run,
   needs.obstacles.insert(needs.obstacles.end(), needs.warnings.begin(), needs.warnings.end());
   for (const ContextDifference& difference : session.differences) {
     needs.warnings.push_back(difference.sentence());
-    needs.has_changed_commit |=
-        difference.kind == ContextDifference::Kind::commit && difference.name.empty();
+    needs.has_changed_checkout |= difference.kind == ContextDifference::Kind::commit ||
+                                  difference.kind == ContextDifference::Kind::files;
     if (difference.kind == ContextDifference::Kind::variable && !difference.is_unknown) {
       needs.changed_variables.push_back(difference.name);
     }

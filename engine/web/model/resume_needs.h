@@ -23,7 +23,7 @@ struct ResumeNeeds {
   std::string sources;                 ///< a hash of the recipe, its libraries and the warnings
   std::vector<std::string> changed_variables;  ///< that select a system
   bool has_changed_sources = false;
-  bool has_changed_commit = false;
+  bool has_changed_checkout = false;
   bool has_newer_run = false;
   bool is_elsewhere = false;    ///< the run last executed in another working directory
   bool is_servers_run = false;  ///< any approver's answer may continue it on the server

@@ -119,10 +119,10 @@ Html resume_choices(const RunView& run, const ResumeNeeds& needs) {
     fields +=
         checkbox_field("accept-changes",
                        "Run the server's version of the recipe, under the approvals already given");
-  } else if (needs.is_elsewhere && needs.has_changed_commit &&
+  } else if (needs.is_elsewhere && needs.has_changed_checkout &&
              must_stop(StopKind::changed_commit, {.edition = recorded_edition(run.state)})) {
-    fields += checkbox_field("accept-changes",
-                             "Continue at the server's commit, under the approvals already given");
+    fields += checkbox_field(
+        "accept-changes", "Use the server's commit and files, under the approvals already given");
   } else if (needs.has_newer_run) {
     fields += checkbox_field("accept-changes", "Resume although a later run has succeeded");
   }

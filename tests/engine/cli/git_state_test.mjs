@@ -57,6 +57,37 @@ for (const [name, edition, isElsewhere, flags] of [['edition 2', 2, true, []], [
   });
 }
 
+test("a colleague's uncommitted changes are not deployed under the old approval", async (t) => {
+  const ci = await gated(t, 'echo 2 >>version', 'cat app.yaml version >>$DONE', { setup: 'echo 1 >version' });
+  await ci.clone('echo shop:0 >app.yaml; echo 9 >version; touch untracked');
+  const output = await ci.here(12, ...APPROVE);
+  assert.match(output, /RB1235.* changes of app\.yaml hint/);
+  await type(ci, output, FIRST_ANSWER);
+  assert.deepEqual(ci.done(), ['shop:1', '1', '2']);
+});
+
+test('a file that every job modifies before it starts runbook only gets a note', async (t) => {
+  const ci = await create(t, "gate 'go'", { setup: 'touch .npmrc' });
+  await ci.clone('echo first >.npmrc');
+  await ci.here(10, 'run', 'r.lua');
+  await ci.clone('echo second >.npmrc');
+  assert.match(await ci.here(0, ...APPROVE), /note .*uncommitted files has changed: \.npmrc/);
+});
+
+test("another branch at the run's commit leaves a warning", async (t) => {
+  const ci = await gated(t, ':', ':');
+  await ci.clone('git switch -qc feature');
+  assert.match(await ci.here(0, ...APPROVE), /warning: the run was on the branch main, and was resumed on feature/);
+  assert.deepEqual(await warnings(ci), ['changed_branch']);
+});
+
+test("without the run's unpushed commit, another branch is led to the commit before it", async (t) => {
+  const ci = await gated(t, COMMIT, ':');
+  await ci.clone(EXPERIMENT);
+  await type(ci, await ci.here(12, ...APPROVE), /(git switch main) &&/);
+  assert.match(await ci.here(12, ...APPROVE), /RB1225.*--rerun prepare/);
+});
+
 test('after a committed fix, a checkout without the fix stops, but can cancel and undo', async (t) => {
   const ci = await create(t, `shell('a', ':', { undo = function() sh 'echo undone >$DONE' end })\ngate 'go' ${APPLY}`);
   await ci.job(10, 'run', 'r.lua');
@@ -150,14 +181,14 @@ for (const [name, [first, second]] of Object.entries(HARMLESS)) {
     const ci = await create(t, `shell('first', '${first}')\nshell('second', '${second}')\ngate 'go'`);
     await ci.clone('git tag mine; touch notes; git add notes'); // the operator's work is not the run's
     await ci.here(10, 'run', 'r.lua');
-    await ci.clone('git switch -qc colleague');
+    await ci.clone('git switch -q --detach');
     await ci.here(0, ...APPROVE);
     assert.deepEqual(await warnings(ci), []);
   });
 }
 
 const FETCHES = [
-  ['git fetch -q --tags --unshallow', 0, /warning: .* the fetched tags v1, v2/],
+  ['git fetch -q --tags --unshallow', 0, /warning: .* the fetched tags v1, v2.* the fetched history/],
   ['git fetch -q origin old:previous', 0, /warning: .* branch previous/],
   ['git fetch -q --tags; git tag v3', 12, /lacks the run's tag v3 /],
   ['git tag v9; git gc -q', 12, /lacks the run's tag v9 /],
@@ -190,7 +221,7 @@ test('the last lines name restored files and secrets, and their command cleans t
   assert.doesNotMatch(await ci.job(10, 'run', 'r.lua'), /restored/);
   Object.assign(ci.env, { CI: '', TOKEN: 'personal-1' });
   await ci.clone('echo draft >mine');
-  assert.match(await ci.here(10, 'resume', '--may-change', 'token'), /do not commit app\.ini,.* after the run has ended: /);
+  assert.match(await ci.here(10, 'resume', '--may-change', 'token', '--accept-changes'), /do not commit app\.ini,.* after the run has ended: /);
   const output = await ci.here(0, ...APPROVE);
   assert.match(output, /restored edits of app\.ini, app\.yaml, gone, new file note: do not commit app\.ini, where/);
   assert.equal(ci.read('work/app.ini'), 'token=ci-marker-1\n');

@@ -42,6 +42,16 @@ test('release has the tags that prepare has fetched', async (t) => {
   assert.deepEqual(shop.system.lines('deployed'), [`1 main v1 ${run.sha}`]);
 });
 
+test('release has the history that prepare has fetched', async (t) => {
+  const shop = await tagged(t, {
+    before: "step('history', function() process.sh 'git fetch -q --unshallow' end)",
+    after: "step('describe', function() process.sh 'git describe --tags --always >$SYSTEM/version' end)",
+  });
+  await pushLaterCommit(shop);
+  assert.ok((await shop.push()).isGreen, shop.logs);
+  assert.match(shop.system.read('version'), /^v1-\d-g/);
+});
+
 test('release deploys the commit that prepare has pushed, and not a later one', async (t) => {
   const shop = await tagged(t, { before: PUBLISH });
   await expectReleased(shop, await shop.push({ review: () => pushLaterCommit(shop).then(() => true) }));
