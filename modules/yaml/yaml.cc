@@ -37,9 +37,9 @@ Json set_yaml_value(Call& call) {
   }
   const Json& options = call.options();
   // The text may be an argument of a once call, which an unfinished run has recorded.
-  const bool keeps_blocks = call.host().edition >= 3;
+  const bool keeps_layout = call.host().edition >= 3;
   return set_in_yaml(call.text("text"), options.at("path"), options.at("value"), document,
-                     keeps_blocks);
+                     keeps_layout);
 }
 
 const Option kText = positional({"text", Type::string, Required::yes,

@@ -95,9 +95,14 @@ test(`yaml.set keeps a block scalar (seed ${seed})`, async (t) => {
   }
 });
 
-test('before edition 3, a block scalar becomes a quoted string', async (t) => {
-  const [result] = await applyEdits(t, 'yaml', [{ text: 'a: |\n  x\n', path: 'a', value: 'y\n' }], 2);
-  assert.equal(result.text, 'a: "y\\n"\n');
+test('before edition 3, yaml.set returns the text that unfinished runs have recorded', async (t) => {
+  const edits = [
+    { text: 'a: | # why\n  x\n', path: 'a', value: 'y\n', expected: 'a: "y\\n"\n' },
+    { text: 'a: # why\n  b: 1 # old\n', path: 'a', value: { c: 2 }, expected: 'a:\n  c: 2 # old\n' },
+    { text: 'a: [\n  1 # one\n ]\n', path: 'a.2', value: 2, expected: 'a: [\n  1,\n  2 # one\n ]\n' },
+  ];
+  const results = await applyEdits(t, 'yaml', edits, 2);
+  assert.deepEqual(results.map(({ text }) => text), edits.map(({ expected }) => expected));
 });
 
 test(`other values' tags and a final --- do not affect yaml.set (seed ${seed})`, async (t) => {
