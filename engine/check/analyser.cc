@@ -145,6 +145,8 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
   push_required(L, "check.main");
   lua_newtable(L);
   set_text(L, "wanted", wanted);
+  lua_pushinteger(L, program.edition);
+  lua_setfield(L, -2, "edition");
   set_text(L, "recipe", program.recipe);
   set_text(L, "parameters", program.parameters);
   set_text(L, "prose", program.prose);

@@ -26,6 +26,7 @@ struct ProgramText {
   std::map<std::string, std::string> absent;  ///< lua::absent_globals()
   std::string prose;                          ///< English in small letters, one space between words
   DeclaredEffects effects;
+  int edition = 1;
   /// Comments of libraries that declare what cannot be. For the caller: analyse() ignores them.
   std::vector<Mistake> undeclared;
   /// For find_step(): the path of each called recipe, by "FILE:NAME" of the call.

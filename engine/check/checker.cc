@@ -21,6 +21,7 @@
 #include "engine/lua/required_sources.h"
 #include "engine/lua/sandbox.h"
 #include "engine/module/module.h"
+#include "engine/recipe/configuration.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/project.h"
 
@@ -286,6 +287,7 @@ struct Checker::Impl {
       RecipeFile header = read_recipe_file(root, recipe, modules);
       loaded = std::move(header.sources);
       program.parameters = header.header ? annotations_of(header.header->parameters) : "";
+      program.edition = header.edition().value_or(read_project_edition(root).value_or(1));
     } catch (const Error& error) {
       unreadable = error;
     }

@@ -33,6 +33,7 @@ local files = {}
 --- @class Host
 --- @field wanted 'findings'|'effects'
 --- @field recipe string
+--- @field edition integer
 --- @field files table<string, string> texts by path
 --- @field libraries table<string, string> paths by the name that is required
 --- @field annotations table<string, string> by module; '' has those of the globals

@@ -11,7 +11,7 @@ local variables = require 'check.replay.variables'
 --- @field names? string[] the segments that it adds to the path
 --- @field parent? TracedStep
 --- @field calls TracedCall[] in order, including those of nested steps
---- @field is_decided? boolean on_replay is, or may be, 'reuse' or 'repeat'
+--- @field decision? string on_replay, unless it is 'ask'; any other text if it is computed
 --- @field only_reads? boolean
 --- @field is_item? boolean of `each` or `parallel`
 --- @field result? TracedValue
@@ -49,7 +49,7 @@ local function record(trace, call, name, effect, arguments)
   if step and (effect == 'once' or effect == 'idempotent') and not trace.program.host.reverts_nothing[name] then
     rollbacks.note_effect(trace, { name = name, call = call, step = step, is_once = effect == 'once' })
   end
-  if not step or step.is_decided and not step.parent or #step.calls >= MOST_CALLS then
+  if not step or step.decision and not step.parent or #step.calls >= MOST_CALLS then
     return nil
   end
   local traced = {
@@ -146,12 +146,13 @@ local function body_of(call, arguments)
   return arguments[#arguments].routine or #functions == 1 and functions[1] or nil
 end
 
-local function is_decided(options, inherited)
+local function decision_of(options, inherited)
   local mode = option_of(options, 'on_replay')
   if not mode then
     return inherited
   end
-  return table.concat(shapes.keys(mode.words)) ~= 'ask'
+  local word = table.concat(shapes.keys(mode.words))
+  return word ~= 'ask' and word or nil
 end
 
 --- Traces the body of a step or a group, which adds `names` to the path.
@@ -172,7 +173,7 @@ end
 local function trace_step(trace, step, options, body, item)
   local parent, caught = trace.step, trace.caught
   step.parent, step.calls = parent, {}
-  step.is_decided, step.only_reads = is_decided(options, (parent or trace).is_decided), option_of(options, 'reads')
+  step.decision, step.only_reads = decision_of(options, (parent or trace).decision), option_of(options, 'reads')
   table.insert(trace.steps, step)
   trace.step, trace.caught = step, nil
   trace:optionally(item and item.from or {}, function()
@@ -235,7 +236,7 @@ function globals.setup(trace, call, arguments)
 end
 
 function globals.recipe(trace, call)
-  trace.is_decided = is_decided(call.arguments[1], false)
+  trace.decision = decision_of(call.arguments[1])
 end
 
 function globals.run_recipe(trace, call, arguments, name)

@@ -148,7 +148,7 @@ return {
   --- @param program Program
   check = function(program)
     for _, step in ipairs(trace(program)) do
-      for _, call in ipairs(step.is_decided and {} or step.calls) do
+      for _, call in ipairs(step.decision and {} or step.calls) do
         if call.step == step then
           check_call(program, step, call)
         end

@@ -27,7 +27,7 @@ local variables = require 'check.replay.variables'
 --- @field last_effect? TracedEffect
 --- @field previous_effect? TracedEffect the one before it
 --- @field ends_with_effect? boolean no call has followed `last_effect`
---- @field is_decided? boolean as in TracedStep, for the recipe's header
+--- @field decision? string as in TracedStep, for the recipe's header
 local Trace = {}
 Trace.__index = Trace
 

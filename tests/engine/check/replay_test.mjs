@@ -206,3 +206,20 @@ test('a warning is an annotation for GitHub, and is not in the JSON list of erro
   assert.match((await project.runbook('check', 'a.lua', '-o', 'github')).stdout, /^::warning file=a.lua,line=2,col=22::step/);
   assert.equal((await project.runbook('check', 'a.lua', '-o', 'json')).stdout, '[]\n');
 });
+
+test("from edition 3, only 'reuse' turns off the warning about a rollback", async (t) => {
+  const project = new Project(t);
+  for (const [projectEdition, header, warns] of [
+    [1, "on_replay = 'repeat', edition = 3", true],
+    [3, "on_replay = 'repeat'", true],
+    [3, "on_replay = 'repeat', edition = 2", false],
+    [3, "on_replay = 'reuse'", false],
+  ]) {
+    project.write('runbook.yaml', `version: 1\nedition: ${projectEdition}\n`);
+    project.write('a.lua', `recipe { ${header} }\n${PRELUDE}step('deploy', function()
+      process.sh 'upgrade'
+      if not pcall(verify) then process.sh 'roll back' error 'unhealthy' end
+    end)`);
+    assert.equal((await project.exits(0, 'check', 'a.lua')).includes('may have rolled back'), warns, header);
+  }
+});
