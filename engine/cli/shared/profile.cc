@@ -59,9 +59,18 @@ void reject_nested_configuration(const RunOptions& options, const std::string& p
 }
 
 /// Keeps a new run from silently lacking the edition that a nested runbook.yaml sets.
-void reject_nested_edition(const std::filesystem::path& root) {
+void reject_nested_edition(Context& context, const std::filesystem::path& root) {
   for (const std::filesystem::path& directory : nested_configurations(root)) {
-    const std::optional<int> edition = read_project_edition(directory);
+    std::optional<int> edition;
+    try {
+      edition = read_project_edition(directory);
+    } catch (const Error& error) {  // the file may belong to another tool
+      context.err.write(
+          plain_text(fmt::format(
+              "warning: {} is ignored, because the project root is {}. It is also invalid: {}",
+              (directory / kConfigurationFile).string(), root.string(), error.message)) +
+          "\n");
+    }
     if (edition && edition != read_project_edition(root)) {
       refuse_nested_configuration(Code::configuration_invalid,
                                   fmt::format("edition {} would not apply", *edition), root,
@@ -199,7 +208,7 @@ void choose_profile(Context& context, Store& store, RunOptions& options) {
   const std::string name =
       arguments.has("profile") ? arguments.text("profile") : recorded.value_or("");
   if (!recorded) {
-    reject_nested_edition(options.root);
+    reject_nested_edition(context, options.root);
   }
   if (name.empty() && !recorded) {
     note_unused_configuration(context, options);

@@ -125,6 +125,13 @@ test('a file whose edition does not apply is reported', async (t) => {
   assert.equal((await runInOps()).code, 0);
 });
 
+test('an invalid edition in a file below the project root only causes a warning', async (t) => {
+  const site = new Site(t);
+  site.write('ops/runbook.yaml', 'version: 1\nedition: enterprise\n');
+  site.write('ops/own.lua', "step('a', function() end)");
+  assert.match(await site.sh(`mkdir -p .runbook; cd ops; ${runbook} run own.lua 2>&1`), /warning: .*ops.runbook.yaml is ignored/);
+});
+
 test('plans and tests use the edition, and a test can replace it', async (t) => {
   const site = new Site(t);
   site.write('r.lua', "step('edition ' .. require('editions').current(), function() require('process').sh 'true' end)");
