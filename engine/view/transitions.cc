@@ -183,7 +183,11 @@ class Wording {
                      marked.done ? "took effect" : "did not finish", one_line(marked.reason)));
   }
   void show(const Event& event, const event::CallEnded& call) {
-    if (!call.settled.empty()) {
+    if (call.settled == "probe" && call.error.is_null() && started_.contains(event.step)) {
+      // The attempt is still running, so nothing was interrupted.
+      line("recovered",
+           title(event) + ": a command reported an error, but there is nothing left for it to do");
+    } else if (!call.settled.empty()) {
       line("recovered",
            fmt::format("{}: the interrupted call {}", title(event), recovery_text(call)));
     }

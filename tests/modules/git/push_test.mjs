@@ -1,4 +1,4 @@
-// git.push with several refs, and in later attempts.
+// git.push with several refs, and in later attempts; git.commit without changes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -72,4 +72,14 @@ test('a push of an earlier attempt stays done after others have pushed', async (
   await project.exits(1, 'run', 'r.lua');
   await project.sh('git push -q origin main; touch ready');
   assert.doesNotMatch(await project.exits(0, 'resume'), /warning/);
+});
+
+test('a commit without changes is not reported as interrupted', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', "step('commit', function() require('git').commit 'release' end)");
+  await project.sh(`git init -q; git config user.name Ada; git config user.email ada@example.com
+    echo '*' >.gitignore; git commit -q --allow-empty -m base`);
+  const output = await project.exits(0, 'run', 'r.lua');
+  assert.match(output, /nothing left for it to do/);
+  assert.doesNotMatch(output, /interrupted|took effect/);
 });
