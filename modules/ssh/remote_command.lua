@@ -283,6 +283,10 @@ local function complete(result, options, shown)
       result.code, result.stderr = tonumber(status), before
     end
   end
+  local warning = options.stdout_file and result.stderr:match 'warning: (a background process still has stdout[^\n]*)'
+  if warning then
+    handles.warn('open stdout', ('on %s, %s'):format(options.host, warning))
+  end
   if not options.decode or not connection.is_expected(options, result.code) then
     return
   end

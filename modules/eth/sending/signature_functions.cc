@@ -34,8 +34,9 @@ Task<Json> request_signature(Call& call) {
   const Json& typed_data = call.options().at("typed_data");
   const Digest digest = digest_for_chain(typed_data, chain.identity);
   for (const std::string& name : unsigned_domain_fields(typed_data)) {
-    call.log(Stream::err, fmt::format("domain.{} is not signed: EIP712Domain does not declare it",
-                                      one_line(name)));
+    call.warn(
+        "unsigned domain field",
+        fmt::format("domain.{} is not signed: EIP712Domain does not declare it", one_line(name)));
   }
   Signature signature;
   if (account.key != nullptr) {

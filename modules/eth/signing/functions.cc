@@ -39,8 +39,9 @@ Json sign_typed_data(Call& call) {
   const Json& typed_data = call.options().at("typed_data");
   const Digest digest = typed_data_hash(typed_data);
   for (const std::string& name : unsigned_domain_fields(typed_data)) {
-    call.log(Stream::err, fmt::format("domain.{} is not signed: EIP712Domain does not declare it",
-                                      one_line(name)));
+    call.warn(
+        "unsigned domain field",
+        fmt::format("domain.{} is not signed: EIP712Domain does not declare it", one_line(name)));
   }
   return signature_text(key, digest);
 }
