@@ -267,7 +267,7 @@ end
 
 --- Calls setConfig unless the contract already has the configuration of ocr_config.json. Call it in a step.
 --- @param self crib.ContractSteps
---- @return table<string, any> on_chain the result of configuration.on_chain afterwards
+--- @return table<string, any> on_chain the result of configuration.on_chain afterwards, and `f`
 local function apply_ocr3_config(self)
   identities.verify()
   local options = { chain_id = self.p.chain_id, contract = self.addresses.ocr3, multichain = self.multichain }
@@ -280,6 +280,7 @@ local function apply_ocr3_config(self)
   if on_chain.count > self.found.on_chain.count or strictness.is_strict() then
     signers.record(self)
   end
+  on_chain.f = options.set_config.f
   return on_chain
 end
 
@@ -289,8 +290,9 @@ function Steps:set_ocr3_config()
     return apply_ocr3_config(self)
   end)
   signers.check_unchanged(on_chain.set.signers, self.oracles)
-  self.config_block, self.f = on_chain.block, bigint(on_chain.set.f):to_number()
-  if on_chain.count > self.found.on_chain.count then
+  self.config_block = on_chain.block
+  self.f = on_chain.f or bigint(on_chain.set.f):to_number() -- earlier versions did not record `f`
+  if on_chain.count ~= self.found.on_chain.count then
     self.sent.configurations = self.sent.configurations + 1
   end
   step('write the block into deployed_contracts.json', function()

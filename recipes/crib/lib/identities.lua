@@ -1,4 +1,4 @@
--- Keeps a run from paying or authorizing lost keys. A node creates new keys when its database is replaced,
+-- Keeps a resumed run from paying or authorizing lost keys. A node creates new keys when its database is replaced,
 -- which its peer ID shows.
 
 local nodes = require 'nodes'
@@ -12,7 +12,7 @@ local identities = {
 --- @type table<string, table> the nodes by peer ID
 local recorded = {}
 
---- Notes a peer ID that a step has recorded.
+--- Notes a peer ID that an earlier session has recorded.
 --- @param node table an entry of nodes.of
 --- @param peer_id string
 function identities.expect(node, peer_id)

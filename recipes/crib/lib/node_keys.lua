@@ -1,5 +1,6 @@
 -- Reads a node's keys, and makes those that it needs and has not.
 
+local _, handles = ...
 local keys = require 'keys'
 local nodes = require 'nodes'
 local state = require 'state'
@@ -128,11 +129,14 @@ end
 --- The keys of several nodes, a step for each.
 --- @return table entries of PublicKeys.json by name of the node
 function node_keys.by_name(list, options)
+  local session = handles.session().id
   local entries = each('read the keys of', list, { key = 'name', jobs = 8 }, function(node)
-    return node_keys.read(node, options)
+    local entry = node_keys.read(node, options)
+    entry.session = session
+    return entry
   end)
   for _, node in ipairs(list) do
-    if entries[node.name] then
+    if entries[node.name] and entries[node.name].session ~= session then
       require('identities').expect(node, entries[node.name].P2PPeerID)
     end
   end

@@ -97,7 +97,7 @@ end
 --- @param oracles table[] the nodes' public keys
 function signers.check_unchanged(configured, oracles)
   local kept = count_configured(configured, oracles)
-  if kept < #configured or kept < #oracles then
+  if kept ~= #configured or kept ~= #oracles then -- a dry run cannot apply < to an unknown value
     step('compare the nodes with the signers', function()
       strictness.fail_or_warn('changed nodes', ('the oracles have changed since this run configured the OCR3 contract: '
         .. '%d removed, %d added'):format(#configured - kept, #oracles - kept),

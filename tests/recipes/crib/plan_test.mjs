@@ -34,7 +34,7 @@ test('plan predicts 01, then finds nothing to do, then finds a drained transmitt
     assert.equal(rehearsed.assumption, null);
     assert.match(rehearsed.transactions[2].note, /^setConfig\(signers = \[0x.*, f = 1, /);
     assert.match(rehearsed.notes.join(), new RegExp(`${DEPLOYER} would spend 0\\.2\\d+ ether .*7 transactions`));
-    assert.match((await plan(project, 4)).notes.join(), /--fork/);
+    assert.match((await plan(project, 4)).notes.join(), /--fork.*would spend about 0\.2/);
     assert.deepEqual(await project.sideEffects(), before);
     assert.equal(await project.rpc('eth_blockNumber'), '0x0');
     assert.equal(existsSync(file), false);
