@@ -46,7 +46,7 @@ std::span<const SessionOption> session_option_table() {
        "in another working directory, continue although files that earlier steps left are "
        "different"},
       {"--restore-files", &RunOptions::restore_files, "", if_rejected, kOneSession, "",
-       "restore the run's saved edits in this checkout; edition 2 and CI jobs do so by default"},
+       "restore the run's saved edits in this checkout; the default in edition 3 and CI jobs"},
       {"--accept-changes", &RunOptions::accept_changes, "accept_changes", if_rejected, kLasting, "",
        "continue although the run belongs to another commit, a later run has succeeded, or the "
        "recipe differs from that in the previous working directory"},

@@ -8,7 +8,7 @@ local M, handles = ...
 --- @field context? string kubeconfig context; default: the current context
 --- @field namespace? string namespace to deploy to; default: the context's namespace
 --- @field kubeconfig? string kubeconfig file; default: $KUBECONFIG or ~/.kube/config
---- @field bind_context? boolean child processes also use this context and namespace; default: true from edition 2
+--- @field bind_context? boolean child processes also use this context and namespace; default: true
 --- @field profiles? string[] profiles to apply, in order
 --- @field vars? table values for the variables in devspace.yaml
 --- @field env? table environment variables for devspace and its child processes; may contain secrets

@@ -27,7 +27,7 @@ const std::vector<Option>& shared_options() {
        "kubeconfig file, relative to the project root; default: $KUBECONFIG or ~/.kube/config"},
       {"bind_context", Type::boolean, Required::no,
        "make the context and namespace the defaults of the programs that devspace starts, such as "
-       "kubectl in a pipeline or hook; default: true from edition 2"},
+       "kubectl in a pipeline or hook; default: true"},
       {"cwd", Type::path, Required::no,
        "directory that contains devspace.yaml; default: the project root"},
       {"config", Type::path, Required::no, "configuration file; default: devspace.yaml"},

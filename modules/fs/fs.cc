@@ -192,7 +192,7 @@ Function copy_function() {
       .effect = Effect::idempotent,
       .summary =
           "Copies a file, or a directory recursively. Symbolic links inside a directory are copied "
-          "as links. From edition 2, a link that is the source or the destination is followed. "
+          "as links. A link that is the source or the destination is followed. "
           "Other files at the destination are kept.",
       .options = {as_input(path_option("from", "the source path")),
                   path_option("to", "the full path of the copy (not the directory to copy into)"),

@@ -182,8 +182,8 @@ std::vector<Option> with_chart(std::vector<Option> more) {
         "chart values, which override those from the value_files option; may contain secrets"},
        {"reuse_values", Type::boolean, Required::no,
         "merge the given values with those of the last revision and the new chart's defaults, as "
-        "--reset-then-reuse-values does; by default, the old values are discarded, except in "
-        "edition 2 if no values are given"},
+        "--reset-then-reuse-values does; by default, the old values are discarded, unless "
+        "no values are given"},
        {"login", Type::table, Required::no,
         "registry credentials for an oci:// chart: { username = …, password = … }"},
        {"flags", Type::table, Required::no,

@@ -138,7 +138,7 @@ local function reconfigures(options)
   return options.kubernetes ~= nil or #(options.flags or {}) > 0
 end
 
---- Starts a cluster, creating it if it does not exist. An existing cluster keeps its size. From edition 2, the options
+--- Starts a cluster, creating it if it does not exist. An existing cluster keeps its size. The options
 --- kubernetes and flags also apply to a running cluster.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
@@ -189,7 +189,7 @@ local function missing_of(names, options)
 end
 
 --- Loads images into a cluster from the local Docker daemon. An image that is not available locally is pulled from its
---- registry. Before edition 2, a name that the cluster already has is skipped, even if the image was rebuilt.
+--- registry. An image is loaded even if the cluster already has its name.
 --- Effect: idempotent
 --- Replay: reverts nothing
 --- Errors: RB0612 · RB0611 · RB0613 · RB1404 an image was not loaded

@@ -251,8 +251,8 @@ std::vector<Option> start_options() {
       name,
       {"cwd", Type::path, Required::no, "working directory; default: the project root"},
       {"env", Type::table, Required::no,
-       "additional environment variables; {port} is replaced by the service's port. From edition "
-       "2, false unsets a variable"},
+       "additional environment variables; {port} is replaced by the service's port, and "
+       "false unsets a variable"},
       {"port", Type::data, Required::no,
        "a port number, or \"auto\" to choose a free port, which is reused on restart"},
       {"ready", Type::table, Required::no,
@@ -302,8 +302,7 @@ Function stop_function() {
               "running is not an error.",
           .options = {kName,
                       {"grace", Type::duration, Required::no,
-                       "delay between SIGINT, SIGTERM and SIGKILL; default: that of service.start, "
-                       "and before edition 2 at least 10s"},
+                       "delay between SIGINT, SIGTERM and SIGKILL; default: that of service.start"},
                       kOwnerRun},
           .returns =
               table_with({{"stopped", "boolean", "false if the service was not running"},

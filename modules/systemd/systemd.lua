@@ -168,7 +168,7 @@ end
 
 --- @class systemd.unit.Options: systemd.PlaceOptions
 --- @field enable? boolean false: do not enable the unit; default: true
---- @field start? boolean false: do not start the unit; default: true, except from edition 2 for a service that a
+--- @field start? boolean false: do not start the unit; default: true, except for a service that a
 ---   timer starts, or a oneshot service without an [Install] section
 --- @field verify? boolean false: skip the check with systemd-analyze; default: true
 

@@ -212,7 +212,7 @@ local function read_target(options, name)
 end
 
 --- Returns a workspace handle and records its backend as a target of the run. The run cannot be resumed against a
---- different backend, nor, in edition 2, against a state with another lineage. If a step writes the .tf files, create
+--- different backend, or against a state with another lineage. If a step writes the .tf files, create
 --- the handle after that step.
 --- Errors: RB3503 no such workspace · RB3511 the backend has changed · RB1209 the target has changed
 --- ```lua

@@ -53,8 +53,7 @@ end
 ---   repeat the call, or fail the step
 --- @field on_replay? 'reuse'|'repeat'|'ask' if a new attempt conflicts with an earlier one: use the earlier result,
 ---   make the call again, or let the operator decide (default: as in the enclosing step or the recipe's header).
----   'reuse' also keeps the step's work after a changed input, a rollback or a reverted deployment; before edition 3,
----   so does 'repeat'
+---   'reuse' also keeps the step's work after a changed input, a rollback or a reverted deployment
 --- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
 --- @field inputs? any values that the step depends on; a resume reports if they have changed, but does not rerun a
 ---   finished step
@@ -716,10 +715,8 @@ G.secret = host.secret
 G.recipe = host.recipe
 
 --- @class recipe.Header
---- @field edition? integer 2: the checks of `runbook explain stops` also stop an unattended run, on_replay defaults
----   to 'ask', and modules use their corrected defaults. 3: a run also stops if a finished step's code or a tracked
----   file that its commands read has changed, or if a write would lose an edit. Default: the `edition` in runbook.yaml,
----   or 1
+--- @field edition? integer selects safeguards and defaults. Set it to 3, which this reference describes; for the others,
+---   see `runbook explain edition`. Default: the `edition` in runbook.yaml, or 1
 --- @field name? string a name such as "site/publish", which commands accept instead of the file's path
 --- @field version? string the recipe's version, shown by `runbook show`
 --- @field summary? string a one-line description, shown by `runbook list`
