@@ -109,7 +109,7 @@ RestoredFiles restored_files(const fs::path& root, const RunState& state, const 
     if (present == history.edits.end()) {
       continue;
     }
-    files.names.push_back(name);
+    files.edited[name] = history.content_ids();
     // This session cannot recognize the value of another machine's secret in its own edit.
     if (here.type == SavedFile::Type::file &&
         (is_secret_copy(state, **present, secrets) || is_secret_copy(state, *foreign, secrets))) {

@@ -36,7 +36,7 @@ CopyRetention choose_copies(const RunState& state, const SavedEdits& saved, cons
                             RetentionRules rules);
 
 struct RestoredFiles {
-  std::vector<std::string> names;
+  EditedFiles edited;
   std::set<std::string> with_secrets;
 };
 /// Returns the files here that have edits from another working directory of the run, and none from

@@ -97,13 +97,13 @@ std::optional<MissingEdit::Reason> EditRestoration::compare(const EditHistory& h
   const fs::path path = root_ / edit.name;
   const FileVersion here = read_snapshot(path).version;
   if (here == edit.result.version) {
-    edited.push_back(edit.name);
+    edited[edit.name] = history.content_ids();
     return std::nullopt;
   }
   const bool is_outdated = precedes(here, history, edit) && resolved_name(checkout_, path);
   if (is_outdated && edit.result.content) {
     restored_.emplace(edit.name, edit);
-    edited.push_back(edit.name);
+    edited[edit.name] = history.content_ids();
   }
   if (is_equivalent(here, edit.result.version)) {
     return std::nullopt;

@@ -45,7 +45,7 @@ class EditRestoration {
   /// Untracked files without a copy, whose deletion a rewind or --rerun has discarded.
   std::vector<MissingEdit> deleted;
   /// The files that have the run's edits after restore().
-  std::vector<std::string> edited;
+  EditedFiles edited;
   std::vector<std::string> warnings;
 
  private:

@@ -47,22 +47,25 @@ std::string switch_command_text(const std::filesystem::path& root, const std::st
              : git_command_text(root, {"switch", "--detach", commit.substr(0, 12)});
 }
 
-UncommittedFiles uncommitted_files(const std::filesystem::path& root,
-                                   const std::vector<std::string>& names) {
+UncommittedFiles uncommitted_files(const std::filesystem::path& root, const EditedFiles& edited) {
   UncommittedFiles files;
-  if (names.empty()) {
+  if (edited.empty()) {
     return files;
   }
   const Checkout checkout(root);
   std::map<std::filesystem::path, std::vector<std::string>> tracked;  // by repository or submodule
   std::string untracked;
-  for (const std::string& name : names) {
-    if (checkout.version_of(name) == version_in(checkout.committed(), name)) {
+  for (const auto& [name, ids] : edited) {
+    const std::string& committed = version_in(checkout.committed(), name);
+    if (checkout.version_of(name) == committed) {
       continue;
     }
     files.names.push_back(name);
+    if (!ids.contains(committed.substr(0, committed.find('x')))) {
+      continue;  // reverting it would also discard a person's edit
+    }
     const std::filesystem::path path = (root / name).lexically_normal();
-    if (checkout.committed().contains(name) || checkout.tracked().contains(name)) {
+    if (!committed.empty() || checkout.tracked().contains(name)) {
       const std::filesystem::path top = git_work_tree(path.parent_path());
       tracked[top].push_back(path.lexically_relative(top));
     } else {

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/files/saved_edits.h"
+
 namespace runbook {
 
 /// Returns `git` with these arguments, quoted for a shell, to be executed in `directory`.
@@ -17,10 +19,10 @@ std::string switch_command_text(const std::filesystem::path& root, const std::st
 
 struct UncommittedFiles {
   std::vector<std::string> names;
-  std::string revert_command;  ///< empty without names, or without a repository
+  /// Omits the files that were already modified before the run. Empty without a repository.
+  std::string revert_command;
 };
 /// Selects the files that differ from the commit. Runs git, and throws Error if that fails.
-UncommittedFiles uncommitted_files(const std::filesystem::path& root,
-                                   const std::vector<std::string>& names);
+UncommittedFiles uncommitted_files(const std::filesystem::path& root, const EditedFiles& edited);
 
 }  // namespace runbook

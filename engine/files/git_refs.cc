@@ -98,7 +98,7 @@ std::string commit_or_empty(const std::string& text) {
   return has_length && std::ranges::all_of(text, is_hex_digit) ? text : "";
 }
 
-GitRefs::GitRefs(const fs::path& directory) {
+GitRefs::GitRefs(const fs::path& directory, bool compares_packed) {
   constexpr std::string_view kLink = "gitdir: ";
   const fs::path tree = git_work_tree(directory);
   if (tree.empty()) {
@@ -107,6 +107,9 @@ GitRefs::GitRefs(const fs::path& directory) {
   const std::string link = git_file_line(tree / ".git");  // in a worktree or a submodule
   own_ = tree / (link.starts_with(kLink) ? link.substr(kLink.size()) : ".git");
   common_ = own_ / git_file_line(own_ / "commondir");
+  if (compares_packed) {
+    packed_ = HeldGitFile(common_ / "packed-refs");
+  }
 }
 
 std::string GitRefs::resolve(const std::string& name) const {
@@ -197,9 +200,7 @@ GitChanges GitRefs::take_changes() {
   for (auto& [directory, stamp] : directories_) {
     may_have_changed |= update_stamp(stamp, link_status(common_, directory));
   }
-  if (is_first) {
-    packed_ = HeldGitFile(common_ / "packed-refs");
-  } else if (packed_.was_replaced()) {
+  if (packed_.was_replaced()) {
     add_repacked_refs();
     may_have_changed = true;
   }

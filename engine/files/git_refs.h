@@ -41,8 +41,9 @@ class GitRefs {
   /// Object IDs by full name, such as "refs/tags/v1". A deleted ref has an empty ID.
   using Values = std::map<std::string, std::string>;
 
-  /// Finds the repository that contains `directory`.
-  explicit GitRefs(const std::filesystem::path& directory);
+  /// Finds the repository that contains `directory`. With `compares_packed`, take_changes() also
+  /// finds the refs that were packed since they changed.
+  explicit GitRefs(const std::filesystem::path& directory, bool compares_packed = false);
 
   /// Returns the object ID of "HEAD" or of a full name; empty if there is none.
   std::string resolve(const std::string& name) const;
@@ -63,8 +64,8 @@ class GitRefs {
   void add_repacked_refs();
 
   std::filesystem::path own_, common_;  ///< they differ in a worktree; empty without a repository
-  Values known_;  ///< HEAD, the current branch, and the loose and repacked refs
-  HeldGitFile packed_;
+  Values known_;        ///< HEAD, the current branch, and the loose and repacked refs
+  HeldGitFile packed_;  ///< has no path unless it is compared
   std::map<std::string, std::optional<ChangeStamp>> directories_;
 };
 

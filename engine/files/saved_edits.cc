@@ -89,6 +89,14 @@ std::uint32_t EditHistory::last_deletion() const {
   return number;
 }
 
+std::set<std::string> EditHistory::content_ids() const {
+  std::set<std::string> ids;
+  for (const FileEdit* edit : edits) {
+    ids.insert({edit->origin.id, edit->result.version.id});
+  }
+  return ids;
+}
+
 EditHistory::Choice EditHistory::latest_of(const std::set<std::uint32_t>& numbers) const {
   for (std::size_t count = edits.size(); count > 0; --count) {
     const FileEdit* edit = edits[count - 1];

@@ -39,7 +39,12 @@ struct EditHistory {
   Choice latest_of(const std::set<std::uint32_t>& numbers) const;
   /// Returns the number of the set that last deleted the file, or 0.
   std::uint32_t last_deletion() const;
+  /// Returns the IDs of the file before and after each edit.
+  std::set<std::string> content_ids() const;
 };
+
+/// EditHistory::content_ids() by file name.
+using EditedFiles = std::map<std::string, std::set<std::string>>;
 
 /// The contents of a shared store's files with the prefix kEditSetPrefix, by name.
 using StoredEditSets = std::map<std::string, std::string>;

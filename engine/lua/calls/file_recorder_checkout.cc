@@ -63,7 +63,8 @@ void FileRecorder::add_output(const Session& session, const Host& host, const st
 Task<void> FileRecorder::begin_call(Session& session, Host& host, Editor& editor) {
   if (!tracking_start_) {
     tracking_start_.emplace(session.loop);
-    refs_.emplace(host.root);
+    // Edition 2 stops for every recorded ref, so finding more of them would be a new stop.
+    refs_.emplace(host.root, must_stop(StopKind::unsaved_work, session.settings.stops));
   }
   if (tracks_edits(session, host) && !tracking_start_->is_past()) {
     std::function<Task<void>()> work = [this, &session, &host] {

@@ -49,10 +49,13 @@ Task<void> note_restored_files(EngineParts& parts, const SavedEdits& saved, bool
                                std::vector<std::string>& notes) {
   const RestoredFiles restored =
       restored_files(parts.host.root, parts.journal.state(), saved, *supplied_secrets(parts.vault));
-  UncommittedFiles files{.names = restored.names, .revert_command = {}};
+  UncommittedFiles files;
+  for (const auto& file : restored.edited) {  // all are named if git fails
+    files.names.push_back(file.first);
+  }
   std::string problem;
   std::function<void()> compare = [&] {
-    problem = file_problem_of([&] { files = uncommitted_files(parts.host.root, restored.names); });
+    problem = file_problem_of([&] { files = uncommitted_files(parts.host.root, restored.edited); });
   };
   co_await parts.loop.blocking(std::move(compare));
   if (files.names.empty()) {

@@ -155,7 +155,9 @@ void OutputCheck::load_edits(SharedStore* shared) {
 
 std::vector<std::string> OutputCheck::run_files() const {
   std::vector<std::string> files = recorded_files(state_);
-  std::ranges::copy(edits_.edited, std::back_inserter(files));
+  for (const auto& file : edits_.edited) {
+    files.push_back(file.first);
+  }
   return files;
 }
 

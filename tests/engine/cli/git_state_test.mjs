@@ -187,10 +187,12 @@ for (const [name, [first, second]] of Object.entries(HARMLESS)) {
   });
 }
 
+// The cases with exit code 0 use edition 2, and the others edition 3.
 const FETCHES = [
   ['git fetch -q --tags --unshallow', 0, /warning: .* the fetched tags v1, v2.* the fetched history/],
   ['git fetch -q origin old:previous', 0, /warning: .* branch previous/],
   ['git fetch -q --tags; git tag v3', 12, /lacks the run's tag v3 /],
+  ['git tag v9; git gc -q', 0, /end ok/],
   ['git tag v9; git gc -q', 12, /lacks the run's tag v9 /],
   ['git fetch -q origin old; git reset -q --hard FETCH_HEAD', 12, /lacks the run's commit/],
 ];
@@ -228,6 +230,16 @@ test('the last lines name restored files and secrets, and their command cleans t
   await type(ci, output, /to discard the edits: (.*)$/);
   await ci.sh('cd work; git status --short >$DONE');
   assert.equal(ci.read('done'), ' M mine\n');
+});
+
+test('no command is offered that would discard an edit from before the run', async (t) => {
+  const ci = await create(t, `${SET_IMAGE} gate 'go'`);
+  await ci.clone('echo mine >>app.yaml');
+  await ci.here(10, 'run', 'r.lua');
+  await ci.clone('echo mine >>app.yaml');
+  const output = await ci.here(0, ...APPROVE);
+  assert.match(output, /keeps the restored edits of app\.yaml/);
+  assert.doesNotMatch(output, /git restore/);
 });
 
 for (const [write, remove] of [["sh 'echo new >new.txt'", "sh 'rm new.txt'"], ["fs.write('new.txt', 'new\\n')", "fs.remove 'new.txt'"]]) {
