@@ -12,12 +12,12 @@ local ADVICE = 'To deploy the current checkout, run `runbook cancel %s`, and sta
   .. 'earlier jobs, restore the checkout; then runbook resume'
 
 --- Returns why the recorded jobs are outdated, or false.
-local function find_change(recorded, render)
-  local is_rendered, current = pcall(render)
-  if not is_rendered then
-    return 'cannot compare the jobs of this run with the checkout: ' .. tostring(current.message or current)
+local function find_change(recorded, current)
+  if current.problem then
+    local reason = current.problem.message or current.problem
+    return 'cannot compare the jobs of this run with the checkout: ' .. reason
   end
-  return json.encode(current) ~= json.encode(recorded)
+  return json.encode(current.jobs) ~= json.encode(recorded)
     and 'the jobs in the checkout have changed since this run rendered them'
 end
 
@@ -26,17 +26,15 @@ end
 --- @return table<string, table> jobs by name
 --- @return fun() check fails if the jobs are outdated, or warns before edition 3. Call it inside a step
 function rendering.run(p)
-  local tools, is_fresh = jobs.tools(p.ops), false
-  local function render()
-    return jobs.of(p.ops, tools, p.environment, p.job)
-  end
-  local rendered = step('render', { timeout = '10m', on_replay = 'reuse' }, function()
-    is_fresh = true
-    return render()
+  local tools = jobs.tools(p.ops)
+  local current = setup(function() -- a failure here would also block `runbook cancel`
+    local is_rendered, result = pcall(jobs.of, p.ops, tools, p.environment, p.job)
+    return is_rendered and { jobs = result } or { problem = result }
   end)
-  local change = setup(function() -- a failure here would also block `runbook cancel`
-    return not is_fresh and find_change(rendered, render)
+  local rendered = step('render', function()
+    return current.jobs or error(current.problem, 0)
   end)
+  local change = find_change(rendered, current)
   return rendered, function()
     if change and handles.edition() >= 3 then
       fail(('%s. %s'):format(change, ADVICE:format(run_id()))) -- the error of a loop omits its items' hints

@@ -50,7 +50,8 @@ end)
 
 test('an environment or a job that is not there is answered with those that are', function()
   test.equal(deploy(nil, { environment = 'stage' }).error.hint, 'available: pioneers, production, staging')
-  test.equal(deploy(nil, { job = 'plya' }).error.message, 'there is no job plya')
+  local run = deploy(nil, { job = 'plya' })
+  test.equal({ run.status, run.error.message }, { 'cancelled', 'there is no job plya' })
 end)
 
 test('one job that fails keeps no other from its deployment, and the run says which', function()
