@@ -74,6 +74,6 @@ step('remove its stores and secrets', { timeout = '20m' }, function()
       one.place:delete(object)
     end
     log(('keeping the namespace %s, which existed before the miner'):format(one.name))
-    teardown.report_volumes(one)
+    teardown.report_volumes(one, one.place:list { 'persistentvolumeclaims' })
   end
 end)

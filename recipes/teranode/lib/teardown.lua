@@ -68,9 +68,10 @@ end
 
 --- Warns of the volumes in a namespace that stays. Helm keeps those of StatefulSets, and others may not be the miner's.
 --- @param one teranode.Miner
-function teardown.report_volumes(one)
+--- @param claims table[] its PersistentVolumeClaims
+function teardown.report_volumes(one, claims)
   local names = {}
-  for _, claim in ipairs(one.place:list { kind = 'persistentvolumeclaims' }) do
+  for _, claim in ipairs(claims) do
     if not claim.metadata.deletionTimestamp then
       table.insert(names, claim.metadata.name)
     end
