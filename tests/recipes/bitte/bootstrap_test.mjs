@@ -41,6 +41,7 @@ async function findTerraformCloud(t, site) {
   const folder = join(site.folder, '.terraform.d');
   mkdirSync(folder);
   writeFileSync(join(folder, 'credentials.tfrc.json'), site.states.read('credentials.tfrc.json'));
+  delete site.env.CLOUD_TOKEN; // only that file has the token
 }
 
 /// `more`: where terraform keeps its state, and what else differs.
