@@ -9,6 +9,7 @@ local json = require 'json'
 local minikube = require 'minikube'
 local process = require 'process'
 local service = require 'service'
+local state = require 'state'
 local webapp = require 'webapp'
 local yaml = require 'yaml'
 
@@ -174,6 +175,29 @@ local function bring_files(p, count, range)
   end)
 end
 
+--- Runs a group whose name describes its input, so that a resume applies a corrected input. If the input returns to an
+--- earlier version, the name gets a number, because the group of that version has already finished.
+--- @param key string of the project state, which has the number of times that this run has used each name
+--- @param name string
+--- @param body fun()
+local function versioned_group(key, name, body)
+  local record = setup(function()
+    return state.get(key) or {}
+  end)
+  if record.run ~= run_id() then
+    record = { run = run_id(), uses = {} }
+  end
+  if record.latest ~= name then
+    record.latest, record.uses[name] = name, (record.uses[name] or 0) + 1
+  end
+  group(record.uses[name] == 1 and name or ('%s (%d)'):format(name, record.uses[name]), function()
+    step('record the version', function()
+      state.put(key, record)
+    end)
+    body()
+  end)
+end
+
 --- Brings the chain up.
 --- @param cluster kubectl.Cluster
 --- @param p table parameters manifests, files, without, profile
@@ -201,7 +225,8 @@ function given.up(cluster, p, range)
     end
   end
   -- Before the pods: without files they crash, and wait longer each time.
-  group(('files of %d nodes%s'):format(#names, left_out.addresses and ', as they are' or ''), function()
+  local files = ('files of %d nodes%s'):format(#names, left_out.addresses and ', as they are' or '')
+  versioned_group(('kaleido/%s/files'):format(p.profile), files, function()
     bring_files(p, #names, not left_out.addresses and range)
   end)
   step('free the volumes', function()
@@ -214,8 +239,8 @@ function given.up(cluster, p, range)
     end
   end)
   webapp.wait_for_ingress(cluster)
-  -- Named by what they say: those that were corrected are applied again.
-  group('manifests ' .. crypto.sha256(json.encode(objects)):sub(1, 8), function()
+  local manifests = 'manifests ' .. crypto.sha256(json.encode(objects)):sub(1, 8)
+  versioned_group(('kaleido/%s/manifests'):format(p.profile), manifests, function()
     step('apply them', { retry = 5 }, function()
       return cluster:apply { objects = objects, all_namespaces = true }
     end)

@@ -185,6 +185,25 @@ test('what is corrected after it was applied is applied again', function()
   test.equal(run:resume().status, 'ok')
 end)
 
+test('manifests that return to an earlier version are applied again', function()
+  local broken = WEB:gsub('racecourse', 'more'):gsub('test/more', 'wrong')
+  local function manifests(value)
+    return broken .. '\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: notes}\ndata: {a: ' .. value .. '}\n'
+  end
+  local run = bring_up(nil, manifests 'first')
+  for _, value in ipairs { 'second', 'first', 'first' } do
+    fs.write(run.folder .. '/project/more.yaml', manifests(value))
+    run = run:resume()
+  end
+  local applied = {}
+  for _, call in ipairs(run.calls) do
+    if call.name == 'kubectl.apply' and call.step:find 'apply them' then
+      table.insert(applied, json.encode(call.options):match '"a":"(%a+)"')
+    end
+  end
+  test.equal(applied, { 'first', 'second', 'first' })
+end)
+
 test('manifests that cannot be read do not keep a run from being cancelled, and no keys are left', function()
   local run = bring_up { 'ingress' }
   fs.write(run.folder .. '/project/more.yaml', 'a: {')
