@@ -4,7 +4,8 @@
 -- 2. The run makes every certain call.
 -- 3. Every side effect of the run is listed, or is in a step that the plan does not claim to know.
 --
--- A plan presumes that calls succeed and gates are approved, so 2 and 3 end where the run contradicts that.
+-- A plan presumes that calls succeed, gates are approved and no replay question stops a resume, so 2 and 3 end where
+-- the run contradicts that.
 local compare, plan_calls = ...
 
 local M = {}
@@ -124,10 +125,12 @@ function Check:find_call(item, folder)
 end
 
 function Check:check_certain_calls(plan, folder)
+  local has_replay_question = (self.reference.ended.error or {}).code == 'RB1227'
   local is_presumed = true -- the run has done what the plan presumes
   for _, item in ipairs(plan.items) do
     if item.type == 'call' then
       local is_made, has_failed, why = self:find_call(item, folder)
+      is_presumed = is_presumed and (is_made or not has_replay_question)
       if is_presumed and item.certain and not is_made and not self:was_cut_short(item.step) then
         self:fail('%s in step %q is listed as certain, but %s', item.primitive, item.step, why)
       elseif is_presumed and item.certain and is_made and not self:is_opaque(item) then
