@@ -12,6 +12,11 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
+# Compute the same results as on x86-64. By default arm64 has an unsigned char, and rounds a * b + c only once.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  add_compile_options(-fsigned-char -ffp-contract=off)
+endif()
+
 option(RUNBOOK_WERROR "treat warnings in our own code as errors (for development and CI)" OFF)
 option(RUNBOOK_UNITY "compile the files of a library together, with precompiled headers: faster from scratch" OFF)
 if(RUNBOOK_UNITY)

@@ -14,6 +14,7 @@
 #include "engine/lua/block_pool.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lazy.h"
+#include "engine/lua/luajit_allocator.h"
 #include "engine/lua/missing_function.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
@@ -27,13 +28,6 @@
 namespace runbook::lua {
 namespace {
 
-// AddressSanitizer can check only the blocks that come from malloc.
-#ifdef RUNBOOK_SANITIZED
-constexpr std::size_t kPooledBytes = 0;
-#else
-constexpr std::size_t kPooledBytes = std::size_t{1} << 20U;
-#endif
-
 /// Most of what is allocated before this is the standard library, which stays alive.
 constexpr std::size_t kBytesBeforeCollection = std::size_t{256} << 10U;
 
@@ -41,7 +35,13 @@ constexpr std::size_t kBytesBeforeCollection = std::size_t{256} << 10U;
 struct LuaHeap {
   explicit LuaHeap(State& owner) : state(owner) {}
   State& state;
-  BlockPool blocks{kPooledBytes};
+#ifndef __x86_64__
+  LuaJitAllocator blocks;
+#elif defined(RUNBOOK_SANITIZED)
+  BlockPool blocks{0};  // AddressSanitizer can check only the blocks that come from malloc
+#else
+  BlockPool blocks{std::size_t{1} << 20U};
+#endif
   bool is_collector_stopped = false;
 };
 
