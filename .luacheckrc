@@ -35,6 +35,7 @@ files['examples'] = { std = 'recipe' }
 files['recipes'] = { std = 'recipe' }
 files['tests/crash/recipes'] = { std = 'recipe' }
 files['tests/modules/safe'] = { std = 'recipe' }
+files['tests/real/arm64'] = { std = 'recipe' }
 files['tests/recipes'] = { std = 'recipe' }
 files['tests/engine/cluster'] = { std = 'recipe' }
 files['tests/engine/stdlib'] = { std = 'recipe' }

@@ -334,4 +334,5 @@ prove_crib_upstream() {
   node --test tests/recipes/crib/upstream_test.mjs
 }
 
+prove_arm64() { sh tests/real/arm64/build.sh && offline node tests/real/arm64/arm64_test.mjs; }
 prove_fresh_machine() { sh tests/real/fresh_machine.sh; }
