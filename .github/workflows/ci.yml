@@ -100,7 +100,10 @@ jobs:
   packages:
     if: github.ref_type == 'tag'
     needs: test
-    runs-on: ubuntu-24.04
+    strategy: &architectures
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     container: debian:12 # a later release would need a later glibc
     steps:
@@ -115,12 +118,31 @@ jobs:
         run: sh engine/packages/release.sh package "$GITHUB_REF_NAME" packages
       - uses: actions/upload-artifact@v4
         with:
-          name: packages
+          name: packages-${{ runner.arch }}
+          path: packages
+          if-no-files-found: error
+
+  verify:
+    needs: packages
+    strategy: *architectures
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - *checkout
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages-${{ runner.arch }}
+          path: packages
+      - name: Install and run the packages
+        run: sh engine/packages/release.sh verify "$GITHUB_REF_NAME" packages ubuntu:22.04 rockylinux:9 debian:13
+      - uses: actions/upload-artifact@v4
+        with:
+          name: verified-${{ runner.arch }}
           path: packages
           if-no-files-found: error
 
   release:
-    needs: [packages, campaign]
+    needs: [verify, campaign]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -130,10 +152,9 @@ jobs:
       - *checkout
       - uses: actions/download-artifact@v4
         with:
-          name: packages
+          pattern: verified-*
+          merge-multiple: true
           path: packages
-      - name: Install and run the packages
-        run: sh engine/packages/release.sh verify "$GITHUB_REF_NAME" packages "ghcr.io/${GITHUB_REPOSITORY,,}" ubuntu:22.04 rockylinux:9 debian:13
       - name: Publish the packages and the image
         env:
           GH_TOKEN: ${{ github.token }}

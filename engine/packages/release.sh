@@ -1,7 +1,7 @@
 #!/bin/sh
 # The stages of a release. README.md describes them.
 #   sh engine/packages/release.sh package TAG DIRECTORY
-#   sh engine/packages/release.sh verify TAG DIRECTORY IMAGE [BASE_IMAGE]…
+#   sh engine/packages/release.sh verify TAG DIRECTORY [BASE_IMAGE]…
 #   sh engine/packages/release.sh publish TAG DIRECTORY IMAGE DESTINATION
 set -eu
 
@@ -42,13 +42,17 @@ package() {
   mkdir "$directory"
   mv "$scratch"/*.deb "$scratch"/*.tar.gz "$directory"
   cd "$directory"
-  sha256sum -- *.deb *.tar.gz >SHA256SUMS
+  sha256sum -- *.deb *.tar.gz >"$(dpkg --print-architecture).sha256"
 }
 
 enter_packages() {
   cd "$directory"
-  sha256sum --check --quiet SHA256SUMS
-  grep -qF " runbook_${version}_" SHA256SUMS || fail "$directory does not contain version $version"
+  sha256sum --check --quiet -- *.sha256
+  architectures=$(basename -s .sha256 -- *.sha256)
+  for architecture in $architectures; do
+    grep -qF " runbook_${version}_$architecture.deb" "$architecture.sha256" ||
+      fail "$directory does not contain version $version for $architecture"
+  done
 }
 
 # smoke_test IMAGE INSTALL_COMMAND
@@ -56,17 +60,38 @@ smoke_test() {
   docker run --rm -i --network none -v "$PWD:/packages:ro" --entrypoint sh "$1" -ec "$2; sh -s $version" <"$here/smoke_test.sh"
 }
 
-# The image gets its name only after every test has passed, so that `publish` cannot push an untested one.
+# The image is saved only after every test has passed, so that `publish` cannot push an untested one.
 verify() {
-  image=$1:$version
-  shift
   enter_packages
-  candidate=$(docker build -q -f "$here/Dockerfile" .)
+  native=$(docker version --format '{{.Server.Arch}}')
+  [ "$architectures" = "$native" ] || fail "Docker runs on $native, so $directory must contain only the packages for $native"
+  # An image with attestations is itself a manifest list, which cannot become part of another.
+  candidate=$(BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build -q -f "$here/Dockerfile" .)
   smoke_test "$candidate" true
   for base in "$@"; do
     smoke_test "$base" 'tar -xzf /packages/*.tar.gz -C /usr/local --strip-components=1'
   done
-  docker tag "$candidate" "$image"
+  docker tag "$candidate" "runbook-verified:$version-$native"
+  docker save -o "$native.image" "runbook-verified:$version-$native"
+}
+
+# Pushes each architecture's image as IMAGE:VERSION-ARCHITECTURE, and their manifest list as IMAGE:VERSION.
+push_images() {
+  set --
+  for architecture in $architectures; do
+    [ -f "$architecture.image" ] || fail "the packages for $architecture have not passed the stage verify"
+    docker load -q -i "$architecture.image"
+    docker tag "runbook-verified:$version-$architecture" "$image-$architecture"
+    set -- "$@" "$image-$architecture"
+  done
+  for member in "$@"; do docker push -q "$member"; done
+  # Unlike `docker push`, these commands need an option for a loopback registry without TLS.
+  case $image in
+    127.0.0.1:*) insecure=true ;;
+    *) insecure=false ;;
+  esac
+  docker manifest create --insecure=$insecure --amend "$image" "$@"
+  docker manifest push --insecure=$insecure --purge "$image"
 }
 
 is_published() {
@@ -82,7 +107,8 @@ publish() {
   image=$1:$version
   enter_packages
   if is_published "$2"; then fail "$tag is already published"; fi
-  docker push -q "$image"
+  push_images
+  cat -- *.sha256 >SHA256SUMS
   case $2 in
     github:*) gh release create "$tag" --repo "${2#github:}" --verify-tag --notes "Container image: $image" ./*.deb ./*.tar.gz SHA256SUMS ;;
     *)
@@ -98,7 +124,7 @@ stage=$1 tag=$2 version=${2#v} directory=$3
 shift 3
 case $stage:$# in
   package:0) package ;;
-  verify:[1-9]) verify "$@" ;;
+  verify:*) verify "$@" ;;
   publish:2) publish "$@" ;;
   *) usage ;;
 esac

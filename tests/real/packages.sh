@@ -156,13 +156,12 @@ publish_locally() {
     sleep 0.2
   done
   image=$(cat "$work/r/address")/runbook
-  set -- publish "$tag" "$packages" "$image" "$work/releases"
-  if release "$@" 2>/dev/null; then fail 'untested packages are published'; fi
-  release verify "$tag" "$packages" "$image" debian:12
-  release "$@"
-  if release "$@" 2>/dev/null; then fail 'a release is replaced'; fi
+  set -- nsenter --net --target "$(cat "$work/d/pid")" sh "$top/engine/packages/release.sh" publish "$tag" "$packages" "$image" "$work/releases"
+  if "$@" 2>/dev/null; then fail 'untested packages are published'; fi
+  release verify "$tag" "$packages" debian:12
+  "$@"
+  if "$@" 2>/dev/null; then fail 'a release is replaced'; fi
   (cd "$work/releases/$tag" && sha256sum --check SHA256SUMS)
-  docker rmi --no-prune "$image:${tag#v}" >/dev/null
   docker pull -q "$image:${tag#v}"
   docker tag "$image:${tag#v}" runbook
 }
