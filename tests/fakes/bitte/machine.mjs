@@ -120,6 +120,8 @@ export class Machine {
     const { consul } = this;
     if (!consul.runs(this.name)) return response.destroy();
     if (url.startsWith('/v1/acl/')) return response.writeHead(this.hasAcls() ? 403 : 401).end();
+    if (url === '/v1/agent/health/service/name/vault')
+      return response.writeHead(this.units.find('vault').state === 'active' ? 200 : 404).end();
     const peers = consul.peers();
     const addressOf = (name) => `${consul.servers.get(name).address}:8300`;
     const answers = {
