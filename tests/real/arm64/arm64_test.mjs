@@ -101,7 +101,8 @@ test('arm64', async (suite) => {
     ['endless allocation', "local all = {} for i = 1, 1e9 do all[i] = ('x'):rep(1e6) .. i end", /MB are in use/],
   ]) {
     await suite.test(`${name} is reported`, async () => {
-      assert.match(await guest.sh(`cd $(mktemp -d); echo "step('s', function() ${body} end)" >r.lua; ! runbook run r.lua`), message);
+      const recipe = `recipe { limits = { memory = '16MB' } } step('s', function() ${body} end)`;
+      assert.match(await guest.sh(`cd $(mktemp -d); echo "${recipe}" >r.lua; ! runbook run r.lua`), message);
     });
   }
 
