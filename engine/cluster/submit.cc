@@ -156,10 +156,10 @@ void record_files_again(const ClusterContext& context, const ClusterSettings& cl
 
 /// A run that moves to a cluster takes the files of this checkout.
 void check_submitted_commit(const ClusterContext& context, const RunOptions& options,
-                            const RunState& state) {
+                            const RunState& state, const std::string& cluster) {
   const StopContext stops{.edition = recorded_edition(state)};
   if (const auto warning = check_run_commit(context.store, state, options, stops,
-                                            is_other_directory(options, state))) {
+                                            is_other_directory(options, state), cluster)) {
     append_run_events(context, options.run, {*warning});
   }
 }
@@ -264,7 +264,7 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
     request.flags = encrypt_flags(*context.store.shared(), flags);
   }
   if (!runs_on_cluster(state)) {
-    check_submitted_commit(context, options, state);
+    check_submitted_commit(context, options, state, launcher.settings().name);
   }
   if (kind == Resubmission::update || !runs_on_cluster(state)) {
     record_files_again(context, launcher.settings(), options, request);

@@ -5,7 +5,7 @@
 #include <map>
 #include <system_error>
 
-#include "engine/base/command_text.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/files/checkout.h"
 #include "engine/io/process/git_query.h"
 

@@ -184,9 +184,9 @@ class Wording {
   }
   void show(const Event& event, const event::CallEnded& call) {
     if (call.settled == "probe" && call.error.is_null() && started_.contains(event.step)) {
-      // The attempt is still running, so nothing was interrupted.
+      // The attempt is still running, so no session was interrupted.
       line("recovered",
-           title(event) + ": a command reported an error, but there is nothing left for it to do");
+           title(event) + ": the call failed or timed out, but there is nothing left for it to do");
     } else if (!call.settled.empty()) {
       line("recovered",
            fmt::format("{}: the interrupted call {}", title(event), recovery_text(call)));

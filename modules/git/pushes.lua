@@ -237,7 +237,7 @@ function pushes.push(options, remote, url, refspecs)
   elseif not refs.superseded[1] then -- either the response was lost, or git has another objection and repeats it
     is_pushed, failure = pcall(send, options, remote, url, refspecs)
     if not is_pushed then
-      report_needless(failure, remote, refspecs)
+      report_needless(failure --[[@as table]], remote, refspecs)
     end
     return
   end

@@ -79,7 +79,7 @@ export async function checkInterruption(project, declaration, row, interrupt, se
   await interrupt(session, seconds);
   if (!project.exists('release')) release(project);
   const { code, output } = await session.ended;
-  if (seconds && code === 0 && !/interrupted/.test(output)) {
+  if (seconds && code === 0 && !/interrupted|recovered/.test(output)) {
     assert.equal(await row.count(), 1, output);
     return false;
   }

@@ -79,6 +79,19 @@ TEST_CASE("so does a run that is cut, and cut again while it resumes") {
   }
 }
 
+TEST_CASE("a crash while a step's probe finishes the step does not change its result") {
+  const Recipe recipe = nasty_recipe("local_evidence");  // its steps use the results of their calls
+  const Reference reference = make_reference(recipe);
+  Report report;
+  for (std::uint64_t effect = 1; effect <= reference.effects; ++effect) {
+    for (std::uint64_t event = 1; event <= 8; ++event) {
+      report.add(try_cuts(recipe, reference,
+                          {{Point::after_effect, effect}, {Point::after_commit, event}}));
+    }
+  }
+  report.close();
+}
+
 TEST_CASE("no effect is doubled if every resume happens in a fresh working directory") {
   const Point point =
       GENERATE(from_range(test::sampled({Point::after_commit, Point::after_effect})));

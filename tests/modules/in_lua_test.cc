@@ -145,7 +145,7 @@ TEST_CASE("A failed command is not believed where the module has a probe", "[in_
   const Ran ran = library.run(kPut);
   CHECK(ran.exit == 0);
   CHECK_THAT(ran.out, ContainsSubstring("place: 1"));
-  CHECK_THAT(ran.err, ContainsSubstring("put: a command reported an error, but"));
+  CHECK_THAT(ran.err, ContainsSubstring("put: the call failed or timed out, but"));
   CHECK(library.folder.read("main") == "Emma\n");
 }
 

@@ -7,6 +7,7 @@
 #include <limits>
 #include <string>
 
+#include "engine/base/clock.h"
 #include "engine/io/http/http.h"
 #include "engine/io/http/http_curl.h"
 
@@ -36,7 +37,8 @@ std::chrono::seconds retry_after_of(const HttpResponse& response) {
     return bounded_delay(seconds);
   }
   const std::time_t sent = date_in_header(response.header("date"));  // the clocks may differ
-  return bounded_delay(std::difftime(date_in_header(header), sent < 0 ? std::time(nullptr) : sent));
+  return bounded_delay(
+      std::difftime(date_in_header(header), sent < 0 ? SystemClock().now() / 1000 : sent));
 }
 
 void add_retry_after(Error& error, const HttpResponse& response) {

@@ -73,7 +73,8 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
 
 std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
                                                      const RunOptions& options,
-                                                     const StopContext& stops, bool is_elsewhere) {
+                                                     const StopContext& stops, bool is_elsewhere,
+                                                     const std::string& cluster) {
   const std::string here = read_git_head(options.root).commit;
   std::string left = commit_or_empty(
       recorded_context(state).value_or(SessionContext()).git.value_or(GitState()).commit);
@@ -94,15 +95,16 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
     const bool is_unavailable =
         !recorded_heads(state).empty() && !git_succeeds(options.root, {"cat-file", "-e", left});
     const std::string offered = is_unavailable ? commit_or_empty(commits.at(0)) : left;
+    const std::string resume = repeated_command(
+        options, options.run, cluster.empty() ? "" : "--on " + shell_word(cluster));
     throw Error(
         Code::run_outdated,
         fmt::format("run {} last ran at commit {:.12} in {}, but this checkout is at {:.12}",
                     options.run, left, directory_text(state, state.last), here),
         fmt::format("check out the run's commit: {} && {}\nor run the remaining steps at this "
                     "commit, under the approvals already given: {}",
-                    switch_command_text(options.root, offered),
-                    repeated_command(options, options.run, {}),
-                    repeated_command(options, options.run, "--accept-changes")),
+                    switch_command_text(options.root, offered), resume,
+                    resume + " --accept-changes"),
         Json{{"run", options.run}, {"commit", left}});
   }
   if (recorded_other_commit(state).value_or(OtherCommit()).requested == here) {

@@ -36,6 +36,22 @@ test('--on --continue warns about another commit, withholds its approval, and re
   await expectExit(continueOnCluster(team, ci), 0, /warning: this run belongs to commit/);
 });
 
+test('a checkout at another commit moves a run to the cluster only with --accept-changes', async (t) => {
+  const team = cluster.team(t);
+  const recipe = "recipe { edition = 3 } gate 'go' effect 'deploy'";
+  const [ci, colleague] = [await team.checkout(recipe), await team.checkout(recipe)];
+  await ci.sh(COMMIT);
+  await colleague.sh(`${COMMIT}; ${COMMIT}`);
+  await expectExit(ci.runbook('run', 'r.lua'), 10);
+  const { run } = await ci.status('@last');
+  const resume = ['resume', run, '--on', 'prod', '--detach', '--approve', 'go', '--may-change', 'KUBECONFIG'];
+  await expectExit(colleague.runbook(...resume), 12, /RB1235/, /--on prod/);
+  await expectExit(colleague.runbook(...resume, '--accept-changes'), 0);
+  await expectExit(team.job(run, 1)().ended, 0, /ok +deploy/);
+  assert.deepEqual(team.effects(), ['deploy']);
+  assert.deepEqual((await ci.status(run)).warnings.map(({ kind }) => kind), ['changed_commit']);
+});
+
 test('a run whose job has not started gets only the answers of its submission', async (t) => {
   for (const [flags, code] of [[['--approve', 'go'], 0], [[], 10]]) {
     const team = cluster.team(t);

@@ -93,7 +93,7 @@ test('a resume warns of a tag that lacks a later commit, and the printed command
   await project.sh('touch online; git commit -qam fix');
   const output = await project.exits(0, 'resume');
   assert.match(output, /warning: tag: .*the tag v1 [^]*running +push[^]*the tag v1 /);
-  assert.deepEqual((await status(project)).warnings.map((warning) => warning.kind), ['outdated_tag']);
+  assert.deepEqual((await status(project)).warnings.map((warning) => warning.kind), ['changed_commit', 'outdated_tag']);
   assert.doesNotMatch(await project.follow(0, /git tag -d.*/.exec(output)[0]), /HEAD has moved/);
   assert.equal(await project.sh('git show v1:conf'), 'new');
 });

@@ -184,7 +184,8 @@ describe('after a kill', () => {
 });
 
 describe('in another checkout', () => {
-  const resumeIn = (project, code, clone) => project.follow(code, `${clone} out.d; mv .runbook out.d; cd out.d; touch online; runbook resume`);
+  const resumeIn = (project, code, clone, flags = '') =>
+    project.follow(code, `${clone} out.d; mv .runbook out.d; cd out.d; touch online; runbook resume ${flags}`);
   const READ = "step('read', function() process.sh { 'cat conf', reads = true } end)";
 
   test('the same commit asks nothing', async (t) => {
@@ -193,12 +194,12 @@ describe('in another checkout', () => {
 
   test('a committed correction stops the resume', async (t) => {
     const project = await corrected(t, READ, `printf new >conf; git add conf; ${COMMIT}`);
-    assert.match(await resumeIn(project, 11, 'git clone -q .'), /conf has changed since "read" read it/);
+    assert.match(await resumeIn(project, 11, 'git clone -q .', '--accept-changes'), /conf has changed since "read" read it/);
   });
 
   test('a shallow clone says that it cannot compare', async (t) => {
     const project = await corrected(t, READ, `printf new >conf; git add conf; ${COMMIT}`);
-    assert.match(await resumeIn(project, 0, 'git clone -q --depth 1 "file://$PWD"'), /this checkout lacks commit/);
+    assert.match(await resumeIn(project, 0, 'git clone -q --depth 1 "file://$PWD"', '--accept-changes'), /this checkout lacks commit/);
   });
 });
 

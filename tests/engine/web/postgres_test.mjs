@@ -82,6 +82,22 @@ test('runs of a colleague', async (t) => {
     await server.shows(run, /Succeeded/);
   });
 
+  await t.test('are resumed at another commit only if the operator accepts that', async (t) => {
+    const [ci, host] = checkouts('moved', t);
+    const recipe = "recipe { edition = 3 } step('deploy', function() sh 'test -e up' end)";
+    const commit = 'git -c user.name=a -c user.email=a@b commit -q --allow-empty -m change';
+    writeJob(ci, recipe);
+    await ci.sh(`git init -q; git add job.lua; ${commit}`);
+    const run = await startJob(ci, 1, recipe);
+    await host.sh(`git clone -q ${ci.root} .; ${commit}; touch up`);
+    const server = await serve(host);
+    const { html, fields } = await server.form(run, 'resume');
+    assert.match(html, /name="accept-changes"/);
+    assert.match((await server.submit(fields)).error, /RB1235/);
+    await server.act(run, 'resume', '', { 'accept-changes': 'on' });
+    await server.shows(run, /Succeeded/);
+  });
+
   await t.test('are not resumed without their edits, which the dialog offers to restore', async (t) => {
     const [ci, host] = checkouts('edits', t);
     const recipe = "step('edit', function() sh 'echo shop:2 >app.yaml' end) step('apply', function() sh 'test -e up && cp app.yaml live' end)";
