@@ -94,7 +94,7 @@ export const kubernetes = {
 function job(variables, read, fails) {
   return async (project) => {
     const task = { Name: 't', Driver: 'raw_exec', Config: { command: '/bin/true' }, Env: { LEVEL: 'info', ...variables } };
-    const Periodic = { Spec: '0 0 29 2 *', SpecType: 'cron', Enabled: true };
+    const Periodic = { Specs: ['0 0 29 2 *'], SpecType: 'cron', Enabled: true };
     const Job = { ID: project.id, Name: project.id, Type: 'batch', Periodic, TaskGroups: [{ Name: 'g', Tasks: [task] }] };
     project.write('job.json', JSON.stringify({ Job }));
     await project.sh('nomad job run -json job.json');
