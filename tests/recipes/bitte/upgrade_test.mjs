@@ -70,9 +70,9 @@ test('bootstrap and troubleshoot resume after an upgrade', async (t) => {
       );
       assertAskedOnce(events);
       // The current version adds steps. It also chooses the order if the kill preceded the inspection of the skeleton.
-      const paths = stepPaths(events).map((path) => path.replace('start the other machines/', ''));
+      const [paths, released] = [events, whole].map((run) => stepPaths(run).map((path) => path.replace('start the other machines/', '')));
       const isSkipped = (path) => paths.includes('check the Consul intentions') && /^\w+ consul$/.test(path);
-      assert.deepEqual(stepPaths(whole).filter((path) => !paths.includes(path) && !isSkipped(path)), []);
+      assert.deepEqual(released.filter((path) => !paths.includes(path) && !isSkipped(path)), []);
     });
   }
 });
