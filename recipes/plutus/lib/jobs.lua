@@ -7,9 +7,13 @@ local process = require 'process'
 
 local jobs = {}
 
+local CUE_TIMEOUT = '10m' -- cue also runs in `setup`, where no step's timeout applies
+
 --- Validates a checkout with cue, and returns the result of the command.
 local function vet(folder, env)
-  return process.run { 'cue', 'vet', '-c', './...', cwd = folder, env = env, reads = true, check = false }
+  return process.run {
+    'cue', 'vet', '-c', './...', cwd = folder, env = env, reads = true, check = false, timeout = CUE_TIMEOUT,
+  }
 end
 
 --- Looks for a cue that accepts the checkout: first on PATH, then in the checkout's nix dev shell.
@@ -75,6 +79,7 @@ function jobs.rendered(folder, env, remedy)
   end
   return process.run({
     'cue', 'export', '-e', 'rendered', cwd = folder, env = env, reads = true, decode = 'json', quiet = true,
+    timeout = CUE_TIMEOUT,
   }).value
 end
 

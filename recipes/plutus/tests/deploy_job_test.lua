@@ -163,3 +163,13 @@ test('a job that is corrected before the approval fails the run from edition 3, 
     end
   end
 end)
+
+test('cue has a time limit, although it runs outside a step', function()
+  local limits = {}
+  for _, call in ipairs(deploy().calls) do
+    if call.name == 'process.run' and call.options.argv[1] == 'cue' then
+      limits[call.options.argv[2]] = call.options.timeout ~= nil
+    end
+  end
+  test.equal(limits, { vet = true, export = true })
+end)
