@@ -12,7 +12,7 @@ local ACCEPTED = {
 
 local CORE_1 = '198.51.0.10'
 
--- What the first start of a cluster leaves on core-1.
+-- The files that bitte creates on core-1 when the cluster first starts.
 local BOOTSTRAP_FILES = {
   ['/var/lib/vault/vault.enc.json'] = '{"root_token":"root-of-vault"}', ['/var/lib/vault/.bootstrap-done'] = '',
   ['/var/lib/nomad/bootstrap.token'] = 'root-of-nomad\n', ['/var/lib/nomad/.bootstrap-done'] = '',
