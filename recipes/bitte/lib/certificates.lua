@@ -29,6 +29,16 @@ local function trimmed(text)
   return text:match '^%s*(.-)%s*$'
 end
 
+--- Whether a file contains this chain. Version 0.4 and earlier wrote blank lines between the certificates. In their
+--- runs the certificates are also secrets, so a joined chain can be compared only by its hash.
+--- @param path string
+--- @param chain string
+--- @return boolean
+local function has_chain(path, chain)
+  local saved = fs.exists(path) and fs.read(path) or ''
+  return crypto.sha256(saved) == crypto.sha256(chain) or saved:gsub('\n', '') == chain:gsub('\n', '')
+end
+
 --- `bitte certs`: signs vault's intermediate CA with the root CA, and writes the chain. A signed CA is kept. Vault
 --- generates a new key for each CSR, so an interrupted attempt starts again with a new CSR.
 --- @param c bitte.Cluster
@@ -74,8 +84,7 @@ function certificates.bitte_certs(c, address, user)
 
   local full = table.concat({ trimmed(fs.read(folder .. 'cert.pem')), issuing, trimmed(fs.read(folder .. 'ca.pem')) },
     '\n')
-  -- Secrets are compared by their hashes: put together from parts, one is not written as the whole is.
-  if not fs.exists(folder .. 'full.pem') or crypto.sha256(fs.read(folder .. 'full.pem')) ~= crypto.sha256(full) then
+  if not has_chain(folder .. 'full.pem', full) then
     local file = c.folder .. '/encrypted/cert.json'
     local own = sops.decrypt(file, { env = c.env(), plain = encrypted.PUBLIC_FIELDS })
     own.full = full

@@ -49,6 +49,16 @@ test('a second run restarts only an unregistered Vault, saves the Nomad token, a
   test.equal({ unpack(cluster.restarted, 3) }, { 'vault ' .. CORE_3 })
 end)
 
+test('a second run keeps a chain that differs only in blank lines, and replaces any other', function()
+  local _, run_again, folder = existing_cluster()
+  local path = folder .. '/infra-ops/secrets/full.pem'
+  local chain = fs.read(path)
+  for _, case in ipairs { { saved = chain .. '\n\n', is_kept = true }, { saved = chain .. '\nanother' } } do
+    fs.write(path, case.saved)
+    test.equal({ run_again().status, fs.read(path) }, { 'ok', case.is_kept and case.saved or chain })
+  end
+end)
+
 test('no Vault is restarted while another is sealed', function()
   for sealed, step_name in pairs { [CORE_2] = 'wait for Vault on core-2', [CORE_1] = 'restart Vault on core-3' } do
     local options, cluster = site()
