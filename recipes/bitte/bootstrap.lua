@@ -237,6 +237,9 @@ if is_generation_c then
 end
 step('keep the root token of vault', function() encrypted.save_root_token(cluster, servers[1]) end)
 step('save the Nomad token', function() bootstrap_tokens.save_nomad_token(cluster, servers[1]) end)
+step('commit the tokens', function()
+  return git.commit(('Save the tokens of %s'):format(p.cluster), { folder = p.folder, files = { 'encrypted' } })
+end)
 local consul_token = proof.read_consul_token(cluster)
 if flake.registers_early then
   vault_registration.repair(servers, consul_token)

@@ -111,7 +111,7 @@ test('a cluster of generation B is made with Terraform Cloud, however often it i
   const before = readFileSync(join(site.ours, 'encrypted/cert.json'), 'utf8');
   await ends(bootstrap(site, inCloud)); // again: nothing changes
   assert.equal(readFileSync(join(site.ours, 'encrypted/cert.json'), 'utf8'), before);
-  assert.equal((await site.must('git rev-list --count HEAD', site.ours)).trim(), '2');
+  assert.equal((await site.must('git rev-list --count HEAD', site.ours)).trim(), '3');
   isWhole(site);
 });
 

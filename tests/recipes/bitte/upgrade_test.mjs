@@ -1,7 +1,7 @@
 // Runs that the released version started must resume with the current one. Needs what bootstrap_test.mjs needs, and
 // `sh tests/real/setup.sh released`. A run of bootstrap or prepare is slow, so each is killed fewer times by default.
 import { strict as assert } from 'node:assert';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
@@ -9,11 +9,13 @@ import { Site } from '../../fakes/bitte/site.mjs';
 import { Started } from '../../fakes/started.mjs';
 import { top } from '../../support/paths.mjs';
 import { environment } from '../../support/processes.mjs';
+import { releasedRecipes } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Account } from './account.mjs';
 import { answers, asked, behindHttp, cluster, configure, isWhole, makeSite, parameters, startServers, things } from './cluster.mjs';
 
+const releaseEnablesAcls = existsSync(join(releasedRecipes, 'bitte/lib/consul_acl.lua'));
 const opened = (events) => events.filter((event) => event.type === 'gate.opened');
 const where = (site) => ({ cwd: site.folder, env: site.env });
 const keysOf = (site) =>
@@ -28,15 +30,14 @@ function assertAskedOnce(events) {
 /// Calls `run` with a new site and the arguments of bootstrap, and checks the cluster. Returns the site and the events.
 async function bootstrapped(t, run) {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
-  configure(site, 'services.consul.acl = { enabled = true; defaultPolicy = "deny"; };'); // released versions lack this
+  if (!releaseEnablesAcls) configure(site, 'services.consul.acl = { enabled = true; defaultPolicy = "deny"; };');
   const running = run(site, ['bitte/bootstrap', ...parameters(site, behindHttp(site)), ...answers]);
   const [events] = await Promise.all([running.finally(() => (site.isOver = true)), startServers(t, site)]);
   isWhole(site);
   assert.equal(things(site, 'aws_autoscaling_group').length, 1);
-  assert.equal(
-    await site.must('git log --format=%s', site.ours),
-    `Sign the certificates of ${cluster}\nMake the cluster ${cluster}\n`,
-  );
+  const subjects = (await site.must('git log --format=%s', site.ours)).trim().split('\n');
+  assert.deepEqual(subjects, [...new Set(subjects)]);
+  assert.equal(await site.must('git status --porcelain encrypted', site.ours), '');
   return { site, events };
 }
 
@@ -83,9 +84,14 @@ test('a second run keeps the keys and resources of a cluster that the released v
     const state = async () => [await keysOf(site), site.history(/^made/)];
     await installation.succeeds(['run', ...args], where(site));
     const before = await state();
+    const head = (await site.must('git rev-parse HEAD', site.ours)).trim();
     installation.installCurrent();
     await installation.succeeds(['run', ...args], where(site));
     assert.deepEqual(await state(), before);
+    assert.equal(
+      await site.must(`git log --format=%s --name-only ${head}..`, site.ours),
+      `Save the tokens of ${cluster}\n\nencrypted/nomad-token.enc.json\n`,
+    );
   });
 });
 
@@ -105,8 +111,10 @@ test('a tainted server and disabled ACLs of the released version are repaired, a
   const before = await keysOf(site);
 
   installation.installCurrent();
-  const report = await fails(resume, /does not enable Consul's ACLs/);
-  configure(site, report.match(/services\.consul\.acl = .*};/)[0], '../ours/clusters/infra/production/default.nix');
+  if (!releaseEnablesAcls) {
+    const report = await fails(resume, /does not enable Consul's ACLs/);
+    configure(site, report.match(/services\.consul\.acl = .*};/)[0], '../ours/clusters/infra/production/default.nix');
+  }
   await startServers(t, site);
   await installation.succeeds(resume, where(site));
   const chain = site.read('../ours/encrypted/cert.json');
