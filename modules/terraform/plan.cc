@@ -78,12 +78,14 @@ Task<tool::Output> run_plan(Call& call, const SavedPlan& made, const PlanRequest
       warnings.read(tool::plain_output(std::string(line)));
     }
   };
+  call.begin_observing_reads();  // only terraform knows which modules and templates it loads
   tool::Output ran = co_await run(call, command);
   if (wants_init(ran)) {
     co_await initialise(call);
     warnings = {};
     ran = co_await run(call, command);
   }
+  call.end_observing_reads();
   // Terraform 1.15.5 reports a bad variables file, and then plans with the defaults.
   if (ran.exit == 1 || reports_error(ran.err)) {
     std::filesystem::remove(made.file());

@@ -18,18 +18,28 @@ namespace runbook::terraform {
 
 namespace {
 
+/// If the command evaluates the configuration, the files that it reads become inputs of the step.
+Task<Json> pass_and_observe(Call& call, const tool::Tool& tool, tool::Command command) {
+  if (evaluates_configuration(call.options().at("argv").get<std::vector<std::string>>())) {
+    call.begin_observing_reads();
+  }
+  const Json result = co_await tool::pass(call, tool, std::move(command));
+  call.end_observing_reads();
+  co_return result;
+}
+
 /// Records the state files afterwards, also if the command fails.
 Task<Json> pass_and_record(Call& call, const tool::Tool& tool, tool::Command command) {
   const ErroredStateGuard guard(folder_of(call));
   if (call.flag("reads")) {
-    co_return co_await tool::pass(call, tool, std::move(command));
+    co_return co_await pass_and_observe(call, tool, std::move(command));
   }
   require_durable_state(call);
   begin_state_change(call);
   Json result;
   std::exception_ptr failure;
   try {
-    result = co_await tool::pass(call, tool, std::move(command));
+    result = co_await pass_and_observe(call, tool, std::move(command));
   } catch (...) {
     failure = std::current_exception();
   }

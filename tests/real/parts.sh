@@ -112,7 +112,8 @@ prove_terraform() {
   offline build/tests/engine/cli/test_outliving '[.terraform]' &&
     offline build/tests/modules/terraform/test_modules_terraform '[.terraform]' && plans terraform &&
     offline node --test tests/modules/terraform/checkouts_test.mjs tests/modules/terraform/copied_project_test.mjs \
-      tests/modules/terraform/interrupted_apply_test.mjs tests/modules/terraform/warnings_test.mjs
+      tests/modules/terraform/interrupted_apply_test.mjs tests/modules/terraform/warnings_test.mjs \
+      tests/modules/terraform/corrections_test.mjs
 }
 prove_deployment_kills() { node tests/modules/eth/deployment_kills_test.mjs; }
 prove_safe() { node --test tests/modules/safe/versions_test.mjs tests/modules/safe/proposals_test.mjs; }

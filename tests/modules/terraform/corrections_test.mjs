@@ -1,0 +1,91 @@
+// Corrections of the files that the real Terraform has loaded. Run in a network namespace that has only loopback.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { COMMIT } from '../../engine/inputs/checkout.mjs';
+import { RecipeProject } from '../../support/recipe_project.mjs';
+
+const FILES = {
+  '.gitignore': '*.tfvars\n*.tfstate*\n.terraform\nbin\nonline\n',
+  'infra/main.tf': `variable "word" {}
+    module "shared" { source = "../shared" }
+    resource "terraform_data" "a" { input = join(" ", ["old", var.word, module.shared.word]) }
+    output "words" { value = terraform_data.a.output }`,
+  'infra/terraform.tfvars': 'word = "old"',
+  'shared/main.tf': 'output "word" { value = "old" }',
+  'other/main.tf': '# old',
+};
+const APPLY = "step('apply', function() infra:apply() end)";
+const SAVED_PLAN = `local planned = step('plan', function() return infra:plan() end)
+  local approved = infra:approve(planned)
+  step('apply', function() infra:apply(approved) end)`;
+
+/** The recipe's last step fails until `correct` is called. */
+async function checkout(t, steps, edition = 3) {
+  const project = new RecipeProject(t, { CHECKPOINT_DISABLE: '1' });
+  for (const [name, content] of Object.entries(FILES)) project.write(name, content);
+  project.write('r.lua', `recipe { edition = ${edition} }
+    local infra = require('terraform').workspace { cwd = 'infra', create = true }
+    ${steps}
+    step('check', function() assert(require('fs').exists 'online') end)`);
+  await project.sh(`git init -q; git add -A; ${COMMIT}`);
+  return project;
+}
+
+const correct = (project, file) => project.sh(`touch online; sed -i s/old/new/ ${file}`);
+const deployed = (project) => JSON.parse(project.read('infra/terraform.tfstate')).outputs.words.value;
+
+for (const [file, words] of [['infra/main.tf', 'new old old'], ['infra/terraform.tfvars', 'old new old'], ['shared/main.tf', 'old old new']]) {
+  test(`a correction of ${file} after an apply stops the resume`, async (t) => {
+    const project = await checkout(t, APPLY);
+    await project.run(1);
+    await correct(project, file);
+    assert.match(await project.exits(11, 'runbook resume'), new RegExp(`${file} has changed`));
+    await project.follow(0, '--rerun apply');
+    assert.equal(deployed(project), words);
+  });
+}
+
+test('a correction after an apply with run stops the resume', async (t) => {
+  const project = await checkout(t, "step('apply', function() infra:run { 'apply', '-auto-approve' } end)");
+  await project.run(1);
+  await correct(project, 'infra/main.tf');
+  await project.exits(11, 'runbook resume');
+});
+
+test('a correction at the gate leads to a new plan', async (t) => {
+  const project = await checkout(t, SAVED_PLAN);
+  await project.run(10);
+  await correct(project, 'infra/main.tf');
+  await project.exits(11, 'runbook resume');
+  assert.match(await project.follow(10), /new old old/);
+  await project.exits(0, 'runbook approve @last && runbook resume');
+  assert.equal(deployed(project), 'new old old');
+});
+
+test('a correction after a saved plan was applied needs a new approval', async (t) => {
+  const project = await checkout(t, SAVED_PLAN);
+  await project.run(10);
+  await project.exits(1, 'runbook approve @last && runbook resume');
+  await correct(project, 'infra/main.tf');
+  await project.exits(11, 'runbook resume');
+  await project.follow(10, '--rerun apply');
+  await project.exits(0, 'runbook approve @last && runbook resume');
+  assert.equal(deployed(project), 'new old old');
+});
+
+test('a generated file, a newer state and another configuration do not stop a resume', async (t) => {
+  const generate = `step('generate', function() require('fs').write('infra/a.auto.tfvars', 'word = "generated"') end)`;
+  const project = await checkout(t, `${generate}\n${APPLY}`);
+  await project.run(1);
+  await project.sh('terraform -chdir=infra apply -auto-approve -var word=other');
+  await correct(project, 'other/main.tf');
+  await project.exits(0, 'runbook resume');
+});
+
+test('edition 2 only warns of a correction', async (t) => {
+  const project = await checkout(t, APPLY, 2);
+  await project.run(1);
+  await correct(project, 'infra/main.tf');
+  assert.match(await project.exits(0, 'runbook resume'), /warning: .*infra\/main.tf has changed/);
+});
