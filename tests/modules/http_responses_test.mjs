@@ -23,6 +23,20 @@ for (const call of ['http.post(url)', `http.download(url, 'file')`, `jsonrpc.cal
   test(`a step waits for Retry-After before it repeats ${call}`, async (t) => assert.equal(await backoff(t, call, '1'), 1000));
 }
 
+for (const [name, call] of Object.entries({
+  nomad: `stop_job { 'web', address = url }`,
+  chainlink: `p2p_keys { url = url, email = 'a@example.com', password = password, timeout = '1m' }`,
+})) {
+  test(`the Retry-After of ${name} extends a step's delay`, async (t) => {
+    const project = new DownloadProject(t, { PASSWORD: 'a long password' });
+    const url = await project.listen((_, response) => response.writeHead(429, { Date: DATE, 'Retry-After': DATE.replace('08:', '09:') }).end());
+    project.recipe(`local url, password = '${url}', secret('password', { env = 'PASSWORD' })
+      step('call', { retry = { attempts = 2, initial = '10ms', max = '50ms', jitter = false } }, function() require('${name}').${call} end)`);
+    assert.match((await project.runbook('run', 'r.lua', '--output', 'json')).output, /"delay_ms":50\b/);
+    assert.equal(project.requests.length, 2);
+  });
+}
+
 test(`a date in Retry-After refers to the server's clock`, async (t) => {
   const dates = ['Sun, 06 Nov 1994 08:49:38 GMT', 'Sunday, 06-Nov-94 08:49:38 GMT', 'Sun Nov  6 08:49:38 1994'];
   assert.deepEqual(await Promise.all(dates.map((date) => backoff(t, 'http.get(url)', date))), [1000, 1000, 1000]);
