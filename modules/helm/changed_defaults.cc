@@ -65,7 +65,7 @@ Task<void> warn_of_changed_defaults(Call& call) {
   try {
     paths = co_await changed_default_paths(call);
   } catch (const Error& error) {  // helm reports what matters for the upgrade
-    call.log(Stream::err, "cannot compare the chart's defaults: " + error.message);
+    call.announce("note: cannot compare the chart's defaults: " + error.message);
   }
   if (!paths.empty()) {
     call.announce(

@@ -222,7 +222,7 @@ Task<std::vector<std::string>> crds_left(Call& call, std::vector<std::string> na
       left.push_back("CustomResourceDefinition/" + line.substr(line.find('/') + 1));
     }
   } catch (const Error& error) {  // who uninstalls a release need not be allowed to see them
-    call.log(Stream::err, "cannot check for remaining CustomResourceDefinitions: " + error.message);
+    call.announce("note: cannot check for remaining CustomResourceDefinitions: " + error.message);
   }
   co_return left;
 }

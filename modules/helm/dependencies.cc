@@ -2,12 +2,16 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <map>
+#include <set>
 #include <sstream>
 
+#include "engine/base/formats/yaml_reader.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/utf8.h"
+#include "engine/base/version_range.h"
 #include "modules/helm/connection.h"
+#include "modules/input_text.h"
 
 namespace runbook::helm {
 
@@ -34,47 +38,84 @@ std::vector<ChartDependency> listed_dependencies(const std::string& table) {
   return dependencies;
 }
 
-std::vector<std::string> outdated_dependencies(const std::vector<ChartDependency>& all) {
-  std::vector<std::string> outdated;
-  for (const ChartDependency& one : all) {
-    if (one.status == "missing") {
-      return {};  // helm fails, or with --dependency-update replaces all of them
+/// Returns the archives and the unpacked directory of a dependency, by version.
+std::map<std::string, std::string> copies_of_dependency(const std::filesystem::path& directory,
+                                                        const std::string& name) {
+  std::map<std::string, std::string> copies;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator next(directory, failed), end; !failed && next != end;
+       next.increment(failed)) {
+    const std::string stem = next->path().stem();
+    if (next->path().extension() != ".tgz" || !stem.starts_with(name + "-")) {
+      continue;
     }
-    const bool needs_several = std::ranges::any_of(all, [&one](const ChartDependency& other) {
-      return other.name == one.name && other.version != one.version;
-    });
-    if (one.status == "wrong version" || (one.status == "too many matches" && !needs_several)) {
-      outdated.push_back(one.name + " " + one.version);
+    const std::string version = stem.substr(name.size() + 1);
+    const std::string number = first_version(version);
+    if (!number.empty() && (version.starts_with(number) || version.starts_with("v" + number))) {
+      copies[version] = next->path().filename();
     }
   }
-  return outdated;
+  const std::filesystem::path unpacked = directory / name / "Chart.yaml";
+  if (const std::string text = input_text(unpacked); !text.empty()) {
+    copies[string_field(parse_yaml(text, unpacked.string()), "version")] = name + "/";
+  }
+  return copies;
+}
+
+/// With several versions in charts/, helm's status describes only one, but it renders them all.
+std::string dependency_warning(const std::filesystem::path& root, const std::string& chart,
+                               const std::vector<ChartDependency>& all) {
+  const std::filesystem::path directory = std::filesystem::path(chart) / "charts";
+  std::map<std::string, std::set<std::string>> required;
+  for (const ChartDependency& one : all) {
+    if (one.status == "missing") {
+      return "";  // helm fails, or with --dependency-update replaces all of them
+    }
+    required[one.name].insert(one.version);
+  }
+  std::set<std::string> outdated;
+  std::set<std::string> warnings;
+  for (const ChartDependency& one : all) {
+    std::vector<std::string> copies;
+    for (const auto& copy : copies_of_dependency(root / directory, one.name)) {
+      copies.push_back(copy.second);
+    }
+    if (copies.size() > required[one.name].size()) {
+      warnings.insert(
+          fmt::format("helm renders every version of {} in {} ({}): delete those that the chart "
+                      "does not require",
+                      one.name, directory.string(), fmt::join(copies, ", ")));
+    } else if (copies.size() <= 1 && one.status == "wrong version") {
+      outdated.insert(one.name + " " + one.version);
+    }
+  }
+  if (!outdated.empty()) {
+    warnings.insert(
+        fmt::format("the chart requires {}, but helm uses a different version from {}. To replace "
+                    "it, run: helm "
+                    "dependency update {}",
+                    fmt::join(outdated, ", "), directory.string(), shell_word(chart)));
+  }
+  return fmt::format("{}", fmt::join(warnings, "; "));
 }
 
 }  // namespace
 
 Task<std::string> outdated_dependency_warning(Call& call) {
   const std::string chart = call.text("chart");
-  const std::filesystem::path directory = std::filesystem::path(chart) / "charts";
   std::error_code absent;
-  if (!std::filesystem::is_directory(call.host().root / directory, absent)) {
+  if (!std::filesystem::is_directory(call.host().root / chart / "charts", absent)) {
     co_return "";
   }
   tool::Command list = command_of(call, "dependency list", {"dependency", "list", chart});
   const tool::Tool helm = tool_of(call);
-  std::vector<std::string> outdated;
   try {
     const tool::Output listed = co_await tool::run(call, helm, std::move(list));
-    outdated = outdated_dependencies(listed_dependencies(listed.out));
+    co_return dependency_warning(call.host().root, chart, listed_dependencies(listed.out));
   } catch (const Error& error) {  // the upgrade reports an invalid chart
     call.announce("note: cannot check the chart's dependencies: " + error.message);
   }
-  if (outdated.empty()) {
-    co_return "";
-  }
-  co_return fmt::format(
-      "the chart requires {}, but helm uses a different version from {}. To replace it, run: helm "
-      "dependency update {}",
-      fmt::join(outdated, ", "), directory.string(), shell_word(chart));
+  co_return "";
 }
 
 }  // namespace runbook::helm

@@ -105,8 +105,8 @@ Task<Json> record_with_crds(Call& call, std::string crds, bool is_install, Error
   const tool::Tool helm = tool_of(call);
   const tool::Output shown = co_await tool::run(call, helm, std::move(show));
   record["chart"]["metadata"] = parse_yaml(shown.out, "the output of helm show chart");
-  call.log(Stream::err,
-           "the chart's CRDs are not applied yet, so the cluster has not validated this diff");
+  call.announce(
+      "note: the chart's CRDs are not applied yet, so the cluster has not validated this diff");
   co_return record;
 }
 

@@ -78,7 +78,7 @@ Json uninstall_inventory(Call& call, const Json& record) {
     }
   } catch (const Error& error) {
     RB_CHECK(error.code == Code::yaml_invalid);
-    call.log(Stream::err, "cannot check for leftover objects: " + error.message);
+    call.announce("note: cannot check for leftover objects: " + error.message);
   }
   return inventory;
 }

@@ -76,15 +76,15 @@ Task<Intent> prepare_upgrade(Call& call) {
 }
 
 /// Returns the chart's CRDs. Without `crds = true` they are needed only for labels and warnings, so
-/// a failure to read them does not stop the upgrade.
-Task<std::string> crds_for_upgrade(Call& call, bool is_install) {
+/// a failure to read them only sets `problem`.
+Task<std::string> crds_for_upgrade(Call& call, bool is_install, std::string& problem) {
   try {
     co_return co_await crds_in_chart(call, is_install);
   } catch (const Error& error) {
     if (call.flag("crds")) {
       throw;
     }
-    call.log(Stream::err, "cannot read the chart's CRDs: " + error.message);
+    problem = error.message;
   }
   co_return "";
 }
@@ -162,7 +162,8 @@ Task<Json> upgrade(Call& call) {
   }
   const int version = co_await major_version(call);
   const bool is_install = call.intent().at("brings_crds") == true;
-  std::string crds = co_await crds_for_upgrade(call, is_install);
+  std::string crd_problem;
+  std::string crds = co_await crds_for_upgrade(call, is_install, crd_problem);
   const bool brings_crds = is_install || call.flag("crds");
   std::vector<std::string> more{fmt::format("--labels={}={}{}", kUpgradeLabel,
                                             call.intent().at("mark").get<std::string>(),
@@ -186,7 +187,11 @@ Task<Json> upgrade(Call& call) {
   } else {
     co_await note_outdated_crds(call, std::move(crds), is_install, version);
   }
-  co_return co_await run_upgrade(call, std::move(command));
+  const Json result = co_await run_upgrade(call, std::move(command));
+  if (!crd_problem.empty()) {  // not earlier, because the upgrade reports an invalid chart itself
+    call.announce("note: cannot check whether the chart's CRDs are outdated: " + crd_problem);
+  }
+  co_return result;
 }
 
 std::vector<Option> upgrade_options() {

@@ -91,6 +91,36 @@ test('helm warnings', async (t) => {
     assert.match(await project.exits(0, 'runbook resume'), OUTDATED_CRD);
   });
 
+  await scenario('helm', 'an unpacked old version that survives a dependency update is named', async (project) => {
+    project.library('1.0.0');
+    await project.sh('mkdir app/charts; cp -R lib app/charts');
+    project.json('app/charts/lib/templates/old.yaml', { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'obsolete' } });
+    project.library('2.0.0');
+    await project.sh('helm dependency update app');
+    const output = await project.run(0);
+    await project.sh('kubectl get configmap/obsolete');
+    assert.match(output, /warning: .*every version of lib .*\(lib\/, lib-2\.0\.0\.tgz\)/);
+    await project.sh('rm -r app/charts/lib; cp -R lib app/charts');
+    assert.doesNotMatch(await project.run(0), /warning/);
+  });
+
+  await scenario('helm', 'no warning for two required versions, or for a chart with a longer name', async (project) => {
+    const dependencies = [['lib', 'v1.0.0', 'a'], ['lib', 'v2.0.0', 'b'], ['lib-2fa', '3.0.0']].map(([name, version, alias]) => ({ name, version, alias }));
+    for (const { name, version } of dependencies) {
+      project.chart(name, version);
+      await project.sh(`helm package ${name} -d app/charts`);
+    }
+    project.chart('app', '1.0.0', dependencies);
+    assert.doesNotMatch(await project.run(0), /warning/);
+  });
+
+  await scenario('helm', 'a skipped check of the CRDs is printed, unless the upgrade fails too', async (project) => {
+    project.install('helm', `case "$*" in *'show crds'*) echo 'Error: no response' >&2; exit 1 ;; esac; exec '${cache}/bin/helm' "$@"`);
+    assert.match(await project.run(0), /cannot check whether the chart's CRDs are outdated: .*no response/);
+    project.write('app/templates/a.yaml', '{{');
+    assert.doesNotMatch(await project.run(1), /cannot check/);
+  });
+
   for (const [helm, clientSide] of [['helm', "flags = { ['server-side'] = 'false' }"], ['helm3', '']]) {
     await scenario(helm, 'a client-side upgrade names the outdated CRD and the discarded field', async (project) => {
       await project.outdateCrd();
@@ -117,7 +147,7 @@ test('helm warnings', async (t) => {
       assert.doesNotMatch(await project.run(0), /warning/);
       assert.equal(await project.liveLibrary(), '2.0.0');
       await project.sh('cp lib-1.0.0.tgz app/charts');
-      assert.match(await project.run(0), OUTDATED_LIBRARY);
+      assert.match(await project.run(0), /every version of lib .*lib-1\.0\.0\.tgz, lib-2\.0\.0\.tgz/);
     });
 
     await scenario(helm, 'no warning for a version in range, or one that helm is about to replace', async (project) => {
