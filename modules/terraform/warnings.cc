@@ -23,11 +23,12 @@ bool starts_operation(std::string_view line) {
   constexpr std::array kAfterAddress{
       ": Creating...", ": Destroying...",       ": Importing...", ": Modifying...",
       ": Opening...",  ": Preparing import...", ": Reading...",   ": Refreshing state..."};
+  const bool starts_with_address = line.find('.') < line.find_first_of(" :");
   return line.starts_with("Acquiring state lock.") || line.starts_with("Releasing state lock.") ||
          line.starts_with("Action started: ") ||
-         std::ranges::any_of(kAfterAddress, [line](const char* words) {
-           return line.find(words) != std::string_view::npos;
-         });
+         (starts_with_address && std::ranges::any_of(kAfterAddress, [line](const char* words) {
+            return line.find(words) != std::string_view::npos;
+          }));
 }
 
 }  // namespace

@@ -49,6 +49,16 @@ test("a backend's warning is printed once, without the progress that follows it"
   }
 });
 
+test('a failed check keeps a message that resembles progress', async (t) => {
+  const project = workspace(t, `check "ready" {
+    assert {
+      condition     = terraform.workspace == "ready"
+      error_message = "database status: Creating..."
+    }
+  }`, 'infra:plan()');
+  assert.match(await project.run(0), /failed check.ready: database status: Creating/);
+});
+
 test('a warning may follow the outputs, but other text may not', async (t) => {
   const project = workspace(t, 'output "motd" { value = "a\\nWarning: b" }', "assert(infra:output().motd == 'a\\nWarning: b')");
   await project.sh('terraform apply -auto-approve');
