@@ -147,7 +147,7 @@ void warn_of_other_context(Call& call, const tool::Command& command) {
   try {
     current = read_contexts(call, command).current;
   } catch (const Error& error) {
-    call.log(Stream::err, "the current context was not checked: " + error.message);
+    call.announce("note: the current context was not checked: " + error.message);
   }
   if (!current.empty() && current != call.text("context")) {
     call.warn("devspace context",

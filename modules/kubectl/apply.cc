@@ -113,6 +113,7 @@ Task<Json> apply(Call& call) {
   if (ran.exit != 0) {
     throw partly_applied(call, {"kubectl apply", ran.out, ran.err, ran.exit});
   }
+  workloads.report_failed_read();
   co_return outcomes_of(call, ran.out);
 }
 

@@ -66,15 +66,23 @@ Task<LiveSelection> try_read_selection(Call& call, tool::Command command) {
   } catch (const Error& error) {
     selection.error = error;
   }
-  if (selection.error && selection.error->code != Code::kubernetes_type_unknown) {
+  if (selection.error && selection.error->code == Code::kubernetes_type_unknown) {
+    selection.error.reset();
+  }
+  if (selection.error) {
     call.log(Stream::err,
              "cannot read the objects that a resume would check: " + selection.error->message);
   }
   co_return selection;
 }
 
-Task<std::vector<Json>> selected_workloads(Call& call, tool::Command command) {
+/// Sets `problem` if the read fails.
+Task<std::vector<Json>> selected_workloads(Call& call, tool::Command command,
+                                           std::string& problem) {
   LiveSelection selection = co_await try_read_selection(call, std::move(command));
+  if (selection.error) {
+    problem = selection.error->message;
+  }
   std::erase_if(selection.objects,
                 [](const Json& object) { return !has_rollouts(kind_name_of(object)); });
   co_return std::move(selection.objects);
@@ -108,7 +116,7 @@ Task<void> WorkloadChanges::begin(tool::Command command) {
   }
   has_begun_ = true;
   command_ = std::move(command);
-  before_ = co_await selected_workloads(call_, command_);
+  before_ = co_await selected_workloads(call_, command_, read_problem_);
   for (const Json& workload : before_) {
     DeploymentChange change = workload_change(call_, workload);
     change.before = workload_content(workload);
@@ -126,7 +134,7 @@ Task<void> WorkloadChanges::finish(bool may_have_changed) {
   }
   std::vector<Json> after = before_;
   if (may_have_changed) {
-    after = co_await selected_workloads(call_, command_);
+    after = co_await selected_workloads(call_, command_, read_problem_);
   }
   for (const Json& workload : after) {
     if (!existed.contains(live_object_id(call_, workload))) {
@@ -134,6 +142,13 @@ Task<void> WorkloadChanges::finish(bool may_have_changed) {
       co_await call_.deployments()->begin(std::move(creation));
     }
     finish_workload_change(call_, workload);
+  }
+}
+
+void WorkloadChanges::report_failed_read() const {
+  if (!read_problem_.empty()) {
+    call_.announce("note: cannot read the objects, so a resume may not notice their rollback: " +
+                   read_problem_);
   }
 }
 

@@ -28,11 +28,14 @@ class WorkloadChanges {
   Task<void> begin(tool::Command command);
   /// Does nothing without begin().
   Task<void> finish(bool may_have_changed);
+  /// Call this if the command has succeeded. Otherwise, its own error usually has the same cause.
+  void report_failed_read() const;
 
  private:
   Call& call_;
   bool has_begun_ = false;
   tool::Command command_;
+  std::string read_problem_;
   std::vector<Json> before_;
 };
 

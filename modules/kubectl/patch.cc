@@ -175,6 +175,7 @@ Task<Json> patch(Call& call) {
   co_await note_accepted_change(call, result);
   const bool is_changed = ran.out.find("(no change)") == std::string::npos;
   co_await workloads.finish(is_changed);
+  workloads.report_failed_read();
   result["changed"] = is_changed;
   co_return result;
 }

@@ -80,7 +80,7 @@ Task<void> finish_job_change(Call& call, Agent& agent, Json result) {
   try {
     versions = co_await versions_of(agent, string_field(call.intent(), "id"));
   } catch (const Error& error) {  // the job is deployed, so the call must not fail
-    call.log(Stream::err, "cannot read the job that a resume would check: " + error.message);
+    call.announce("note: cannot read the job that a resume would check: " + error.message);
   }
   for (const Json& job : versions) {
     if (number_in(job, "Version") == number_in(result, "version")) {

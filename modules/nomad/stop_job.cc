@@ -29,7 +29,7 @@ Task<void> check_other_namespaces(Call& call, Json versions) {
   try {
     jobs = co_await everywhere.get("/v1/jobs?prefix=" + percent_encode(id));
   } catch (const Error& error) {  // stopping a job does not require the list-jobs capability
-    call.log(Stream::err, "cannot look for the job in other namespaces: " + error.message);
+    call.announce("note: cannot look for the job in other namespaces: " + error.message);
   }
   for (const Json& job : jobs) {
     const std::string space = string_field(job, "Namespace");

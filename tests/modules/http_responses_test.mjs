@@ -80,6 +80,16 @@ test('a JSON media type may have any case, and spaces before its parameters', as
   await project.exits(0, 'run', 'r.lua');
 });
 
+test('nomad.stop_job prints that it cannot check the other namespaces', async (t) => {
+  const project = new DownloadProject(t);
+  const url = await project.listen((request, response) => {
+    if (request.url.includes('/versions')) response.writeHead(404).end('job versions not found');
+    else response.writeHead(request.url.endsWith('namespace=default') ? 200 : 503).end('[]');
+  });
+  project.recipe(`step('stop', function() require('nomad').stop_job { 'web', address = '${url}' } end)`);
+  await project.expect(0, /cannot look for the job in other namespaces: .*503/);
+});
+
 test('a raw body is sent without a Content-Type', async (t) => {
   const project = new DownloadProject(t);
   const url = await project.listen((_, response) => response.end());

@@ -61,3 +61,14 @@ test('a kustomization that names no local file is compared as a whole directory'
   const project = await applying(t, `'app'`, { 'app/kustomization.yaml': 'resources: []' });
   assert.match(await resumeAfter(project, 'echo >>app/README.md', 11), /app has changed since "deploy"/);
 });
+
+test('a successful apply prints that it cannot read its workloads for a resume', async (t) => {
+  const project = await applying(t, `text = 'kind: Deployment'`);
+  project.write('bin/kubectl', `${project.read('bin/kubectl')}case " $* " in
+    *' get '*) echo 'error: no response' >&2; exit 1 ;;
+    *' apply '*) cat >/dev/null; test -e online && echo deployment.apps/web configured ;;
+  esac`);
+  assert.doesNotMatch((await project.runbook('run', 'r.lua')).output, /may not notice/);
+  project.write('online', '');
+  assert.match(await project.exits(0, 'resume'), /a resume may not notice their rollback: .*no response/);
+});
