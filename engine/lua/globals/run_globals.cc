@@ -148,8 +148,14 @@ int global_setup(Globals& globals, lua_State* L) {
   return globals.scheduler.await(
       L, [&globals, function = globals.ref(L, 1)](Scope& scope) -> Task<Scheduler::Push> {
         const Json result = co_await globals.look(function, scope);
-        co_return [result](lua_State* state) {
-          push(state, result);
+        // Recipes of earlier editions may compare the result with data.null.
+        const bool is_nil = result.is_null() && globals.hooks.edition >= 3;
+        co_return [result, is_nil](lua_State* state) {
+          if (is_nil) {
+            lua_pushnil(state);
+          } else {
+            push(state, result);
+          }
           return 1;
         };
       });

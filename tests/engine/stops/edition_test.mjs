@@ -105,3 +105,12 @@ test('the run may change its own kubeconfig', async (t) => {
   project.env.KUBECONFIG = project.path('config');
   await project.exits(0, ...await project.fails(`step('log in', function() process.sh 'sed -i s/old/new/ config' end)\n${CHECK}`));
 });
+
+for (const [edition, result] of [[2, 'null'], [3, 'nil']]) {
+  test(`setup returns ${result} for nil in edition ${edition}`, async (t) => {
+    const project = new StopProject(t, `recipe { edition = ${edition} }`);
+    project.recipe(`assert(tostring(setup(function() return nil end)) == '${result}')
+      assert(setup(function() return false end) == false)`);
+    await project.exits(0, 'run', 'r.lua');
+  });
+}
