@@ -2,12 +2,14 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <sstream>
 #include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/files/change_stamp.h"
 #include "engine/files/file_version.h"
 #include "engine/files/git_refs.h"
 #include "engine/io/process/git_query.h"
@@ -38,6 +40,24 @@ bool add_commit_files(const std::filesystem::path& root, const std::filesystem::
     }
   }
   return true;
+}
+
+/// Marks the files that a sparse checkout omits as unmodified. Git lists them as "S NAME".
+void mark_omitted_files(const std::filesystem::path& root, const SourceVersions& committed,
+                        TrackedFiles& tracked) {
+  const auto is_absent = [&root](const TrackedFiles::value_type& file) {
+    return file.second.empty() && link_status(root, file.first).st_mode == 0;
+  };
+  if (std::ranges::none_of(tracked, is_absent)) {
+    return;
+  }
+  std::istringstream listing(git_output(root, {"ls-files", "-z", "-t", ":/"}));
+  for (std::string entry; std::getline(listing, entry, '\0');) {
+    const auto file = entry.starts_with("S ") ? tracked.find(entry.substr(2)) : tracked.end();
+    if (file != tracked.end() && is_absent(*file)) {
+      file->second = version_in(committed, file->first);
+    }
+  }
 }
 
 }  // namespace
@@ -73,6 +93,7 @@ Checkout::Checkout(std::filesystem::path root)
     throw Error(Code::file_unreadable, "git cannot list the commit " + commit_);
   }
   committed_ = std::move(*files);
+  mark_omitted_files(root_, committed_, tracked_);
 }
 
 // Filters and line endings can give an unmodified file another content than its blob.

@@ -6,13 +6,16 @@
 #include <algorithm>
 #include <cstddef>
 #include <fstream>
+#include <iterator>
 #include <set>
+#include <sstream>
 #include <string_view>
 #include <system_error>
 #include <utility>
 
 #include "engine/base/numbers/hash.h"
 #include "engine/files/tracked_files.h"
+#include "engine/io/process/git_query.h"
 
 namespace runbook {
 namespace {
@@ -66,6 +69,10 @@ std::string find_packed_ref(const fs::path& file, const std::string& name) {
   return {};
 }
 
+bool is_branch_or_tag(const std::string& name) {
+  return name.starts_with(kTagPrefix) || name.starts_with(kBranchPrefix);
+}
+
 /// Returns the branches and tags in a version of `packed-refs`.
 GitRefs::Values read_packed_refs(const HeldGitFile& file) {
   GitRefs::Values refs;
@@ -73,7 +80,7 @@ GitRefs::Values read_packed_refs(const HeldGitFile& file) {
   for (std::string line; std::getline(stream, line);) {
     const std::size_t space = line.find(' ');
     const std::string name = line.substr(space + 1);
-    if (name.starts_with(kTagPrefix) || name.starts_with(kBranchPrefix)) {
+    if (is_branch_or_tag(name)) {
       refs[name] = line.substr(0, space);
     }
   }
@@ -98,23 +105,48 @@ std::string commit_or_empty(const std::string& text) {
   return has_length && std::ranges::all_of(text, is_hex_digit) ? text : "";
 }
 
-GitRefs::GitRefs(const fs::path& directory, bool compares_packed) {
+GitRefs::GitRefs(const fs::path& directory, bool compares_packed)
+    : tree_(git_work_tree(directory)), compares_packed_(compares_packed) {
   constexpr std::string_view kLink = "gitdir: ";
-  const fs::path tree = git_work_tree(directory);
-  if (tree.empty()) {
+  if (tree_.empty()) {
     return;
   }
-  const std::string link = git_file_line(tree / ".git");  // in a worktree or a submodule
-  own_ = tree / (link.starts_with(kLink) ? link.substr(kLink.size()) : ".git");
+  const std::string link = git_file_line(tree_ / ".git");  // in a worktree or a submodule
+  own_ = tree_ / (link.starts_with(kLink) ? link.substr(kLink.size()) : ".git");
   common_ = own_ / git_file_line(own_ / "commondir");
+  has_reftable_ = link_status(common_, "reftable").st_mode != 0;
   if (compares_packed) {
     packed_ = HeldGitFile(common_ / "packed-refs");
   }
 }
 
+// Each update adds a table with a new name. A worktree has its own tables for HEAD.
+const GitRefs::Values& GitRefs::reftable_refs() const {
+  std::string names;
+  for (const fs::path& directory : {common_, own_}) {
+    std::string list;
+    std::getline(std::ifstream(directory / "reftable/tables.list"), list, '\0');
+    names += list;
+  }
+  if (std::exchange(table_names_, names) == names) {
+    return table_refs_;
+  }
+  const std::string branch = run_git(tree_, {"symbolic-ref", "HEAD"}).value_or(ProcessResult()).out;
+  table_refs_ = {{kCurrentBranch, branch.substr(0, branch.find('\n'))}};
+  std::istringstream listing(run_git(tree_, {"show-ref", "--head"}).value_or(ProcessResult()).out);
+  for (std::string id, name; listing >> id >> name;) {
+    table_refs_[name] = id;
+  }
+  return table_refs_;
+}
+
 std::string GitRefs::resolve(const std::string& name) const {
   if (own_.empty()) {
     return {};
+  }
+  if (has_reftable_) {
+    const Values& refs = reftable_refs();
+    return refs.contains(name) ? refs.at(name) : "";
   }
   std::string target = name == "HEAD" ? git_file_line(own_ / name) : std::string(kSymbolic) + name;
   for (int depth = 0; depth < 5 && target.starts_with(kSymbolic); ++depth) {
@@ -128,6 +160,9 @@ std::string GitRefs::resolve(const std::string& name) const {
 }
 
 std::string GitRefs::current_branch() const {
+  if (has_reftable_) {
+    return resolve(kCurrentBranch);
+  }
   const std::string head = own_.empty() ? "" : git_file_line(own_ / "HEAD");
   const std::string name = head.starts_with(kSymbolic) ? head.substr(kSymbolic.size()) : "";
   return name.starts_with(kBranchPrefix) ? name : "";
@@ -192,11 +227,11 @@ void GitRefs::read_loose_refs(const std::string& directory, Values& refs) {
 
 // Git writes a new value as a loose ref, by a rename, which changes the stamp of its directory.
 GitChanges GitRefs::take_changes() {
-  if (own_.empty()) {
+  if (own_.empty() || (has_reftable_ && !compares_packed_)) {
     return {};
   }
   const bool is_first = known_.empty();
-  bool may_have_changed = is_first;
+  bool may_have_changed = is_first || has_reftable_;
   for (auto& [directory, stamp] : directories_) {
     may_have_changed |= update_stamp(stamp, link_status(common_, directory));
   }
@@ -208,8 +243,13 @@ GitChanges GitRefs::take_changes() {
                  {kCurrentBranch, current_branch()},
                  {kFullHistory, is_shallow() ? "" : "full"}};
   if (may_have_changed) {
-    read_loose_refs("refs/heads", present);
-    read_loose_refs("refs/tags", present);
+    if (has_reftable_) {
+      std::ranges::copy_if(reftable_refs(), std::inserter(present, present.end()), is_branch_or_tag,
+                           &Values::value_type::first);
+    } else {
+      read_loose_refs("refs/heads", present);
+      read_loose_refs("refs/tags", present);
+    }
     for (const auto& [name, id] : known_) {
       if (!present.contains(name)) {  // deleted or packed
         present[name] = resolve(name);

@@ -1,6 +1,6 @@
 #pragma once
 // Reads a checkout's HEAD, branches and tags from the files in .git, which is fast enough to do for
-// every command. Throws no Error. A repository in the reftable format appears to have no refs.
+// every command. For the reftable format, it runs git after each change, and throws as run_git().
 
 #include <filesystem>
 #include <map>
@@ -42,7 +42,7 @@ class GitRefs {
   using Values = std::map<std::string, std::string>;
 
   /// Finds the repository that contains `directory`. With `compares_packed`, take_changes() also
-  /// finds the refs that were packed since they changed.
+  /// finds the refs that were packed since they changed, and those in the reftable format.
   explicit GitRefs(const std::filesystem::path& directory, bool compares_packed = false);
 
   /// Returns the object ID of "HEAD" or of a full name; empty if there is none.
@@ -62,7 +62,14 @@ class GitRefs {
  private:
   void read_loose_refs(const std::string& directory, Values& refs);
   void add_repacked_refs();
+  /// Returns all refs, HEAD and kCurrentBranch; none if git cannot read the repository.
+  const Values& reftable_refs() const;
 
+  std::filesystem::path tree_;
+  bool compares_packed_;
+  bool has_reftable_ = false;
+  mutable std::string table_names_;  ///< of the tables that `table_refs_` was read from
+  mutable Values table_refs_;
   std::filesystem::path own_, common_;  ///< they differ in a worktree; empty without a repository
   Values known_;        ///< HEAD, the current branch, and the loose and repacked refs
   HeldGitFile packed_;  ///< has no path unless it is compared

@@ -3,12 +3,15 @@
 #include <cstddef>
 #include <fstream>
 #include <sstream>
+#include <system_error>
 
 #include "engine/base/error.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/text/utf8.h"
 #include "engine/files/change_stamp.h"
 #include "engine/files/checkout.h"
+#include "engine/files/git_refs.h"
 #include "engine/files/tracked_files.h"
 
 namespace runbook {
@@ -54,8 +57,18 @@ std::vector<std::string> uninitialized_submodules(const std::filesystem::path& t
     const std::size_t equals = line.find('=');
     key = line.substr(0, equals);
     line.erase(0, equals + 1);
-    if (trimmed(key) == "path" && !is_initialized_submodule(top / trimmed(line))) {
-      paths.emplace_back(trimmed(line));
+    if (trimmed(key) != "path") {
+      continue;
+    }
+    const std::string path(trimmed(line));
+    std::error_code absent;
+    if (!is_initialized_submodule(top / path)) {
+      paths.push_back(path);
+    } else if (lies_below(std::filesystem::canonical(top / path, absent).parent_path(),
+                          std::filesystem::canonical(top, absent))) {
+      for (const std::string& nested : uninitialized_submodules(top / path)) {
+        paths.push_back(join_path(path, nested));
+      }
     }
   }
   return paths;
@@ -69,6 +82,8 @@ GitWork submodule_edits(const std::filesystem::path& top,
                         const std::vector<std::string>& submodules) {
   GitWork work;
   for (const std::string& submodule : submodules) {
+    work[std::string(kSubmoduleCommitPrefix) + submodule] =
+        GitRefs(top / submodule).resolve("HEAD");
     for (const auto& [name, unmodified_id] : list_tracked_files(top / submodule)) {
       if (unmodified_id.empty()) {
         const std::string path = join_path(submodule, name);

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/secrets/secret.h"
@@ -16,15 +17,19 @@ namespace runbook {
 /// Versions by the names of GitChanges, such as "staged VERSION".
 using GitWork = std::map<std::string, std::string>;
 
+/// The path of a submodule that the session has initialized follows. Its version is its commit.
+inline constexpr std::string_view kSubmoduleCommitPrefix = "initialized ";
+
 /// Lists the entries of the index that differ from the commit. `index` is as in run_git().
 GitWork staged_work(const std::filesystem::path& top, const std::string& commit, int index = -1);
 /// Lists all entries of the index in the same form.
 GitWork index_entries(const std::filesystem::path& top);
 
-/// Returns the paths of the submodules that are not checked out. Does not run git.
+/// Returns the paths of the submodules that are not checked out, also nested ones. Does not run
+/// git.
 std::vector<std::string> uninitialized_submodules(const std::filesystem::path& top);
 bool is_initialized_submodule(const std::filesystem::path& directory);
-/// Lists the modified tracked files of these submodules.
+/// Lists the commits and the modified tracked files of these submodules.
 GitWork submodule_edits(const std::filesystem::path& top,
                         const std::vector<std::string>& submodules);
 

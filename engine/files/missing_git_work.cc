@@ -33,7 +33,8 @@ class GitComparison {
     if (const LeftRef& history = left_[kFullHistory]; !history.id.empty() && here_.is_shallow()) {
       add(history, {.kind = WorkKind::advisory, .subject = "the fetched history"});
     }
-    compare_submodules();
+    compare_submodule_commits();
+    compare_submodule_edits();
     compare_index();
     return std::move(missing_);
   }
@@ -193,7 +194,20 @@ class GitComparison {
                   .subject = fetched.names.size() == 1 ? "the fetched tag " : "the fetched tags "});
   }
 
-  void compare_submodules() {
+  /// An absent submodule is like a missing download, which later steps may not need.
+  void compare_submodule_commits() {
+    for (const auto& [path, ref] : left_under(kSubmoduleCommitPrefix)) {
+      if (!is_initialized_submodule(top_ / path)) {
+        add(ref, {.kind = WorkKind::advisory, .subject = "the files of the submodule " + path});
+      } else if (work_fingerprint(vault_, GitRefs(top_ / path).resolve("HEAD")) != ref.id) {
+        add(ref, {.kind = WorkKind::unsaved,
+                  .subject = "the run's version of the submodule " + path,
+                  .reason = "it is at another commit here"});
+      }
+    }
+  }
+
+  void compare_submodule_edits() {
     Names edited;
     for (const auto& [name, ref] : left_under(kSubmoduleEditPrefix)) {
       if (work_fingerprint(vault_, read_source_version(top_ / name)) != ref.id) {

@@ -2,6 +2,7 @@
 
 #include <sys/inotify.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstddef>
 #include <set>
@@ -14,8 +15,10 @@
 
 #include "engine/base/path.h"
 #include "engine/files/git_refs.h"
+#include "engine/files/git_work.h"
 #include "engine/files/inotify.h"
 #include "engine/files/source_directories.h"
+#include "engine/files/tracked_files.h"
 
 namespace runbook {
 
@@ -61,6 +64,12 @@ class ReadWatch::Watch {
   void watch_checkout() {
     const SourceDirectories found = find_source_directories(root_);
     problem_ = found.problem;
+    absent_submodules_.clear();
+    if (const std::filesystem::path top = git_work_tree(root_); !top.empty()) {
+      for (const std::string& path : uninitialized_submodules(top)) {
+        absent_submodules_.push_back(top / path);
+      }
+    }
     removed_.clear();
     inotify_.forget_directories();
     for (const std::string& directory : found.names) {
@@ -78,11 +87,12 @@ class ReadWatch::Watch {
     return inotify_.add(root_, directory, IN_CLOSE_NOWRITE);
   }
 
-  /// A checkout or a pull creates directories, and a directory that is replaced loses its watch.
+  /// A checkout, a pull or a new submodule adds directories, and a replaced one loses its watch.
   void restore_watches() {
     constexpr std::size_t kMostRemovedDirectories = 200;
     const std::string head = refs_.resolve("HEAD");
-    if (std::exchange(head_, head) != head || removed_.size() > kMostRemovedDirectories) {
+    if (std::exchange(head_, head) != head || removed_.size() > kMostRemovedDirectories ||
+        std::ranges::any_of(absent_submodules_, is_initialized_submodule)) {
       watch_checkout();
     }
     std::erase_if(removed_, [this](const std::string& name) { return add_watch(name) != ENOENT; });
@@ -130,6 +140,7 @@ class ReadWatch::Watch {
   bool is_waiting_ = false;
   std::string problem_;
   std::set<std::string> removed_;
+  std::vector<std::filesystem::path> absent_submodules_;
   std::vector<std::weak_ptr<CommandReads>> running_;
 };
 

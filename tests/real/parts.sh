@@ -129,7 +129,7 @@ prove_docker_current() {
   RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \
     '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
 }
-prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git; }
+prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git && node --test tests/engine/cli/reftable_test.mjs; }
 prove_coophive() { node --test tests/fakes/coophive/services_test.mjs && node --test tests/fakes/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
 prove_coophive_stack() { node --test tests/recipes/coophive/stack_test.mjs && node --test tests/recipes/coophive/resume_test.mjs; }
