@@ -75,6 +75,7 @@ std::string command_with(std::string flags, const RunOptions& options,
     add_option(flags, "--profile", options.profile->name);
   }
   add_option(flags, "--limit", options.limit);
+  add_option(flags, "--until", options.until);
   add_option(flags, "--once-for", options.once_for);
   for (const auto& file : options.parameter_files) {
     add_option(flags, "-P", file.argument());
@@ -83,6 +84,20 @@ std::string command_with(std::string flags, const RunOptions& options,
     add_option(flags, "-p", name + "=" + text);
   }
   return command_text("run", {typed_recipe(options)}, flags);
+}
+
+/// Finds `text` outside the quotes that shell_word() has put around a value.
+std::size_t find_unquoted(std::string_view command, std::string_view text) {
+  bool is_quoted = false;
+  for (std::size_t at = 0; at < command.size(); ++at) {
+    if (!is_quoted && command.substr(at).starts_with(text)) {
+      return at;
+    }
+    if (command[at] == '\'' && (is_quoted || !command.substr(0, at).ends_with('\\'))) {
+      is_quoted = !is_quoted;
+    }
+  }
+  return std::string_view::npos;
 }
 
 }  // namespace
@@ -107,14 +122,15 @@ std::string fresh_start_command(const RunOptions& options, const std::vector<Par
 }
 
 std::string as_restart_command(std::string start) {
-  if (!start.starts_with("runbook run ") || start.find(" --once-for ") != std::string::npos) {
+  if (!start.starts_with("runbook run ") ||
+      find_unquoted(start, " --once-for ") != std::string::npos) {
     return {};
   }
   constexpr std::string_view kFresh = " --fresh";
-  if (const std::size_t at = start.find(kFresh); at != std::string::npos) {
+  if (const std::size_t at = find_unquoted(start, kFresh); at != std::string::npos) {
     return start.replace(at, kFresh.size(), " --restart");
   }
-  return start.insert(std::min(start.find(" -- "), start.size()), " --restart");
+  return start.insert(std::min(find_unquoted(start, " -- "), start.size()), " --restart");
 }
 
 }  // namespace runbook

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <memory>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "engine/advice/suggested_commands.h"
+#include "engine/base/ci_variable.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/temporary_directory.h"
@@ -29,6 +31,8 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/admission.h"
+#include "engine/session/context/git_state.h"
+#include "engine/session/location/directory_change.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/run_search.h"
@@ -84,6 +88,19 @@ RunOptions options_for_cancel(RunOptions options, const RunRow& row, const RunSt
   return options;
 }
 
+/// A cancel in another checkout restores the run's edits, which the new run would make again.
+void reject_restored_edits(const std::filesystem::path& root, const GitState& before) {
+  const GitState after = inspect_git(root);
+  if (before.changes && !after.files.empty() && after.changes != before.changes) {
+    throw Error(Code::files_differ,
+                fmt::format("the new run was not started, because the cancelled run has left edits "
+                            "in this checkout (modified files: {})",
+                            plain_text(fmt::format("{}", fmt::join(after.files, ", ")))),
+                "discard the edits that the new run would make again, or use a fresh checkout. "
+                "Then repeat this command");
+  }
+}
+
 class RecipeRestart {
  public:
   RecipeRestart(Context& context, const Project& project, Notifier& notifier, Store& store,
@@ -112,6 +129,10 @@ class RecipeRestart {
     for (const RunRow& row : runs) {  // the confirmation may have taken a long time
       require_head(store_, row.id, row.head);
     }
+    const bool may_restore = std::ranges::any_of(runs, [this](const RunRow& row) {
+      return is_ci_variable_set() || is_other_directory(options_, read_run_state(store_, row.id));
+    });
+    const GitState before = may_restore ? inspect_git(options_.root) : GitState();
     for (const RunRow& row : runs) {
       const RunOptions options = options_for_cancel(options_, row, read_run_state(store_, row.id));
       RunStart start(context_, project_, notifier_, store_, options);
@@ -120,6 +141,9 @@ class RecipeRestart {
             "The new run was not started, because run {} was not cancelled.\n", row.id));
         return exit;
       }
+    }
+    if (may_restore) {
+      reject_restored_edits(options_.root, before);
     }
     return std::nullopt;
   }

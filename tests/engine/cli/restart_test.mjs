@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { Project, runbook } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { waitUntil } from '../../support/wait.mjs';
+import { CiJobs } from './ci_jobs.mjs';
 
 const RUN = ['run', 'r.lua'];
 const RESTART = [...RUN, '--restart'];
@@ -222,3 +223,25 @@ test('--continue says when it has only finished an earlier run', async (t) => {
   assert.match(await project.exits(0, ...RUN, '--continue', '-o', 'quiet'), /only finished the earlier run/);
   assert.doesNotMatch(await project.exits(0, ...RUN, '--continue'), /only finished/);
 });
+
+test('the suggestion keeps --until, and a value that contains options', async (t) => {
+  const project = await failed(t, BUILD, "params = { flags = param.string { default = 'none' } }");
+  assert.match(await project.exits(12, ...RUN, '--until', 'build'), /r.lua --restart --until build\n/);
+  for (const value of ['migrate --fresh', 'test -- unit', "it's --once-for now"]) {
+    const [, command] = /start again: *(.*)/.exec(await project.exits(12, 'resume', '-p', `flags=${value}`));
+    assert.equal(await project.sh(`printf '%s|' ${command}`), `runbook|run|r.lua|-p|flags=${value}|--restart|`);
+  }
+});
+
+for (const [script, result] of [['sed -i s/shop/my-shop/ app.yaml', 'my-shop:1'], [':', 'shop:1']]) {
+  test(`in a fresh checkout, the new run does not build on restored edits: ${script}`, async (t) => {
+    const ci = await CiJobs.create(t, `recipe { edition = 3 }
+      step('edit', function() sh { '${script}', idempotent = true } end)
+      shell('apply', 'test -e $OUTSIDE/online && cat app.yaml >>$DONE')`);
+    await ci.job(1, ...RUN);
+    ci.write('online', '');
+    if (script !== ':') assert.match(await ci.job(12, ...RESTART), /git restore .*RB1225: the new run was not started/);
+    await ci.job(0, ...RESTART);
+    assert.deepEqual(ci.done(), [result]);
+  });
+}
