@@ -9,4 +9,4 @@ runbook_library(runbook_io HOT
     terminal/terminal_mode.cc process/first_process.cc process/lease_watch.cc process/survivors.cc process/tool_program.cc
     rpc/chain_genesis.cc rpc/chain_resets.cc rpc/node_answer.cc rpc/chain_forks.cc rpc/read_relay.cc process/git_query.cc
   LINK runbook_base dependency_boost
-  PRIVATE dependency_boost_process dependency_curl ${CMAKE_DL_LIBS})
+  PRIVATE dependency_boost_process dependency_curl dependency_openssl ${CMAKE_DL_LIBS})

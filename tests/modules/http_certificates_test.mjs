@@ -79,3 +79,12 @@ test(`the system's certificates stay trusted`, async (t) => {
     assert.equal(code, 0, output);
   }
 });
+
+for (const [malformed, valid] of [['SSL_CERT_FILE', 'CURL_CA_BUNDLE'], ['CURL_CA_BUNDLE', 'SSL_CERT_FILE']]) {
+  test(`${valid} applies beside a malformed ${malformed}, also to concurrent requests`, async (t) => {
+    const project = await prepare(t, { [malformed]: 'malformed.pem', [valid]: 'one.pem' },
+      "each('get', { 'a', 'b', 'c' }, { jobs = 3 }, function() http.get(one) end)");
+    const output = await project.exits(0, 'run', 'r.lua');
+    assert.ok(output.includes(`ignoring ${malformed}=malformed.pem`) && !output.includes(valid), output);
+  });
+}

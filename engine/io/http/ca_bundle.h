@@ -17,15 +17,21 @@ class CaBundle {
 
   /// Empty if only the system's certificates apply.
   const std::string& path() const { return path_; }
-  /// Warns, and falls back to the system's certificates. Call it if libcurl cannot parse the file.
-  void discard();
+  /// Warns of the malformed files, and omits them. Call it with a path() that libcurl has rejected.
+  void discard_malformed(const std::string& rejected);
 
  private:
-  std::string read_variable(const char* name);
+  struct Source {
+    std::string name;  ///< NAME=FILE
+    std::string certificates;
+  };
+
+  void read_variable(const char* name);
+  void join_sources();
 
   std::function<void(const std::string&)> warn_;
-  std::vector<std::string> sources_;  ///< NAME=FILE
-  FileDescriptor file_;
+  std::vector<Source> sources_;
+  std::vector<FileDescriptor> files_;  ///< concurrent requests may still open an earlier one
   std::string path_;
 };
 

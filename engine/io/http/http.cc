@@ -166,20 +166,19 @@ struct HttpClient::Impl {
   std::shared_ptr<HttpMulti> multi;       // opened on first use; shared with what is in flight
   std::unique_ptr<CaBundle> ca_bundle{};  // read on first use
 
-  /// Returns whether the environment has certificates that apply to the prepared transfer.
-  bool add_certificates(HttpTransfer& transfer, const HttpRequest& request,
-                        const std::function<void(const std::string&)>& on_warning) {
+  /// Gives the prepared transfer the environment's bundle. Returns its path; empty if none applies.
+  std::string add_certificates(HttpTransfer& transfer, const HttpRequest& request,
+                               const std::function<void(const std::string&)>& on_warning) {
     if (!transfer.is_tls() || !request.ca_file.empty()) {
-      return false;
+      return {};
     }
     if (!ca_bundle) {
       ca_bundle = std::make_unique<CaBundle>(on_warning);
     }
-    if (ca_bundle->path().empty()) {
-      return false;
+    if (!ca_bundle->path().empty()) {
+      transfer.set_ca_bundle(ca_bundle->path());
     }
-    transfer.set_ca_bundle(ca_bundle->path());
-    return true;
+    return ca_bundle->path();
   }
 };
 
@@ -204,7 +203,7 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
   const auto started = clock.steady();
   for (int redirects = 0;;) {
     lease.transfer().prepare(request, request.timeout - since(clock, started));
-    const bool has_bundle = impl_->add_certificates(lease.transfer(), request, warn);
+    const std::string bundle = impl_->add_certificates(lease.transfer(), request, warn);
     if (ends_request(*cancel, request)) {
       throw Cancelled(cancel->reason());
     }
@@ -220,8 +219,8 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
       log.write("cancelled");
       throw Cancelled(cancel->reason());
     }
-    if (has_bundle && lease.transfer().result == CURLE_SSL_CACERT_BADFILE) {  // nothing was sent
-      impl_->ca_bundle->discard();
+    if (!bundle.empty() && lease.transfer().result == CURLE_SSL_CACERT_BADFILE) {
+      impl_->ca_bundle->discard_malformed(bundle);  // nothing was sent
       continue;
     }
     HttpResponse response;
