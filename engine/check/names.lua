@@ -75,7 +75,7 @@ end
 
 --- Whether it is certain that nothing of this name can be there; 'if near': where one that is there is nearly the same.
 --- @return boolean|'if near'
-local function is_certain(base, read, asked)
+local function is_certain(base, read, asked, external)
   if shapes.is_open(base) then
     return false
   elseif base.classes then
@@ -88,7 +88,7 @@ local function is_certain(base, read, asked)
   elseif base.library then
     return true
   elseif base.text and not base.written then
-    return read.use ~= 'field'
+    return read.use ~= 'field' and (not external[base] or 'if near')
   end
   -- A field that may be absent is asked for before it is called.
   return base.table and read.use ~= 'field' and asked[base] == nil
@@ -107,17 +107,40 @@ local function asked_by_name(program)
   return asked
 end
 
+--- Returns the parameters of functions that this recipe does not call, with their contents. A shared helper can make
+--- one look like a string, although its real callers pass something else.
+--- @return table<Shape, true>
+local function external_shapes(program)
+  local found = {}
+  local function add(shape)
+    shape = shape and shapes.root(shape)
+    if shape and not found[shape] then
+      found[shape] = true
+      add(shape.element)
+      for _, field in pairs(shape.fields or {}) do
+        add(field)
+      end
+    end
+  end
+  for _, routine in ipairs(program.routines) do
+    for _, parameter in ipairs(routine.is_called and {} or routine.parameters) do
+      add(parameter)
+    end
+  end
+  return found
+end
+
 return {
   names_of = names_of,
   is_there = is_there,
 
   --- @param program Program
   check = function(program)
-    local asked = asked_by_name(program)
+    local asked, external = asked_by_name(program), external_shapes(program)
     for _, read in ipairs(program.reads) do
       local base, name = shapes.root(read.base), read.tree[1]
       if not is_there(program, base, name) then
-        local certain = is_certain(base, read, asked[name] or {})
+        local certain = is_certain(base, read, asked[name] or {}, external)
         local nearest = certain and near.best(name, names_of(program, base))
         if certain == true or nearest then
           local message = newer_lua(base, name) or ('%s "%s"'):format(complaint(base, read), name)

@@ -27,3 +27,14 @@ for (const [body, warning] of CASES) {
     else assert.doesNotMatch(output, /warning/);
   });
 }
+
+test('a shared helper does not make the argument of an uncalled function a string', async (t) => {
+  const project = new Project(t);
+  project.write('lib/nodes.lua', `local function show(node) log(node.name) end
+    return { show = show, pods = function(node) show(node) return node.place:list { 'pods' } end }`);
+  const call = (name) => project.write('r.lua', `step('s', function() require('nodes').${name} { name = 'a', place = '/srv' } end)`);
+  call('show');
+  await project.exits(0, 'check', 'r.lua');
+  call('pods');
+  assert.match((await project.runbook('check', 'r.lua')).output, /a string has no method "list"/);
+});
