@@ -36,13 +36,15 @@ std::string switch_command_text(const std::filesystem::path& root, const std::st
     return git_command_text(root, {"fetch", "origin", commit}) + " && " +
            git_command_text(root, {"switch", "--detach", commit.substr(0, 12)});
   }
-  const std::string branches = run_git(root, {"for-each-ref", "--format=%(refname:strip=2)",
-                                              "--points-at=" + commit, "refs/heads"})
-                                   .value_or(ProcessResult())
-                                   .out;
+  // Git refuses to switch to a branch that another worktree has checked out.
+  const std::string format = "--format=%(if)%(worktreepath)%(then)%(else)%(refname:strip=2)%(end)";
+  const std::string branches =
+      run_git(root, {"for-each-ref", format, "--points-at=" + commit, "refs/heads"})
+          .value_or(ProcessResult())
+          .out;
   // A later step may push the current branch, so never choose among several.
   const std::string branch = branches.substr(0, branches.find('\n'));
-  return branch + "\n" == branches
+  return !branch.empty() && branch + "\n" == branches
              ? git_command_text(root, {"switch", branch})
              : git_command_text(root, {"switch", "--detach", commit.substr(0, 12)});
 }

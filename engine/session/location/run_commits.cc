@@ -129,15 +129,21 @@ void reject_uncommitted_changes(const RunState& state, const RunOptions& options
   }
   const std::filesystem::path top = git_work_tree(options.root);
   std::vector<std::string> files;
+  // The command names the files to keep, because `git stash` rejects the path of a staged deletion.
+  std::vector<std::string> stash{"stash", "push"};
   std::istringstream status(git_output(
       top, {"status", "-z", "--no-renames", "--untracked-files=no", "--ignore-submodules"}));
   for (std::string entry; std::getline(status, entry, '\0');) {
     const std::string path = entry.substr(3);  // after the status "XY "
     const std::string name = name_from_root(options.root, top, path);
-    if (std::ranges::count(before.files, path) == 0 &&
-        std::ranges::none_of(run_files,
-                             [&name](const std::string& own) { return is_under(name, own); })) {
+    if (std::ranges::any_of(run_files,
+                            [&name](const std::string& own) { return is_under(name, own); })) {
+      continue;
+    }
+    if (std::ranges::count(before.files, path) == 0) {
       files.push_back(path);
+    } else {
+      stash.push_back(":(exclude,literal)" + path);
     }
   }
   if (files.empty()) {
@@ -150,7 +156,7 @@ void reject_uncommitted_changes(const RunState& state, const RunOptions& options
                   plain_text(file_list(files, ", "))),
       fmt::format("set your changes aside: {} && {}\nor run the remaining steps with them, under "
                   "the approvals already given: {}",
-                  git_command_text(top, {"stash"}), repeated_command(options, options.run, {}),
+                  git_command_text(top, stash), repeated_command(options, options.run, {}),
                   repeated_command(options, options.run, "--accept-changes")),
       Json{{"run", options.run}});
 }

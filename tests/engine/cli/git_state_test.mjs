@@ -74,6 +74,22 @@ test('a file that every job modifies before it starts runbook only gets a note',
   assert.match(await ci.here(0, ...APPROVE), /note .*uncommitted files has changed: \.npmrc/);
 });
 
+test('the suggested stash keeps a file that every job modifies', async (t) => {
+  const ci = await create(t, "gate 'go'\nshell('release', 'cat app.yaml .npmrc >>$DONE')", { setup: 'touch .npmrc' });
+  await ci.clone('echo registry >.npmrc');
+  await ci.here(10, 'run', 'r.lua');
+  await ci.clone('echo registry >.npmrc; git rm -q app.yaml');
+  await type(ci, await ci.here(12, ...APPROVE), FIRST_ANSWER);
+  assert.deepEqual(ci.done(), ['shop:1', 'registry']);
+});
+
+test("the suggested switch works while another worktree has the run's branch", async (t) => {
+  const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
+  await ci.clone(`${EXPERIMENT}; git worktree add -q ../second main`);
+  await type(ci, await ci.here(12, ...APPROVE), FIRST_ANSWER);
+  assert.deepEqual(ci.done(), ['shop:1']);
+});
+
 test("another branch at the run's commit leaves a warning", async (t) => {
   const ci = await gated(t, ':', ':');
   await ci.clone('git switch -qc feature');
