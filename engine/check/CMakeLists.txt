@@ -10,7 +10,7 @@ runbook_embed(standard_source check_standard_library ${CMAKE_CURRENT_SOURCE_DIR}
 runbook_embed_bytecode(check_source check_files check/ ${CMAKE_CURRENT_SOURCE_DIR}
   main.lua files.lua vocabulary.lua types.lua program.lua walker.lua statements.lua expressions.lua
   shapes.lua declared.lua flows.lua names.lua calls.lua arguments.lua results.lua probes.lua comparisons.lua steps.lua slips.lua texts.lua spelling.lua near.lua step_paths.lua nested_recipes.lua
-  string_results.lua shell_scripts.lua rewrites.lua
+  string_results.lua shell_scripts.lua sourced_scripts.lua rewrites.lua
   effect_sites.lua recipe_calls.lua rollouts.lua step_sites.lua
   replay/calls.lua replay/conflicts.lua replay/rollbacks.lua replay/targets.lua replay/trace.lua replay/values.lua replay/variables.lua)
 # Common English words, to tell words from slips of the pen.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <span>
+#include <system_error>
 
 #include <lua.hpp>
 
@@ -140,11 +141,22 @@ std::vector<WrittenParameter> parameters_field(lua_State* L) {
   return parameters;
 }
 
+/// A Lua function, so that the analysis never opens a named pipe or a device.
+int lua_is_file(lua_State* L) {
+  const char* path = luaL_checkstring(L, 1);
+  std::error_code missing;
+  lua_pushboolean(L, std::filesystem::is_regular_file(path, missing) ? 1 : 0);
+  return 1;
+}
+
 /// Pushes the list that main.lua returns.
 void push_analysis(lua_State* L, const ProgramText& program, std::string_view wanted) {
   push_required(L, "check.main");
   lua_newtable(L);
   set_text(L, "wanted", wanted);
+  set_text(L, "root", program.root.native());
+  lua_pushcfunction(L, lua_is_file);
+  lua_setfield(L, -2, "is_file");
   lua_pushinteger(L, program.edition);
   lua_setfield(L, -2, "edition");
   set_text(L, "recipe", program.recipe);

@@ -1,6 +1,7 @@
 #pragma once
 // The Lua half of the check, in a LuaJIT of its own with its compiler on: no recipe runs in it.
 
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,6 +18,7 @@ namespace runbook {
 
 /// A program as text, and what is declared of the modules that it requires.
 struct ProgramText {
+  std::filesystem::path root;                      ///< of the project
   std::string recipe;                              ///< its path
   std::map<std::string, std::string> files;        ///< by path, the recipe included
   std::map<std::string, std::string> libraries;    ///< by the name that is required: a path

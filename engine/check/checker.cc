@@ -241,6 +241,7 @@ struct Checker::Impl {
   ProgramText program_of(const std::filesystem::path& recipe) {
     ProgramText program;
     program.recipe = recipe_name({root, {}}, recipe);
+    program.root = root;
     program.prose = prose;
     program.absent = lua::absent_globals();
     source = lua::project_source(root, recipe.parent_path());

@@ -32,6 +32,8 @@ local files = {}
 --- What C++ gives (analyser.h).
 --- @class Host
 --- @field wanted 'findings'|'effects'
+--- @field root string
+--- @field is_file fun(path: string): boolean
 --- @field recipe string
 --- @field edition integer
 --- @field files table<string, string> texts by path

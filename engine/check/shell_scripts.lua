@@ -1,6 +1,7 @@
 -- Warns about the mistakes of pasting a script into steps: a final `cd` or `export`, and an indented here-document.
 
 local declared = require 'check.declared'
+local sourced_scripts = require 'check.sourced_scripts'
 
 local SHELLS = { ['process.sh'] = true, ['ssh.sh'] = true }
 local OPTIONS = { cd = 'cwd', pushd = 'cwd', export = 'env' }
@@ -65,11 +66,8 @@ end
 
 --- @param program Program
 --- @param call table
-local function check_script(program, call)
-  local script = script_in(call.trees[call.tree.tag == 'Invoke' and 2 or 1])
-  if not script then
-    return
-  end
+--- @param script table
+local function check_script(program, call, script)
   local terminator = indented_terminator(text_of(script))
   if terminator then
     program:warn(call.file, script, ('the here-document does not end at %s'):format(terminator),
@@ -86,11 +84,18 @@ end
 return {
   --- @param program Program
   check = function(program)
+    local local_scripts = {}
     for _, call in ipairs(program.calls) do
       local type = not call.is_inner and declared.called(call)
-      if type and SHELLS[declared.primitive(program.vocabulary, type)] then
-        check_script(program, call)
+      local name = type and declared.primitive(program.vocabulary, type)
+      local script = SHELLS[name] and script_in(call.trees[call.tree.tag == 'Invoke' and 2 or 1])
+      if script then
+        check_script(program, call, script)
+      end
+      if script and name == 'process.sh' then
+        local_scripts[#local_scripts + 1] = { file = call.file, tree = script, text = text_of(script) }
       end
     end
+    sourced_scripts.check(program, local_scripts)
   end,
 }

@@ -31,8 +31,10 @@ std::string hint_for_status(const Ended& ended) {
            "${NAME:-} if it may be unset";
   }
   if (ended.was_silent()) {
-    return ended.script != nullptr ? "add set -x to the script to log each command before it runs"
-                                   : "look up the exit status in the program's documentation";
+    return ended.script != nullptr
+               ? "process.sh uses set -e, so any failed command ends the script. Add set -x to "
+                 "find that command, and || true if it may fail"
+               : "look up the exit status in the program's documentation";
   }
   return ended.lines == nullptr
              ? "fix the cause, then runbook resume"

@@ -37,6 +37,38 @@ for (const [script, warns] of [["cat <<'END'\n  a\n  END", true], ['cat <<-END\n
   });
 }
 
+const TWICE = "step('a', function() sh 'source ./s.sh; a' end) step('b', function() sh '. s.sh && b' end)";
+const SOURCED = [
+  ['D=$(date +%s)', /s\.sh:1 gives D a new value/],
+  ['a() {\n  :\n}\nexport D="x-$($DATE +%F)"', /s\.sh:4 gives D/],
+  ['a() { :; }\nreadonly T=`/bin/mktemp`', /s\.sh:2 gives T/],
+  ['T=/tmp/x.$$', /gives T/, "for _, name in ipairs { 'a', 'b' } do step(name, function() sh('source s.sh; ' .. name) end) end"],
+  ['source "$(dirname "$0")/conf"', /s\.sh:1 uses \$0/],
+  ['D=$(date +%s)', null, "step('a', function() sh 'source s.sh; a; b' end)"],
+  ['D=$(date +%s)', null, TWICE.replaceAll("sh '", "require('ssh').host('web'):sh '")],
+  ['D=${D:-$(date +%s)}', null],
+  ['a()\n{\nD=$(date)\n}', null],
+  ["D=$(update) # $(date)\nP='pa$$word'\nDATE=$(which date)\nS=$RANDOM_SEED", null],
+  ['cd "$(dirname "${BASH_SOURCE[0]:-$0}")"', null],
+];
+
+for (const [script, warning, steps = TWICE] of SOURCED) {
+  test(`check ${warning ? 'warns of' : 'accepts'} the sourced ${JSON.stringify(script)}`, async (t) => {
+    const project = new Project(t);
+    project.write('s.sh', script);
+    project.write('r.lua', `local sh = require('process').sh\n${steps}`);
+    const output = await project.exits(0, 'check', 'r.lua');
+    if (warning) assert.match(output, warning);
+    else assert.doesNotMatch(output, /s\.sh:/);
+  });
+}
+
+test('a silent failure in a function names set -e', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', "step('s', function() require('process').sh 'f() { false; echo $?; }; f' end)");
+  assert.match(await project.exits(1, 'run', 'r.lua'), /set -e,/);
+});
+
 test("a script's arguments do not hide the guide", async (t) => {
   assert.match(await new Project(t).exits(2, 'run', 'backup.sh', 'My Docs'), /from-shell\.md/);
 });
