@@ -73,6 +73,24 @@ bool is_nil_result(const RawJson& result) {
   return result.empty() || result.text() == "null";
 }
 
+/// After --reuse, no resume mentions the change again, although the failure may need it.
+void add_rewind_to_reused_step(Suggestions& steps, const RunState& state, const std::string& run) {
+  const StepState* first = nullptr;
+  for (const auto& entry : records::kChangesAccepted.all(state)) {
+    const StepState* step = state.find_step(entry.scope);
+    if (step != nullptr && has_result(step->state) && entry.value > step->finished &&
+        (first == nullptr || step->index < first->index)) {
+      first = step;
+    }
+  }
+  if (first != nullptr && state.open_calls.empty()) {  // rewind rejects an unknown outcome
+    steps.push_back(
+        rewind_suggestion(state, run, first->path,
+                          fmt::format("if {} needs the change that --reuse left out; then resume",
+                                      shown_step(state, first->path))));
+  }
+}
+
 }  // namespace
 
 const StepState* item_around(const RunState& state, const StepState* step) {
@@ -183,6 +201,7 @@ void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
                                  const std::string& run) {
   Suggestions answers = answers_for_changed_inputs(state, run);
   if (answers.empty()) {
+    add_rewind_to_reused_step(steps, state, run);
     return;
   }
   const OutdatedSteps work(state);

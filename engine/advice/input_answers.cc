@@ -196,6 +196,7 @@ class InputAdvisor {
     if (answer.options.size() > kMostOptions && steps.size() == everything().size()) {
       answer = rewind_suggestion(state_, run, std::string(path_segments(steps[0]->path).front()),
                                  answer.meaning + "; then resume");
+      answer.name = name;
     }
     if (std::ranges::none_of(found, [&](const auto& one) { return one.is_same_command(answer); })) {
       found.push_back(std::move(answer));

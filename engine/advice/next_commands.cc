@@ -194,7 +194,12 @@ Suggestions printed_steps(Suggestions steps) {
   constexpr std::size_t kPrintedSteps = 3;
   std::erase_if(steps,
                 [](const Suggestion& step) { return step.rank == Suggestion::Rank::unlisted; });
-  steps.resize(std::min(steps.size(), kPrintedSteps));
+  std::size_t count = std::min(steps.size(), kPrintedSteps);
+  // If the widest rerun were left out, a partial one would look complete.
+  while (must_choose(steps) && count < steps.size() && steps[count].name.starts_with("--rerun")) {
+    ++count;
+  }
+  steps.resize(count);
   return steps;
 }
 

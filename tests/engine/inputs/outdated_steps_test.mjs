@@ -234,3 +234,18 @@ test('a declared input may be named through a link to the project', async (t) =>
   await project.failAndCorrect();
   assert.match(await project.exits(11, 'resume'), /conf has changed/);
 });
+
+test('a choice prints the rerun of all later work, even as its fourth answer', async (t) => {
+  const project = await corrected(t, `${BUILD}\n${PAY}\n${UPLOAD}`);
+  assert.equal(flags(advice(await project.exits(11, 'resume')))[3], '--rerun build --rerun pay --rerun upload');
+});
+
+test('a failure after --reuse offers to apply the change after all', async (t) => {
+  const project = await checkout(t, `${BUILD}\n${UPLOAD}\nstep('test', function() change 'grep new live && test -e ready' end)`);
+  await project.failAndCorrect();
+  const [reuse] = advice(await project.exits(11, 'resume'));
+  const [, rewind] = advice(await project.follow(1, reuse));
+  assert.match(rewind, /rewind .*--to build.*--reuse left out/);
+  assert.doesNotMatch(await project.follow(1, rewind), /--reuse left out/);
+  assert.deepEqual(project.lines('live'), ['new']);
+});
