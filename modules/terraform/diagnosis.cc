@@ -245,7 +245,9 @@ std::string without_frame(std::string_view text) {
 }
 
 Error diagnose(const tool::Failure& failure) {
-  if (const auto lock = lock_in(failure.err)) {
+  // After a failure to release it, terraform prints its own lock.
+  const bool is_own_lock = failure.err.find("Error releasing the state lock") != std::string::npos;
+  if (const auto lock = lock_in(failure.err); lock && !is_own_lock) {
     return locked_error(*lock);
   }
   const std::vector<Diagnostic> all = diagnostics_in(failure.err);

@@ -63,6 +63,7 @@ TEST_CASE("Each thing that terraform says is an error of its own, which names th
            "has changed since this directory was initialised"},
       Case{"stale", Code::terraform_stale, "has changed since the plan"},
       Case{"unsaved", Code::terraform_state_unsaved, "could not be saved"},
+      Case{"unlock-fails", Code::terraform_state_unsaved, "could not be saved"},
       Case{"apply-fails", Code::tool_failed,
            "terraform_data.db: local-exec provisioner error: Error running command 'test -e"},
       Case{"locked", Code::terraform_locked, "is locked by "},
