@@ -152,11 +152,20 @@ function(runbook_library name)
   endforeach()
 endfunction()
 
+# Hot code inlines the members of std::string, so without this unit cold code would call unoptimised copies.
+if(RUNBOOK_SHARES_TEMPLATES)
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/string_functions.cc
+    CONTENT "#include <string>\ntemplate class std::basic_string<char>;\n")
+  add_library(string_functions OBJECT ${CMAKE_BINARY_DIR}/string_functions.cc)
+endif()
+
 # The linker keeps the first copy of each template and inline function, so the optimised copies must come first.
 function(runbook_link_hot_first target)
   get_property(libraries GLOBAL PROPERTY RUNBOOK_HOT_LIBRARIES)
-  foreach(library ${libraries} asio_functions)
-    target_sources(${target} PRIVATE $<TARGET_OBJECTS:${library}>)
+  foreach(library ${libraries} asio_functions fmt_functions string_functions)
+    if(TARGET ${library})
+      target_sources(${target} PRIVATE $<TARGET_OBJECTS:${library}>)
+    endif()
   endforeach()
   target_link_libraries(${target} PRIVATE ${libraries})
 endfunction()
