@@ -32,9 +32,13 @@ int read_umask() {
 
 /// Returns the permission bits that correspond to the directory's default ACL; see acl(5).
 std::optional<int> default_acl_mode(const std::filesystem::path& directory) {
-  std::string acl(XATTR_SIZE_MAX, '\0');
-  const ssize_t size =
-      ::getxattr(directory.c_str(), "system.posix_acl_default", acl.data(), acl.size());
+  constexpr const char* kAttribute = "system.posix_acl_default";
+  std::string acl;
+  ssize_t size = ::getxattr(directory.c_str(), kAttribute, nullptr, 0);
+  if (size > 0) {
+    acl.resize(XATTR_SIZE_MAX);  // the ACL can grow between the calls
+    size = ::getxattr(directory.c_str(), kAttribute, acl.data(), acl.size());
+  }
   if (size < 0 && errno == ENOENT && directory.has_relative_path()) {
     return default_acl_mode(directory.parent_path());
   }
