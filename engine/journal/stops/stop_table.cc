@@ -130,7 +130,8 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .on_replay = Policy::waives,
      .is_about_finished_work = true,
      .condition = "A Helm release, Nomad job or Kubernetes workload that the run has deployed is "
-                  "gone, or is again as it was before",
+                  "gone, or is again as it was before. Before edition 3, one that the run found up "
+                  "to date only causes a warning",
      .answers = {{{Answer::reuse,
                    "if the remaining steps do not need it: continues without deploying it again"},
                   {Answer::start_over, "to deploy it again: "}}},

@@ -130,10 +130,11 @@ class JournalDeploymentLog final : public DeploymentLog {
   }
 
   /// An earlier record continues to decide the check. A patch is added after it, because it must
-  /// be repeated if that step deploys again.
+  /// be repeated if that step deploys again. Before edition 3, the check only warns.
   void record_unchanged(const std::string& step, const std::string& key, ContentChange change,
                         DeploymentStatus& status) {
     change.is_once = change.is_once && !change.is_partial;  // the patch may have been rejected
+    change.is_waived = change.is_waived || session_.settings.stops.edition < 3;
     const std::optional<ContentChange> last = last_change(key, status);
     if (!last) {
       record_change(step, key, std::move(change), status);

@@ -67,8 +67,10 @@ const HELM = {
   'helm: rolled back and forward': { meanwhile: `${ROLLBACK}; ${ROLLBACK} 2` },
   'helm: an upgrade without a change': { steps: step('deploy', upgrade('v1')), meanwhile: ROLLBACK },
   'helm: an upgrade without a change, uninstalled': {
+    header: 'edition = 3',
     steps: step('deploy', upgrade('v1')), meanwhile: 'helm uninstall web', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
+  'helm: an upgrade without a change, uninstalled in edition 2': { steps: step('deploy', upgrade('v1')), meanwhile: 'helm uninstall web', prints: REMOVED },
   'helm: patched and uninstalled by the run': { steps: UPGRADE + PATCH + step('remove', `h():uninstall 'web'`) },
   'helm: rolled back by the run': { steps: UPGRADE + step('back', `h():rollback 'web'`) },
 };
@@ -81,6 +83,7 @@ const KUBECTL = {
     meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED,
   },
   'kubectl: an apply without a change, deleted': {
+    header: 'edition = 3',
     steps: step('deploy', `k():apply 'v1.json'`), meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
   'kubectl: undo of an apply and a patch': { steps: APPLY + PATCH, meanwhile: UNDO, answer: 'rewind' },
@@ -143,6 +146,9 @@ const NOMAD = {
   },
   'nomad: revert of promoted canaries': {
     steps: step('deploy', `n:run_job 'canary.json'`) + step('promote', 'n:promote(id)'), meanwhile: REVERT, answer: 'rewind',
+  },
+  'nomad: an unchanged job, stopped in edition 2': {
+    steps: step('deploy', `n:run_job 'v1.json'`), meanwhile: 'nomad job stop -detach $JOB', prints: REMOVED,
   },
   'nomad: scaled': { meanwhile: 'nomad job scale -detach $JOB 0' },
   'nomad: stopped by the run': { steps: RUN_JOB + step('stop', 'n:stop_job(id)') },

@@ -6,15 +6,7 @@ import { test } from 'node:test';
 import { InputProject } from '../../engine/inputs/project.mjs';
 import { top } from '../../support/project.mjs';
 
-// The Deployment exists while the file `image` does. An apply sets it to `new`, and a patch changes nothing.
-const KUBECTL = `case " $* " in
-  *' --dry-run='*) ;;
-  *' apply '*) if grep -qs new image; then cat >/dev/null; echo deployment.apps/web unchanged; exit; fi ;;
-  *' patch '*) cat >/dev/null; echo 'deployment.apps/web patched (no change)'; exit ;;
-  *' delete '*) rm image; echo deployment.apps/web; exit ;;
-  *' get '*) test -e image || exit 0 ;;
-esac
-. '${join(top, 'tests/engine/stops/kubectl.sh')}'`;
+const KUBECTL = `exec sh '${join(top, 'tests/engine/stops/unchanged_kubectl.sh')}' "$@"`;
 
 const kubectl = (name, options) => `require('kubectl').${name} { ${options}, context = 'test', namespace = 'shop' }`;
 const step = (name, body, options = '') => `step('${name}', { ${options} }, function() ${body} end)\n`;
@@ -26,7 +18,7 @@ const REMOVED = /was removed after step "deploy"/;
 const REVERTED = /was reverted to its state before step "deploy"/;
 
 /** The image is `image` before the run. After its failure and the command `meanwhile`, a resume must exit with `code`. */
-function scenario(name, { edition = 2, image = 'new', steps = DEPLOY, meanwhile, code, prints, then }) {
+function scenario(name, { edition = 3, image = 'new', steps = DEPLOY, meanwhile, code, prints, then }) {
   test(name, async (t) => {
     const project = new InputProject(t, steps + step('verify', 'verify()'), { image: `${image}\n` }, `edition = ${edition}`);
     project.install('kubectl', KUBECTL);
@@ -46,7 +38,8 @@ scenario('a missing workload stops a resume, and a rerun deploys it', {
     assert.deepEqual(project.lines('image'), ['new']);
   },
 });
-scenario('a workload that still exists does not', { meanwhile: ':', code: 0 });
+scenario('before edition 3, it causes a warning', { edition: 2, meanwhile: DELETE, code: 0, prints: /warning:.* was removed/ });
+scenario('a workload that still exists does not stop a resume', { meanwhile: ':', code: 0 });
 scenario('another template is only a note', { meanwhile: REVERT, code: 0, prints: /has changed since step "deploy"/ });
 scenario('an apply that is repeated is not checked', { steps: step('deploy', `${APPLY} verify()`), meanwhile: DELETE, code: 0 });
 scenario('the run may delete the workload', { steps: DEPLOY + step('remove', kubectl('delete', `'deployment/web'`)), meanwhile: ':', code: 0 });
