@@ -12,6 +12,16 @@
 namespace runbook {
 namespace {
 
+/// Before edition 3, --reuse also keeps finished work when it answers a predicted question, or one
+/// about a step inside the named one.
+bool is_kept_by_other_answer(const SessionSettings& settings, const std::string& step) {
+  return settings.stops.edition < 3 &&
+         std::ranges::any_of(settings.reuse, [&](const std::string& name) {
+           return is_under(step, name) &&
+                  std::ranges::count(settings.open_questions, name, &OpenConflict::step) == 0;
+         });
+}
+
 /// Returns false if the finding needs an operator's decision.
 bool resolve_finding(Session& session, const OutdatedWork& finding) {
   const SessionSettings& settings = session.settings;
@@ -25,8 +35,10 @@ bool resolve_finding(Session& session, const OutdatedWork& finding) {
   }
   const bool is_open = std::ranges::find(settings.open_questions, stop_name(conflict.kind),
                                          &OpenConflict::kind) != settings.open_questions.end();
-  if (must_stop(conflict.kind, settings.stops,
-                {.on_replay = finding.on_replay, .is_open_question = is_open})) {
+  if (finding.accept && is_kept_by_other_answer(settings, conflict.step)) {
+    finding.accept();
+  } else if (must_stop(conflict.kind, settings.stops,
+                       {.on_replay = finding.on_replay, .is_open_question = is_open})) {
     return false;
   }
   session.record_warning(conflict.step, stop_name(conflict.kind), conflict.text);

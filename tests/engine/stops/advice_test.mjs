@@ -78,7 +78,7 @@ test('the answer to a changed input also passes a rollback', async (t) => {
 });
 
 test('an answer in advance does not accept a corrected input', async (t) => {
-  const p = project(t, '');
+  const p = project(t, '', 'recipe { edition = 3 }');
   p.write('m.sql', 'wrong');
   await p.fails(`step('load', function()
     process.sh { 'touch paused', idempotent = true }
