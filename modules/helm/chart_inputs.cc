@@ -55,8 +55,8 @@ bool mentions_chart_files(const fs::path& file) {
   return input_text(file).find(".Files") != std::string::npos;
 }
 
-bool uses_chart_files(const fs::path& root, const fs::path& chart) {
-  for (const fs::path& templates : with_linked_directories(root, {chart / "templates"})) {
+bool uses_chart_files(const fs::path& chart, const std::vector<fs::path>& template_directories) {
+  for (const fs::path& templates : template_directories) {
     std::error_code failed;
     for (fs::recursive_directory_iterator next(templates, failed), end; !failed && next != end;
          next.increment(failed)) {
@@ -72,18 +72,20 @@ bool uses_chart_files(const fs::path& root, const fs::path& chart) {
 
 std::vector<std::filesystem::path> chart_inputs(const std::filesystem::path& root,
                                                 const std::filesystem::path& chart,
-                                                const Json& /*options*/) {
+                                                const Json& options) {
   std::error_code absent;
   if (!fs::exists(chart / "Chart.yaml", absent)) {
     return {chart};
   }
+  const auto with_links = [&](const std::vector<fs::path>& paths) {
+    return options.value("follows_links", true) ? with_linked_directories(root, paths) : paths;
+  };
   const bool is_root = fs::equivalent(chart, root, absent);  // which is never an input
-  if (!is_root && uses_chart_files(root, chart)) {
-    return with_linked_directories(root, {chart});
+  if (!is_root && uses_chart_files(chart, with_links({chart / "templates"}))) {
+    return with_links({chart});
   }
-  return with_linked_directories(
-      root, {chart / "Chart.yaml", chart / "requirements.yaml", chart / "values.yaml",
-             chart / "templates", chart / "charts", chart / "crds"});
+  return with_links({chart / "Chart.yaml", chart / "requirements.yaml", chart / "values.yaml",
+                     chart / "templates", chart / "charts", chart / "crds"});
 }
 
 }  // namespace runbook::helm

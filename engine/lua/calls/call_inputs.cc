@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/step/replay/attempt_replay.h"
@@ -27,19 +28,30 @@ std::string directory_of_call(const Json& options) {
   return string_field(options, options.contains("cwd") ? "cwd" : "folder");
 }
 
+/// Inputs that only a link to a directory leads to count from edition 3. An InputExpansion finds
+/// that decision in the additional option `follows_links`.
 void add_input_paths(std::vector<std::string>& paths, const Option& option, const Json& options,
-                     const std::filesystem::path& root, const std::string& path) {
+                     const SessionSettings& settings, const std::string& path) {
+  const std::filesystem::path& root = settings.root;
+  const bool follows_links = settings.stops.edition >= 3;
+  const auto add = [&](const std::string& file) {
+    if (follows_links || lies_below((root / file).lexically_normal(), root)) {
+      paths.push_back(file);
+    }
+  };
   if (option.expand_input == nullptr) {
-    paths.push_back(path);
+    add(path);
     return;
   }
-  for (const std::filesystem::path& file : option.expand_input(root, root / path, options)) {
-    paths.push_back(file.string());
+  Json extended = options;
+  extended["follows_links"] = follows_links;
+  for (const std::filesystem::path& file : option.expand_input(root, root / path, extended)) {
+    add(file.native());
   }
 }
 
-std::vector<std::string> declared_inputs(const std::filesystem::path& root,
-                                         const Function& function, const Json& options) {
+std::vector<std::string> declared_inputs(const SessionSettings& settings, const Function& function,
+                                         const Json& options) {
   std::vector<std::string> paths;
   for (const Option& option : function.options) {
     const auto value = option.is_input ? options.find(option.name) : options.end();
@@ -49,9 +61,10 @@ std::vector<std::string> declared_inputs(const std::filesystem::path& root,
     for (const Json& item : *value) {  // a string is its own only item
       const auto* path = item.get_ptr<const std::string*>();
       if (path != nullptr && path->starts_with('/')) {
-        add_input_paths(paths, option, options, root, *path);
+        add_input_paths(paths, option, options, settings, *path);
       } else if (path != nullptr && path->find("://") == std::string::npos) {
-        add_input_paths(paths, option, options, root, join_path(directory_of_call(options), *path));
+        add_input_paths(paths, option, options, settings,
+                        join_path(directory_of_call(options), *path));
       }
     }
   }
@@ -80,7 +93,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                  .is_nested = is_call_of_module(attempt),
                  .keeps_result = waives_checks(attempt.on_replay, session.settings.stops)};
   if (!reads_no_input(L, session, attempt, primitive, options)) {
-    call.inputs = declared_inputs(session.settings.root, function, options);
+    call.inputs = declared_inputs(session.settings, function, options);
   }
   session.inputs.add_call(*step, call);
 }
