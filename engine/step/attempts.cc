@@ -316,7 +316,8 @@ bool AttemptRunner::is_tried_again(const Error& error, bool nothing_done) const 
 }
 
 Task<void> AttemptRunner::pause(const Error& error) const {
-  const std::chrono::milliseconds delay = retry_delay(spec.options.retry, retries.failed, error);
+  const std::chrono::milliseconds delay =
+      retry_delay(spec.options.retry, retries.failed, error, session.settings.stops.edition);
   Json recorded = recordable(session.vault, error.to_json());
   session.journal.append(
       event::StepRetrying{.error = std::move(recorded), .delay_ms = delay.count()}, path, number);

@@ -31,8 +31,9 @@ bool is_of_recipe(Code code) {
 
 }  // namespace
 
-std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error) {
-  const std::chrono::milliseconds requested = retry_after_of(error);
+std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error,
+                                      int edition) {
+  const std::chrono::milliseconds requested = requested_backoff(error, edition);
   return std::max(policy.delay(failed), std::min(requested, policy.max));
 }
 

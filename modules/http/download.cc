@@ -219,7 +219,7 @@ Task<void> receive_file(Download& download) {
     download.call.log(Stream::err,
                       fmt::format("{}; retrying after {} bytes", failure->message, part.size()));
     const std::chrono::milliseconds requested =
-        std::min(retry_after_of(*failure), kLongestRetryDelay);
+        std::min(requested_backoff(*failure, download.call.host().edition), kLongestRetryDelay);
     const std::chrono::milliseconds delay = std::max(kRetryDelay * failures, requested);
     co_await download.call.host().loop.sleep(delay, download.call.cancel());
   }

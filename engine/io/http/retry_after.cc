@@ -24,33 +24,53 @@ std::time_t date_in_header(const std::string* header) {
   return header == nullptr ? -1 : curl_api().getdate(header->c_str(), nullptr);
 }
 
-}  // namespace
+bool is_delay_in_seconds(const std::string& header) {
+  return header.find_first_not_of("0123456789.") == std::string::npos;
+}
 
-std::chrono::seconds retry_after_of(const HttpResponse& response) {
+std::chrono::seconds time_until_retry_date(const HttpResponse& response) {
   const std::string* header = response.header("retry-after");
-  if (header == nullptr) {
+  if (header == nullptr || is_delay_in_seconds(*header)) {
     return {};
-  }
-  if (header->find_first_not_of("0123456789.") == std::string::npos) {
-    double seconds = 0;
-    std::from_chars(header->data(), header->data() + header->size(), seconds);
-    return bounded_delay(seconds);
   }
   const std::time_t sent = date_in_header(response.header("date"));  // the clocks may differ
   return bounded_delay(
       std::difftime(date_in_header(header), sent < 0 ? SystemClock().now() / 1000 : sent));
 }
 
+std::chrono::seconds delay_in_detail(const Error& error, const char* name) {
+  const auto found = error.detail.find(name);
+  return bounded_delay(found != error.detail.end() && found->is_number() ? found->get<double>()
+                                                                         : 0);
+}
+
+}  // namespace
+
+std::chrono::seconds retry_after_of(const HttpResponse& response) {
+  const std::string* header = response.header("retry-after");
+  double seconds = 0;
+  if (header != nullptr && is_delay_in_seconds(*header)) {
+    std::from_chars(header->data(), header->data() + header->size(), seconds);
+  }
+  return bounded_delay(seconds);
+}
+
 void add_retry_after(Error& error, const HttpResponse& response) {
   if (const auto seconds = retry_after_of(response).count(); seconds > 0) {
     error.detail["retry_after"] = seconds;
   }
+  if (const auto seconds = time_until_retry_date(response).count(); seconds > 0) {
+    error.detail["retry_date_in"] = seconds;
+  }
 }
 
 std::chrono::seconds retry_after_of(const Error& error) {
-  const auto found = error.detail.find("retry_after");
-  return bounded_delay(found != error.detail.end() && found->is_number() ? found->get<double>()
-                                                                         : 0);
+  return delay_in_detail(error, "retry_after");
+}
+
+std::chrono::seconds requested_backoff(const Error& error, int edition) {
+  return edition < 3 ? std::chrono::seconds(0)
+                     : std::max(retry_after_of(error), delay_in_detail(error, "retry_date_in"));
 }
 
 }  // namespace runbook

@@ -9,13 +9,17 @@ namespace runbook {
 
 struct HttpResponse;
 
-/// Returns how long the server asks to wait. Zero if the header is absent, invalid or in the past.
+/// Returns the header's seconds; zero if it is absent, invalid or a date. Clients give up instead
+/// of waiting long, so reading a date here would fail calls that succeed in released versions.
 std::chrono::seconds retry_after_of(const HttpResponse& response);
 
-/// Sets `detail.retry_after`, which a step's backoff reads, if the server asks to wait.
+/// If the server asks to wait, sets `detail.retry_after`, or for a date `detail.retry_date_in`.
 void add_retry_after(Error& error, const HttpResponse& response);
 
 /// Returns `detail.retry_after`, or zero.
 std::chrono::seconds retry_after_of(const Error& error);
+
+/// Returns the delay of either form. Zero before edition 3, because it could exceed a time limit.
+std::chrono::seconds requested_backoff(const Error& error, int edition);
 
 }  // namespace runbook
