@@ -61,21 +61,27 @@ void reject_nested_configuration(const RunOptions& options, const std::string& p
 /// Keeps a new run from silently lacking the edition that a nested runbook.yaml sets.
 void reject_nested_edition(Context& context, const std::filesystem::path& root) {
   for (const std::filesystem::path& directory : nested_configurations(root)) {
+    const auto warn = [&](const std::string& remark) {
+      context.err.write(plain_text(fmt::format(
+                            "warning: {} is ignored, because the project root is {}. {}",
+                            (directory / kConfigurationFile).string(), root.string(), remark)) +
+                        "\n");
+    };
     std::optional<int> edition;
     try {
       edition = read_project_edition(directory);
     } catch (const Error& error) {  // the file may belong to another tool
-      context.err.write(
-          plain_text(fmt::format(
-              "warning: {} is ignored, because the project root is {}. It is also invalid: {}",
-              (directory / kConfigurationFile).string(), root.string(), error.message)) +
-          "\n");
+      warn("It is also invalid: " + error.message);
     }
-    if (edition && edition != read_project_edition(root)) {
+    if (!edition || edition == read_project_edition(root)) {
+      continue;
+    }
+    if (*edition >= 3) {
       refuse_nested_configuration(Code::configuration_invalid,
                                   fmt::format("edition {} would not apply", *edition), root,
                                   directory);
     }
+    warn("Its edition does not apply");
   }
 }
 
