@@ -185,13 +185,14 @@ bool is_server(const EngineParts& parts, const std::string& name) {
   }
   gone.path = step;
   std::set<std::string> primitives;  // the advice does not count their calls as repeated work
-  if (is_server(parts, name)) {
+  if (is_server(parts, name) || parts.session.settings.stops.edition < 3) {
     for (const CallState& call : state.calls) {
       if (starts_service(parts, call.primitive)) {
         primitives.insert(call.primitive);
       }
     }
-  } else {
+  }
+  if (!is_server(parts, name)) {
     gone.hint =
         "if the service's command submits a job or a payment, a rerun submits another one, and the "
         "first may still complete. If it is safe to repeat, " +

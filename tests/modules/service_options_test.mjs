@@ -44,7 +44,7 @@ test('false unsets a variable, also when a resume restarts the service', async (
 for (const [options, first] of [['', 'cancel'], [`port = 'auto'`, 'resume'], [`ready = { log = 'up' }`, 'resume']]) {
   test(`the advice for a lost service with { ${options} } starts with ${first}`, async (t) => {
     const project = new Project(t);
-    project.write('r.lua', `
+    project.write('r.lua', `recipe { edition = 3 }
       step('start', function() require('service').start { 'sh', '-c', 'echo up; exec sleep 600', name = 'job', ${options} } end)
       gate 'continue'`);
     project.defer(() => project.runbook('cancel', '@last'));
