@@ -105,7 +105,7 @@ prove_stream_benchmarks() { node tests/bench/streams_bench.mjs; }
 prove_replay_benchmarks() { node tests/bench/calls_bench.mjs; }
 prove_replay_campaign() { replay_cases 10000; }
 prove_replay_tools() { offline node tests/crash/replay/tools_test.mjs && offline node tests/crash/replay/deployment_tools_test.mjs; }
-prove_replay_upgrade() { node tests/crash/replay/released_test.mjs && node tests/engine/stops/released_test.mjs; }
+prove_replay_upgrade() { node tests/crash/replay/released_test.mjs && node tests/engine/stops/released_test.mjs && node tests/engine/stops/compatibility_test.mjs; }
 prove_latency() { program engine/cli/test_cli '[.latency]'; }
 prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {
