@@ -127,7 +127,9 @@ Task<Intent> prepare_rest(Call& call, const SavedPlan& asked) {
   };
   if (others.empty() || !call.has("approved")) {
     auto lost = rest.shown().at("lost").get<std::vector<std::string>>();
-    std::erase_if(lost, [&](const std::string& address) { return !is_other(address); });
+    std::erase_if(lost, [&](const std::string& address) {
+      return !is_other(address) || replaces_unfinished(asked.shown(), rest.shown(), address);
+    });
     refuse_losses(call, rest, std::move(lost));
     co_return intent_of(call, asked, &rest);
   }

@@ -29,3 +29,19 @@ step('apply', function() infra:apply { may_lose = { 'terraform_data.second' } } 
   assert.doesNotMatch(resumed, /did not take effect/);
   assert.deepEqual(project.lines('ledger'), ['first', 'second']);
 });
+
+for (const [tainted, code] of [['new', 0], ['old', 1]]) {
+  test(`after a corrected provisioner, a resume ${code ? 'keeps' : 'replaces'} the tainted ${tainted} resource`, async (t) => {
+    const project = new Project(t, { PATH: `${cache}/bin:${process.env.PATH}`, CHECKPOINT_DISABLE: '1' });
+    project.write('old.tf', 'resource "terraform_data" "old" {}\n');
+    await project.sh('terraform apply -auto-approve');
+    project.write('new.tf', 'resource "terraform_data" "new" {\n  provisioner "local-exec" { command = "typo made" }\n}\n');
+    project.write('r.lua', `local infra = require('terraform').workspace {}
+local planned = step('plan', function() return infra:plan() end)
+step('apply', function() infra:apply(planned) end)`);
+    await project.exits(1, 'run', 'r.lua');
+    await project.sh(`sed -i s/typo/touch/ new.tf; terraform taint terraform_data.${tainted}`);
+    assert.equal(/RB3505.* changes to terraform_data\.old \(replace\), and/.test(await project.exits(code, 'resume')), code === 1);
+    assert.equal(project.exists('made'), code === 0);
+  });
+}
