@@ -187,6 +187,12 @@ class InputAdvisor {
     answer.meaning = later.empty()
                          ? fmt::format("if the change affects only {}", listed_steps(outdated))
                          : fmt::format("if it also affects {}", listed_steps(later));
+    Steps kept;
+    std::ranges::set_difference(everything(), steps, std::back_inserter(kept), {},
+                                &StepState::index, &StepState::index);
+    if (!kept.empty()) {
+      answer.meaning += ", and not " + listed_steps(kept);
+    }
     if (!work_.has_only_read()) {
       answer.meaning += "; unsafe if a repeated step needs the earlier state, as a backup does";
     }

@@ -37,7 +37,10 @@ describe('with a doubt, --reuse is first and nothing is recommended', { concurre
   const CASES = {
     'later work': [`${BUILD} ${UPLOAD}`, /"upload" has run since/, ['--reuse build', '--rerun build', '--rerun build --rerun upload']],
     'a later payment': [`${BUILD} ${PAY}`, /"pay" has run since/, ['--reuse build', '--rerun build', '--rerun build --rerun pay']],
-    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /has run since/, ['--reuse build', '--rerun build', '--rerun build --rerun upload']],
+    'a payment among later work': [
+      `${BUILD} ${PAY} ${UPLOAD}`, /has run since/,
+      ['--reuse build', '--rerun build', '--rerun build --rerun upload', '--rerun build --rerun pay --rerun upload'],
+    ],
     'an outdated payment': [
       `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /non-idempotent/,
       ['--reuse build --reuse pay', '--rerun build --reuse pay', '--rerun build --rerun pay'],
@@ -235,9 +238,10 @@ test('a declared input may be named through a link to the project', async (t) =>
   assert.match(await project.exits(11, 'resume'), /conf has changed/);
 });
 
-test('a choice prints the rerun of all later work, even as its fourth answer', async (t) => {
+test('a partial rerun names the later work that it keeps', async (t) => {
   const project = await corrected(t, `${BUILD}\n${PAY}\n${UPLOAD}`);
-  assert.equal(flags(advice(await project.exits(11, 'resume')))[3], '--rerun build --rerun pay --rerun upload');
+  const answers = advice(await project.exits(11, 'resume'));
+  assert.match(answers[2], /also affects "upload", and not "pay"/);
 });
 
 test('a failure after --reuse offers to apply the change after all', async (t) => {
