@@ -24,8 +24,13 @@ namespace runbook {
 
 class ReadWatch::Watch {
  public:
-  Watch(Loop& loop, std::filesystem::path root, const int& scans)
-      : root_(std::move(root)), scans_(scans), refs_(root_), readable_(loop.context()) {
+  Watch(Loop& loop, std::filesystem::path root, const std::filesystem::path& run_folder,
+        const int& scans)
+      : root_(std::move(root)),
+        run_directory_(run_folder.lexically_relative(root_)),
+        scans_(scans),
+        refs_(root_),
+        readable_(loop.context()) {
     if (inotify_.descriptor() < 0) {
       problem_ = "inotify is not available (see fs.inotify.max_user_instances)";
       return;
@@ -60,6 +65,8 @@ class ReadWatch::Watch {
     }
   }
 
+  bool has_store_read() const { return has_store_read_; }
+
  private:
   void watch_checkout() {
     const SourceDirectories found = find_source_directories(root_);
@@ -78,6 +85,9 @@ class ReadWatch::Watch {
         problem_ = "inotify has too few watches (see fs.inotify.max_user_watches)";
         break;
       }
+    }
+    if (!run_directory_.starts_with("..")) {
+      add_watch(run_directory_);
     }
     drain();  // the search has listed directories
   }
@@ -101,6 +111,11 @@ class ReadWatch::Watch {
   void receive(const Inotify::Event& event) {
     if ((event.mask & IN_IGNORED) != 0) {
       removed_.emplace(event.directory);
+      return;
+    }
+    if (!event.directory.empty() && event.directory == run_directory_) {
+      // Of the files here, this one always exists, and `status` and `logs` do not read it.
+      has_store_read_ = has_store_read_ || (event.entry == "children.lock" && !running_.empty());
       return;
     }
     const bool is_listing = (event.mask & IN_ISDIR) != 0;
@@ -132,12 +147,14 @@ class ReadWatch::Watch {
   }
 
   std::filesystem::path root_;
+  std::string run_directory_;
   const int& scans_;
   GitRefs refs_;
   std::string head_;
   Inotify inotify_;
   boost::asio::posix::stream_descriptor readable_;
   bool is_waiting_ = false;
+  bool has_store_read_ = false;
   std::string problem_;
   std::set<std::string> removed_;
   std::vector<std::filesystem::path> absent_submodules_;
@@ -148,9 +165,10 @@ ReadWatch::ReadWatch() = default;
 ReadWatch::~ReadWatch() = default;
 
 std::shared_ptr<CommandReads> ReadWatch::begin_command(Loop& loop,
-                                                       const std::filesystem::path& root) {
+                                                       const std::filesystem::path& root,
+                                                       const std::filesystem::path& run_folder) {
   if (!watch_) {
-    watch_ = std::make_unique<Watch>(loop, root, scans_);
+    watch_ = std::make_unique<Watch>(loop, root, run_folder, scans_);
   }
   return watch_->begin_command();
 }
@@ -159,6 +177,10 @@ void ReadWatch::drain() {
   if (watch_) {
     watch_->drain();
   }
+}
+
+bool ReadWatch::take_store_read() {
+  return watch_ && watch_->has_store_read() && !std::exchange(has_reported_store_read_, true);
 }
 
 Task<void> ReadWatch::scan_checkout(Loop& loop, std::function<void()> work) {

@@ -22,9 +22,12 @@ class ReadWatch {
 
   /// Call it just before a command starts. The first call adds the watches. The result collects
   /// the reads until it is destroyed.
-  std::shared_ptr<CommandReads> begin_command(Loop& loop, const std::filesystem::path& root);
+  std::shared_ptr<CommandReads> begin_command(Loop& loop, const std::filesystem::path& root,
+                                              const std::filesystem::path& run_folder);
   /// Adds the queued reads to the running commands. Call it when one has ended.
   void drain();
+  /// Returns true, once, after a command has read the run's directory inside the project.
+  bool take_store_read();
   /// Runs `work` on the blocking pool, and counts its listings for no command.
   Task<void> scan_checkout(Loop& loop, std::function<void()> work);
 
@@ -32,6 +35,7 @@ class ReadWatch {
   class Watch;
   std::unique_ptr<Watch> watch_;
   int scans_ = 0;
+  bool has_reported_store_read_ = false;
 };
 
 }  // namespace runbook

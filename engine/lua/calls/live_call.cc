@@ -210,14 +210,23 @@ void LiveCall::report_progress(WorkProgress progress) {
 
 void LiveCall::begin_observing_reads() {
   if (observed_step(session_, scope_, *this) != nullptr) {
-    reads_ = host().of_session<ReadWatch>().begin_command(session_.loop, host().root);
+    reads_ =
+        host().of_session<ReadWatch>().begin_command(session_.loop, host().root, host().run_folder);
   }
 }
 
 void LiveCall::end_observing_reads() {
   if (const StepState* step = reads_ ? observed_step(session_, scope_, *this) : nullptr) {
-    host().of_session<ReadWatch>().drain();
+    auto& watch = host().of_session<ReadWatch>();
+    watch.drain();
     session_.inputs.add_reads(*step, std::move(*reads_));
+    if (watch.take_store_read()) {
+      announce(fmt::format(
+          "warning: a command has read {}, which holds logs and kept secrets. If it copies or "
+          "packages the project, exclude that directory, for example in .dockerignore or "
+          ".helmignore",
+          host().run_folder.parent_path().parent_path().lexically_relative(host().root).string()));
+    }
   }
   reads_.reset();
 }
