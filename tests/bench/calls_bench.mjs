@@ -2,7 +2,7 @@
 import { create, exits } from '../crash/replay/session.mjs';
 
 const [SMALL, LARGE] = [1_000, 10_000];
-const ROUNDS = Number(process.env.ROUNDS ?? 3);
+const ROUNDS = Number(process.env.ROUNDS ?? 5);
 const FLOOR = 2;
 
 // With `creates`, a once call is recorded without the cost of a process.

@@ -18,7 +18,7 @@ using test::Environment;
 using test::Node;
 using test::Ran;
 
-constexpr int kChainsRounds = 3;
+constexpr int kChainsRounds = 5;
 constexpr int kTransfers = 1'000;
 constexpr int kContracts = 10;
 

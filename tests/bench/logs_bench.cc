@@ -15,7 +15,7 @@
 namespace runbook::bench {
 namespace {
 
-constexpr int kLogRounds = 3;
+constexpr int kLogRounds = 5;
 constexpr int kLogLines = 1'250'000;
 constexpr double kLogMegabytes = kLogLines * 80 / 1e6;
 

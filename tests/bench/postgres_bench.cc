@@ -19,7 +19,7 @@ namespace runbook::bench {
 namespace {
 
 constexpr int kPostgresRounds = 7;
-constexpr int kDistantRounds = 3;
+constexpr int kDistantRounds = 5;
 constexpr int kDistantCalls = 100;
 
 constexpr const char* kOnceCalls = R"(

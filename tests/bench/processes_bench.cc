@@ -1,7 +1,8 @@
 // Child processes through engine/io, known to a reaper as in a run, against posix_spawn, poll and
-// waitpid with nothing around them. The output of both is kept.
+// waitpid with nothing around them. The output of both is kept. The last figure is a whole run.
 
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <poll.h>
 #include <spawn.h>
 #include <sys/wait.h>
@@ -18,6 +19,7 @@
 #include "engine/io/process/process.h"
 #include "engine/io/process/reaper.h"
 #include "tests/bench/measure.h"
+#include "tests/bench/program.h"
 #include "tests/support/temporary_folder.h"
 
 namespace runbook::bench {
@@ -27,6 +29,13 @@ constexpr int kProcessesRounds = 7;
 constexpr int kChildren = 1'000;
 constexpr int kProcessesParallel = 64;
 constexpr const char* kProgram = "/bin/true";
+
+constexpr const char* kCommandSteps = R"(
+local process = require "process"
+for i = 1, {} do
+  step("command " .. i, function() process.run {{ "{}" }} end)
+end
+)";
 
 struct BareChild {
   pid_t pid = 0;
@@ -136,6 +145,23 @@ Figure compare(Engine& engine, std::string name, int parallel, double floor, std
       [&] { return bare_per_second(parallel); });
 }
 
+double command_steps_per_second() {
+  const TemporaryFolder folder;
+  write_file_atomically(folder.path() / "recipe.lua",
+                        fmt::format(kCommandSteps, kChildren, kProgram));
+  return kChildren / seconds_of([&] { run_runbook({"run", "recipe.lua"}, folder.path(), 0); });
+}
+
+Figure command_steps() {
+  return measure({.name = "commands as durable steps",
+                  .unit = "1/s",
+                  .floor = 0.5,
+                  .goal = 0.75,
+                  .limit_is = "posix_spawn of /bin/true with two pipes, read to their ends",
+                  .held_by = "the synced commit that must precede each command"},
+                 kProcessesRounds, command_steps_per_second, [] { return bare_per_second(1); });
+}
+
 }  // namespace
 
 std::vector<Figure> bench_processes() {
@@ -143,7 +169,8 @@ std::vector<Figure> bench_processes() {
   return {compare(engine, "child processes, one at a time", 1, 0.85,
                   "two pipes, a pidfd and a session each, and a line to the reaper"),
           compare(engine, "child processes, 64 at once", kProcessesParallel, 0.7,
-                  "the same, on a core that the children need")};
+                  "the same, on a core that the children need"),
+          command_steps()};
 }
 
 }  // namespace runbook::bench

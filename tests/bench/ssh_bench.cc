@@ -19,7 +19,7 @@
 namespace runbook::bench {
 namespace {
 
-constexpr int kFleetRounds = 3;
+constexpr int kFleetRounds = 5;
 constexpr int kFleetHosts = 40;
 constexpr int kFleetJobs = 8;
 constexpr int kFleetLatency = 30;  // milliseconds for each round trip
