@@ -68,6 +68,7 @@ void EditRestoration::compare_all(const RunState& state, const SavedEdits& saved
   const RecordedEdits recorded = recorded_edits(state, rerun);
   const std::map<std::string, LeftFile> left = left_files(state, rerun);
   for (const auto& [name, history] : saved.histories()) {
+    ever_edited.push_back(name);
     const bool is_named = is_in_left_file(left, name);
     const EditHistory::Choice kept = history.latest_of(recorded.kept);
     if (needs_deleted_copy(history, kept.edit, recorded) && !is_tracked(*history.edits.front()) &&

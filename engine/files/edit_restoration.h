@@ -46,6 +46,8 @@ class EditRestoration {
   std::vector<MissingEdit> deleted;
   /// The files that have the run's edits after restore().
   EditedFiles edited;
+  /// Every file that a step has edited, even a step that runs again.
+  std::vector<std::string> ever_edited;
   std::vector<std::string> warnings;
 
  private:

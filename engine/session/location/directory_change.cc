@@ -10,6 +10,7 @@
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/session/location/run_commits.h"
+#include "engine/session/location/uncommitted_changes.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/reachable_sources.h"
 #include "engine/session/repeated_command.h"

@@ -155,9 +155,7 @@ void OutputCheck::load_edits(SharedStore* shared) {
 
 std::vector<std::string> OutputCheck::run_files() const {
   std::vector<std::string> files = recorded_files(state_);
-  for (const auto& file : edits_.edited) {
-    files.push_back(file.first);
-  }
+  std::ranges::copy(edits_.ever_edited, std::back_inserter(files));
   return files;
 }
 

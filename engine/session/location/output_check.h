@@ -23,7 +23,7 @@ class OutputCheck {
   void load(SharedStore* shared, bool has_moved);
   /// Returns whether check() writes or deletes this path, or one below it.
   bool restores(const std::string& path) const { return may_restore_ && edits_.restores(path); }
-  /// Returns the paths whose content here is compared with the run's, or is the run's own edit.
+  /// Returns the paths that the run has written or edited.
   std::vector<std::string> run_files() const;
   /// Restores the edits; a dry run only notes them. May ask at the terminal. Throws
   /// Error(files_differ | file_unwritable).

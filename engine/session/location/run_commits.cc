@@ -4,17 +4,13 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <sstream>
 #include <utility>
 #include <variant>
 
 #include "engine/base/error.h"
-#include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/git_commands.h"
 #include "engine/files/git_refs.h"
-#include "engine/files/missing_work.h"
-#include "engine/files/tracked_files.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/load.h"
 #include "engine/journal/locations/left_files.h"
@@ -116,49 +112,6 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
       .text = fmt::format("the run was at commit {:.12}, and was resumed at commit {:.12}", left,
                           here)};
   return records::kReplayWarning.event(warning, warning.kind + " " + here);
-}
-
-void reject_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                const std::vector<std::string>& run_files) {
-  const GitState before =
-      recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
-  const GitState here = inspect_git(options.root);
-  if (!before.changes || here.commit.empty() || here.files.empty() ||
-      here.changes == before.changes) {
-    return;
-  }
-  const std::filesystem::path top = git_work_tree(options.root);
-  std::vector<std::string> files;
-  // The command names the files to keep, because `git stash` rejects the path of a staged deletion.
-  std::vector<std::string> stash{"stash", "push"};
-  std::istringstream status(git_output(
-      top, {"status", "-z", "--no-renames", "--untracked-files=no", "--ignore-submodules"}));
-  for (std::string entry; std::getline(status, entry, '\0');) {
-    const std::string path = entry.substr(3);  // after the status "XY "
-    const std::string name = name_from_root(options.root, top, path);
-    if (std::ranges::any_of(run_files,
-                            [&name](const std::string& own) { return is_under(name, own); })) {
-      continue;
-    }
-    if (std::ranges::count(before.files, path) == 0) {
-      files.push_back(path);
-    } else {
-      stash.push_back(":(exclude,literal)" + path);
-    }
-  }
-  if (files.empty()) {
-    return;
-  }
-  throw Error(
-      Code::run_outdated,
-      fmt::format("run {} last ran in {}, without this checkout's uncommitted changes of {}",
-                  options.run, directory_text(state, state.last),
-                  plain_text(file_list(files, ", "))),
-      fmt::format("set your changes aside: {} && {}\nor run the remaining steps with them, under "
-                  "the approvals already given: {}",
-                  git_command_text(top, stash), repeated_command(options, options.run, {}),
-                  repeated_command(options, options.run, "--accept-changes")),
-      Json{{"run", options.run}});
 }
 
 std::optional<std::string> other_branch_warning(const RunState& state, const RunOptions& options) {

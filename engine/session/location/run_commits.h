@@ -35,12 +35,6 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
                                                      const StopContext& stops, bool is_elsewhere,
                                                      const std::string& cluster = {});
 
-/// For another working directory: throws Error(run_outdated) if it has uncommitted changes of
-/// tracked files that the last session did not have. `run_files` are the files that the run itself
-/// has changed.
-void reject_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                const std::vector<std::string>& run_files);
-
 /// For another working directory: returns a warning if it is on another branch, although no step
 /// has switched.
 std::optional<std::string> other_branch_warning(const RunState& state, const RunOptions& options);

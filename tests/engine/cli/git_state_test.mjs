@@ -74,6 +74,25 @@ test('a file that every job modifies before it starts runbook only gets a note',
   assert.match(await ci.here(0, ...APPROVE), /note .*uncommitted files has changed: \.npmrc/);
 });
 
+for (const [edition, code] of [[3, 12], [2, 0]]) {
+  test(`a checkout without the last session's uncommitted fix exits with ${code} in edition ${edition}`, async (t) => {
+    const ci = await gated(t, ':', 'cat app.yaml >>$DONE', { edition });
+    ci.write('work/app.yaml', 'shop:2\n');
+    await ci.here(10, 'resume');
+    assert.equal(/lacks its uncommitted changes of app\.yaml/.test(await ci.job(code, ...APPROVE)), code === 12);
+    assert.deepEqual(ci.done(), code ? [] : ['shop:1']);
+  });
+}
+
+test("a step's edit is no missing fix in later jobs", async (t) => {
+  const ci = await gated(t, 'echo shop:2 >app.yaml', 'cat app.yaml >>$DONE');
+  await ci.here(10, 'resume');
+  await ci.job(10, 'resume');
+  await ci.here(10, 'resume');
+  await ci.job(0, ...APPROVE, '--rerun', 'prepare');
+  assert.deepEqual(ci.done(), ['shop:2']);
+});
+
 test('the suggested stash keeps a file that every job modifies', async (t) => {
   const ci = await create(t, "gate 'go'\nshell('release', 'cat app.yaml .npmrc >>$DONE')", { setup: 'touch .npmrc' });
   await ci.clone('echo registry >.npmrc');

@@ -28,7 +28,18 @@ test("a submodule at another commit than a step's stops the resume until that st
   assert.equal(ci.read('work/lib/conf/file'), '2\n');
 });
 
-test('that only warns in edition 2', async (t) => {
+for (const change of ['git -C lib checkout -q origin/HEAD', 'echo 2 >lib/conf/file']) {
+  test(`a colleague's submodule stops the resume until it is reset: ${change}`, async (t) => {
+    const ci = await gated(t, [], { checkout: INIT });
+    await ci.clone(`${INIT}; ${change}`);
+    const [, reset] = /changes of lib .*aside: (.*?) && runbook/.exec(await ci.here(12, ...APPROVE));
+    await ci.sh(`cd work; ${reset}`);
+    await ci.here(0, ...APPROVE);
+    assert.equal(ci.read('work/lib/conf/file'), '1\n');
+  });
+}
+
+test("a submodule at another commit than a step's only warns in edition 2", async (t) => {
   const ci = await gated(t, [`${INIT} --remote`], { edition: 2 });
   await ci.clone(INIT);
   assert.match(await ci.here(0, ...APPROVE), /warning: .* version of the submodule lib/);
