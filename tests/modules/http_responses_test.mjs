@@ -29,7 +29,7 @@ for (const [name, call] of Object.entries({
 })) {
   test(`the Retry-After of ${name} extends a step's delay`, async (t) => {
     const project = new DownloadProject(t, { PASSWORD: 'a long password' });
-    const url = await project.listen((_, response) => response.writeHead(429, { Date: DATE, 'Retry-After': DATE.replace('08:', '09:') }).end());
+    const url = await project.listen((_, response) => response.writeHead(429, { 'Retry-After': '3600' }).end());
     project.recipe(`local url, password = '${url}', secret('password', { env = 'PASSWORD' })
       step('call', { retry = { attempts = 2, initial = '10ms', max = '50ms', jitter = false } }, function() require('${name}').${call} end)`);
     assert.match((await project.runbook('run', 'r.lua', '--output', 'json')).output, /"delay_ms":50\b/);
