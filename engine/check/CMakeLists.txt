@@ -16,6 +16,6 @@ runbook_embed_bytecode(check_source check_files check/ ${CMAKE_CURRENT_SOURCE_DI
 # Common English words, to tell words from slips of the pen.
 runbook_embed(english_source check_english_words ${CMAKE_SOURCE_DIR}/modules/eth ${CMAKE_SOURCE_DIR}/modules/eth/bip39_english.txt)
 runbook_library(runbook_check
-  SOURCES checker.cc analyser.cc words.cc ${parser_source} ${check_source} ${standard_source} ${english_source} step_lookup.cc
+  SOURCES checker.cc prose.cc analyser.cc words.cc ${parser_source} ${check_source} ${standard_source} ${english_source} step_lookup.cc
     recipe_calls.cc recipe_sources.cc declared_effects.cc
   LINK runbook_recipe)

@@ -7,14 +7,12 @@
 #include <charconv>
 #include <optional>
 #include <set>
-#include <span>
 #include <tuple>
 #include <utility>
 
-#include "engine/base/embedded.h"
-#include "engine/base/error_pages.h"
 #include "engine/base/fs/file.h"
 #include "engine/check/analyser.h"
+#include "engine/check/prose.h"
 #include "engine/check/words.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/library_search.h"
@@ -26,8 +24,6 @@
 #include "engine/recipe/project.h"
 
 namespace runbook {
-
-std::span<const EmbeddedFile> check_english_words();
 
 namespace {
 
@@ -129,30 +125,6 @@ std::vector<std::filesystem::path> lua_files_in(const std::filesystem::path& fol
   }
   std::ranges::sort(files);
   return files;
-}
-
-/// Appends the text in lower case, with single spaces between words. `prose` must not be empty.
-void add_prose(std::string_view text, std::string& prose) {
-  prose.resize(prose.size() + text.size());
-  char* end = prose.data() + prose.size() - text.size();
-  for (const char c : text) {
-    if (static_cast<unsigned char>(c) > ' ') {
-      *end++ = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    } else if (end[-1] != ' ') {
-      *end++ = ' ';
-    }
-  }
-  prose.resize(static_cast<std::size_t>(end - prose.data()));
-}
-
-/// Common words, and what people wrote of errors: to tell words from slips of the pen.
-std::string known_prose() {
-  std::string prose = " ";
-  add_prose(check_english_words().front().text, prose);
-  for (const CodeInfo& row : all_codes()) {
-    add_prose(code_page(row.code), prose);
-  }
-  return prose;
 }
 
 }  // namespace
