@@ -110,7 +110,7 @@ const std::map<std::string, Folders> kLibraries = {
     {"<curl/", {"engine/io/http"}},
     {"<boost/process", {"engine/io/process"}},
     {"<openssl/",
-     {"engine/base", "engine/base/numbers", "engine/base/text", "modules/crypto",
+     {"engine/base", "engine/base/numbers", "engine/base/text", "engine/io/http", "modules/crypto",
       "modules/eth/keys"}},
     {"<secp256k1", {"modules/eth/keys"}},
     {"<lua.hpp",

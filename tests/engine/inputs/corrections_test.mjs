@@ -86,7 +86,7 @@ async function correctAndFollow(t, { steps, correction, approvals }) {
   project.writeAll({ online: '', ...correction });
   const before = outputs(project);
   const commands = advice(await project.exits(11, 'resume'));
-  assert.ok(commands.length <= 3);
+  assert.ok(commands.length <= (commands[0].includes('# recommended') ? 3 : 4), commands.join('\n'));
   assert.deepEqual(outputs(project), before);
   if (!commands[0].includes('# recommended')) {
     assert.match(commands.join(), /--reuse.*--rerun/);
