@@ -9,6 +9,7 @@
 #include <lua.hpp>
 
 #include "engine/base/embedded.h"
+#include "engine/check/prose.h"
 
 namespace runbook {
 
@@ -149,6 +150,13 @@ int lua_is_file(lua_State* L) {
   return 1;
 }
 
+/// A Lua function, because most recipes never need the text.
+int lua_prose(lua_State* L) {
+  static const std::string prose = known_prose();
+  push_text(L, prose);
+  return 1;
+}
+
 /// Pushes the list that main.lua returns.
 void push_analysis(lua_State* L, const ProgramText& program, std::string_view wanted) {
   push_required(L, "check.main");
@@ -161,7 +169,8 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
   lua_setfield(L, -2, "edition");
   set_text(L, "recipe", program.recipe);
   set_text(L, "parameters", program.parameters);
-  set_text(L, "prose", program.prose);
+  lua_pushcfunction(L, lua_prose);
+  lua_setfield(L, -2, "prose");
   set_text(L, "standard", check_standard_library().front().text);
   set_map(L, "files", program.files);
   set_map(L, "libraries", program.libraries);

@@ -26,7 +26,6 @@ struct ProgramText {
   std::string parameters;                     ///< annotations of the recipe's own; may be empty
   std::set<std::string> modules;              ///< what could be required
   std::map<std::string, std::string> absent;  ///< lua::absent_globals()
-  std::string prose;                          ///< English in small letters, one space between words
   DeclaredEffects effects;
   int edition = 1;
   /// Comments of libraries that declare what cannot be. For the caller: analyse() ignores them.

@@ -12,7 +12,6 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/check/analyser.h"
-#include "engine/check/prose.h"
 #include "engine/check/words.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/library_search.h"
@@ -214,7 +213,6 @@ struct Checker::Impl {
     ProgramText program;
     program.recipe = recipe_name({root, {}}, recipe);
     program.root = root;
-    program.prose = prose;
     program.absent = lua::absent_globals();
     source = lua::project_source(root, recipe.parent_path());
     std::vector<std::string> builtin;
@@ -294,7 +292,6 @@ struct Checker::Impl {
   std::set<std::string> warnings;
   std::set<StepWarning> step_warnings;
   NeighbourWords neighbours;
-  const std::string prose = known_prose();
   Analyser analyser;
 };
 

@@ -40,7 +40,7 @@ local files = {}
 --- @field libraries table<string, string> paths by the name that is required
 --- @field annotations table<string, string> by module; '' has those of the globals
 --- @field standard string annotations of what recipes have of Lua itself
---- @field prose string English in small letters
+--- @field prose fun(): string returns English text in lower case
 --- @field parameters string annotations of the recipe's parameters
 --- @field modules table<string, true> what can be required
 --- @field absent table<string, string> names of Lua that recipes have not, and what there is instead

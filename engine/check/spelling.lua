@@ -67,7 +67,7 @@ function spelling.is_misspelled(word, meant, prose, is_near)
   end
   for part in word:gmatch '%u*%l*%d*' do
     if part ~= '' and not known[part:lower()]
-      and (#part >= LONG or not is_spelled_like_a_word(part, prose, is_near)) then
+      and (#part >= LONG or not is_spelled_like_a_word(part, prose(), is_near)) then
       return true
     end
   end
