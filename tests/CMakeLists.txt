@@ -53,6 +53,8 @@ runbook_extended_test("called recipes through crashes" ${crash_command} --cuts 1
   tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)
 runbook_extended_test("everyday operations through crashes" ${crash_command} --cuts 2 examples/26_rotate_password_test.lua
   examples/27_rolling_change_test.lua examples/28_download_test.lua examples/29_parent_test.lua examples/30_nightly_test.lua)
+runbook_command_test("recipes: a generated secret through crashes" ${crash_command} --cuts all --filter rejects
+  examples/26_rotate_password_test.lua WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 runbook_command_test("recipes: a tool of one's own through crashes" ${crash_command} --cuts 6 examples/25_own_tool_test.lua
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 runbook_extended_test("releases, infrastructure, jobs and hosts through crashes" ${crash_command} --cuts 3

@@ -13,6 +13,7 @@
 #include "engine/io/passing_clock.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/input_records.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/lua/calls/call_answers.h"
@@ -258,6 +259,10 @@ Json ending(const RunReport& report, Store& store, const RunOptions& options, Cl
     }
     told["kept"] = Json(state.state_puts);
     told["events"] = state.last;
+    told["usage_events"] = Json::object();
+    for (const auto& usage : records::kStepUsage.all(state)) {
+      told["usage_events"][usage.first] = true;
+    }
     told["open_calls"] = Json::object();
     for (const std::uint32_t index : state.open_calls) {
       told["open_calls"].emplace(state.calls[index].step, state.calls[index].begun);

@@ -77,6 +77,7 @@ function Trial.look(trial, run)
     run = run, ending = ending(run, trial.ids), steps = steps_of(run), error = run.error,
     calls = { last = #run.calls, of = run },
     changes = run.changes, first_event = run.first_event, last_event = run.ended.events,
+    usage_events = run.ended.usage_events,
   }
   if trial.place and trial.place.run == #trial.runs then
     error(LOOKED_AT, 0)
@@ -99,6 +100,7 @@ end
 
 -- Where a run can be killed: before its first event, after each event that it records, and after each change that it
 -- makes. A change begins when all events before it are on the disk, so there is no other place between two of them.
+-- The record of a step's inputs counts as part of the event that ends the step.
 local function add_cuts(cuts, number, looked)
   local function add(cut)
     cut.run, cut.name = number, tostring(#cuts + 1)
@@ -110,7 +112,9 @@ local function add_cuts(cuts, number, looked)
   end
   add { event = looked.first_event, point = 'before' }
   for event = looked.first_event, looked.last_event do
-    add { event = event, point = 'after' }
+    if not looked.usage_events[tostring(event)] then
+      add { event = event, point = 'after' }
+    end
   end
 end
 
