@@ -44,6 +44,7 @@ end
 --- @param callers ScriptArgument[]
 local function check_file(program, path, callers)
   local absolute = path:find '^/' and path or program.host.root .. '/' .. path
+  --- @diagnostic disable-next-line: undefined-global -- recipes have no io, but the checker does
   local file = program.host.is_file(absolute) and io.open(absolute)
   if not file then
     return -- the run may create it
