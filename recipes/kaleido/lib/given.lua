@@ -181,6 +181,9 @@ end
 --- @param name string
 --- @param body fun()
 local function versioned_group(key, name, body)
+  if step_path() ~= '' then -- each call by a parent recipe has its own groups
+    key = key .. '/' .. step_path()
+  end
   local record = setup(function()
     return state.get(key) or {}
   end)

@@ -124,23 +124,25 @@ local function files()
   return all
 end
 
+--- @param ... table what the cluster has before
+local function mocks(...)
+  return {
+    kaleido.cluster({ 'wrong:latest' }, ...), kaleido.machine(), kaleido.nodes(4),
+    ['minikube.start'] = { context = 'minikube' },
+    ['minikube.images'] = {},
+    ['http.get'] = {},
+  }
+end
+
 --- @param without? string[]
 --- @param manifests? string one more file of theirs
 --- @param ... table what the cluster has before
 local function bring_up(without, manifests, ...)
-  local cluster = kaleido.cluster({ 'wrong:latest' }, ...)
-  local machine = kaleido.machine()
-  local all = files()
+  local all, calls = files(), mocks(...)
+  local cluster, machine = unpack(calls)
   all['project/more.yaml'] = manifests
   local run = test.run('../cluster.lua', {
-    params = { manifests = 'project', files = 'tmp', without = without },
-    files = all,
-    calls = {
-      cluster, machine, kaleido.nodes(4),
-      ['minikube.start'] = { context = 'minikube' },
-      ['minikube.images'] = {},
-      ['http.get'] = {},
-    },
+    params = { manifests = 'project', files = 'tmp', without = without }, files = all, calls = calls,
   })
   return run, cluster.state(), machine.state()
 end
@@ -202,6 +204,22 @@ test('manifests that return to an earlier version are applied again', function()
     end
   end
   test.equal(applied, { 'first', 'second', 'first' })
+end)
+
+test('a resume does not apply the manifests of two finished calls again', function()
+  local all = files()
+  for path, content in pairs(files()) do
+    all[path:gsub('^project/', 'next/')] = content
+  end
+  all['next/more.yaml'] = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: notes}\n'
+  local run = test.run('lib/two_calls_for_tests.lua', { files = all, calls = mocks() })
+  test.equal(run.status, 'waiting')
+  run = run:resume { answers = { finish = true } }
+  local applied = 0
+  for _, call in ipairs(run.calls) do
+    applied = applied + (call.name == 'kubectl.apply' and call.step:find 'apply them' and 1 or 0)
+  end
+  test.equal({ run.status, applied }, { 'ok', 2 })
 end)
 
 test('manifests that cannot be read do not keep a run from being cancelled, and no keys are left', function()
