@@ -9,12 +9,11 @@ local dons = require 'dons'
 local eth = require 'eth'
 local fs = require 'fs'
 local funding = require 'funding'
-local identities = require 'identities'
 local node_keys = require 'node_keys'
 local nodes = require 'nodes'
 local ocr3_settings = require 'ocr3_settings'
+local ocr3_update = require 'ocr3_update'
 local signers = require 'signers'
-local strictness = require 'strictness'
 
 local contract_steps = {}
 
@@ -32,7 +31,8 @@ local contract_steps = {}
 --- @field don_id? number the ID of the workflow DON in a cluster with several DONs
 
 --- @class crib.ContractSteps: crib.ContractSetup
---- @field found table<string, any> the existing contracts by kind, and `on_chain`; set by read_deployed
+--- @field found table<string, any> the existing contracts by kind, `on_chain` and `compares_late`; set by read_deployed
+--- @field ocr_config table<string, any> the contents of ocr_config.json; set by check_ocr3_config
 --- @field oracles table[] the public keys of the signers; set by read_node_keys or by the caller
 --- @field signer_nodes table[]
 --- @field addresses table<string, string> the contracts by kind; filled by deploy
@@ -156,7 +156,7 @@ function Steps:read_deployed(optional)
       end
     end
     check_missing(self, found)
-    found.on_chain = { count = 0 }
+    found.on_chain, found.compares_late = { count = 0 }, true
     if found.ocr3 then
       found.on_chain = configuration.on_chain(self.chain, found.ocr3.address, self.multichain)
     end
@@ -231,18 +231,10 @@ function Steps:check_inputs(optional)
   signers.confirm_replacement(self)
 end
 
---- @param self crib.ContractSteps
---- @return table<string, any> config the validated contents of ocr_config.json
-local function read_ocr3_config(self)
-  local config = ocr3_settings.read(self.p.ocr_config)
-  ocr3_settings.check(config, self.oracles, self.multichain)
-  return config
-end
-
 --- Validates ocr_config.json before the first transaction. set_ocr3_config reads the file again.
 function Steps:check_ocr3_config()
-  step('check the OCR3 configuration', { on_replay = 'reuse' }, function()
-    return read_ocr3_config(self) -- an earlier version needs this result to resume the run
+  self.ocr_config = step('check the OCR3 configuration', { on_replay = 'reuse' }, function()
+    return ocr3_update.read(self)
   end)
 end
 
@@ -265,30 +257,9 @@ function Steps:write_addresses()
   end)
 end
 
---- Calls setConfig unless the contract already has the configuration of ocr_config.json. Call it in a step.
---- @param self crib.ContractSteps
---- @return table<string, any> on_chain the result of configuration.on_chain afterwards, and `f`
-local function apply_ocr3_config(self)
-  identities.verify()
-  local options = { chain_id = self.p.chain_id, contract = self.addresses.ocr3, multichain = self.multichain }
-  options.set_config = ocr3_settings.set_config(self.p, read_ocr3_config(self), self.oracles, options)
-  options.on_chain = configuration.on_chain(self.chain, options.contract, self.multichain)
-  local choice = configuration.compare(options)
-  log(choice.why)
-  local on_chain = choice.send and configuration.send(self.chain, options) or options.on_chain
-  -- A new record counts as a change in a dry run, which would fail the drift checks of existing projects.
-  if on_chain.count > self.found.on_chain.count or strictness.is_strict() then
-    signers.record(self)
-  end
-  on_chain.f = options.set_config.f
-  return on_chain
-end
-
 --- Configures the OCR3 contract, and writes the block to deployed_contracts.json.
 function Steps:set_ocr3_config()
-  local on_chain = step('set the OCR3 configuration', function()
-    return apply_ocr3_config(self)
-  end)
+  local on_chain = ocr3_update.run(self)
   signers.check_unchanged(on_chain.set.signers, self.oracles)
   self.config_block = on_chain.block
   self.f = on_chain.f or bigint(on_chain.set.f):to_number() -- earlier versions did not record `f`

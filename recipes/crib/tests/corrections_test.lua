@@ -1,5 +1,6 @@
 -- Files, nodes and jobs that change between two sessions of a run, or between two runs.
 local crib = require 'for_tests'
+local fs = require 'fs'
 local test = require 'test'
 
 local CONTRACTS = '01_deploy_contracts'
@@ -157,4 +158,35 @@ crib.test('a resume of 04 keeps another job that has the recorded ID', function(
   at:use_nodes(at.keys, { { jobs = { 'type = "workflow"\nschemaVersion = 1\nname = "mine"\nworkflow = "text"\n' } } })
   at:resume(run)
   test.equal(at:job_names(1), 'mine')
+end)
+
+-- Version 0.4 has no step that sets a configuration which is up to date.
+local AS_IN_EARLIER_VERSION = {
+  ['contracts:read_deployed()'] = [[
+    contracts.found = step('look at what is deployed', function()
+      local found = require('deployed').look(contracts.chain, contracts.place, p.artefacts, contracts.all_nodes)
+      found.on_chain = require('configuration').on_chain(contracts.chain, found.ocr3.address, contracts.multichain)
+      return found
+    end)]],
+  ['contracts:set_ocr3_config()'] = '',
+}
+
+crib.test("a resume of an earlier version's run does not revert the configuration of a later call", function(at)
+  at.edition = 1
+  at:run(CONTRACTS)
+  local copy = fs.temp() .. '/crib'
+  fs.copy('recipes/crib', copy)
+  local current = fs.read(('%s/%s.lua'):format(copy, CONTRACTS))
+  fs.write(copy .. '/first.lua', (current:gsub('contracts:[%w_]+%(%)', AS_IN_EARLIER_VERSION)))
+  fs.write(copy .. '/parent.lua', [[
+    run_recipe('first.lua', { chain_id = 31337, node_list = 'nodes.txt' }, { name = 'first' })
+    run_recipe('01_deploy_contracts.lua', { chain_id = 31337, node_list = 'nodes.txt', ocr_config = 'next.json' })
+    gate 'finish']])
+  local next_config = at.files['ocr_config.json']:gsub('"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
+  local run = test.run(copy .. '/parent.lua', {
+    after = at.last, files = { ['next.json'] = next_config }, timeout = false,
+  })
+  test.equal({ run.status, (at:configured()) }, { 'waiting', 2 })
+  fs.write(copy .. '/first.lua', current)
+  test.equal({ run:resume({ answers = { finish = true } }).status, (at:configured()) }, { 'ok', 2 })
 end)
