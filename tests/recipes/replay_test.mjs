@@ -1,10 +1,12 @@
-// The shipped recipes and the examples resume without questions or warnings.
+// The shipped recipes and the examples resume without questions or warnings, and plan without false warnings.
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { freePort } from '../support/ports.mjs';
 import { environment, start } from '../support/processes.mjs';
 import { Project, runbook, top } from '../support/project.mjs';
+import { setEdition } from './edition.mjs';
 
 /** Returns the Lua files below a directory of the repository, without tests. */
 function luaFiles(directory) {
@@ -91,4 +93,57 @@ test("the reads of a service's ready function are not conflicts", async (t) => {
   await project.exits(1, 'run', 'r.lua');
   project.write('online', '');
   await project.exits(0, 'resume');
+});
+
+for (const edition of [1, 3]) {
+  test(`coophive: a plan in edition ${edition} does not warn about the program that it would stop`, async (t) => {
+    const project = new Project(t);
+    setEdition(project.root, edition);
+    cpSync(join(top, 'recipes/coophive/lib'), project.path('lib'), { recursive: true });
+    project.defer(() => project.runbook('services', 'stop', '@last', 'chain'));
+    project.write('server.js', "require('http').createServer((_, response) => response.end()).listen(process.argv[2]);");
+    project.write('r.lua', `
+      local p = recipe { params = { version = param.string {} } }
+      local port = ${await freePort()}
+      require('running').up { '${process.execPath}', 'server.js', tostring(port), p.version, name = 'chain', ready = { port = port } }`);
+    await project.exits(0, 'run', 'r.lua', '-p', 'version=1');
+    const plan = await project.exits(0, 'plan', 'r.lua', '-p', 'version=2');
+    assert.match(plan, /stop service chain/);
+    assert.doesNotMatch(plan, /warning:/);
+  });
+
+  test(`teranode: a plan in edition ${edition} does not warn about the node that it would stop`, async (t) => {
+    const project = new Project(t);
+    setEdition(project.root, edition);
+    const folder = project.path('teranode/regtest');
+    project.defer(() => project.runbook('services', 'stop', '@last', 'regtest.blockchain'));
+    project.write('teranode/regtest/node.json',
+      JSON.stringify({ name: 'regtest', folder, way: 'processes', services: ['blockchain'], cli: [`${folder}/cli`] }));
+    project.write('teranode.run', '#!/bin/sh\nsleep 600\nexit\n', 0o755);
+    project.write('r.lua', `
+      step('start', function()
+        require('state').put('teranode/processes/regtest.blockchain', { folder = '${folder}' })
+        require('service').start { './teranode.run', name = 'regtest.blockchain', env = { DATADIR = '${folder}/data' } }
+      end)`);
+    await project.exits(0, 'run', 'r.lua');
+    const plan = await project.exits(0, 'plan', join(top, 'recipes/teranode/stop.lua'));
+    assert.match(plan, /stop service regtest\.blockchain/);
+    assert.doesNotMatch(plan, /warning:/);
+  });
+}
+
+test('teranode: a plan does not warn about the image that it would replace', async (t) => {
+  const project = new Project(t);
+  cpSync(join(top, 'recipes/teranode/lib'), project.path('lib'), { recursive: true });
+  project.write('image', 'v1');
+  project.write('r.lua', `
+    local process = require 'process'
+    local function list()
+      local containers = { { image = process.run { 'cat', 'image', reads = true }.text } }
+      return { { metadata = { name = 'rpc' }, spec = { template = { spec = { containers = containers } } } } }
+    end
+    step('upgrade', function() process.sh 'echo v2 >image' end)
+    local miner = { name = 'miner1', list = { { kubernetes = { deployment = 'rpc' } } }, place = { list = list } }
+    require('final_check').miners({ miner }, '1s', function() return 'v2' end)`);
+  assert.doesNotMatch(await project.exits(0, 'plan', 'r.lua'), /warning:/);
 });

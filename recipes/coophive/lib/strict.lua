@@ -10,8 +10,9 @@ local strict = {}
 function strict.report(kind, failure)
   if handles.edition() >= 3 then
     fail(failure)
+  elseif not pcall(fail, failure[1]) then -- in a dry run, fail returns if a skipped change may be the cause
+    handles.warn(kind, failure[1])
   end
-  handles.warn(kind, failure[1])
 end
 
 return strict

@@ -30,8 +30,9 @@ end
 local function fail_or_warn(kind, failure)
   if handles.edition() >= 3 then
     fail(failure)
+  elseif not pcall(fail, failure.message) then -- in a dry run, fail returns if a skipped change may be the cause
+    handles.warn(kind, failure.message)
   end
-  handles.warn(kind, failure.message)
 end
 
 --- Fails if a stopped node is still running. Before edition 3, only warns.
