@@ -59,8 +59,9 @@ local made = step('start minikube', { timeout = '30m' }, function()
 end)
 local cluster = kubectl.cluster { context = made.context, namespace = 'default' }
 step('check for another chain', function() existing.check(cluster, p) end)
-step('bring the images', { timeout = '30m' }, function()
+local has_final_check = step('bring the images', { timeout = '30m' }, function()
   images.load(chain.IMAGES, p.profile)
+  return true
 end)
 
 -- The first Service of a cluster is its own: "10.96.0.1".
@@ -79,7 +80,8 @@ if web then
   output { web = web }
 end
 
--- Nodes may have gone since the proof, which a resume does not repeat.
-if check_again then -- a project's copy of an older proof.lua returns none
+-- Nodes may have gone since the proof, which a resume does not repeat. The runs of version 0.4 and earlier get no
+-- check, because their parent recipe may since have changed the cluster on purpose.
+if has_final_check and check_again then -- a project's copy of an older proof.lua returns none
   check_again(web)
 end
