@@ -191,7 +191,7 @@ class InputAdvisor {
     std::ranges::set_difference(everything(), steps, std::back_inserter(kept), {},
                                 &StepState::index, &StepState::index);
     if (!kept.empty()) {
-      answer.meaning += ", and not " + listed_steps(kept);
+      answer.meaning += ", but not " + listed_steps(kept);
     }
     if (!work_.has_only_read()) {
       answer.meaning += "; unsafe if a repeated step needs the earlier state, as a backup does";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <utility>
 
 #include "engine/advice/after_failure.h"
@@ -191,16 +192,19 @@ Suggestions steps_after_repair(const RunState& state, const std::string& run) {
 }
 
 Suggestions printed_steps(Suggestions steps) {
-  constexpr std::size_t kPrintedSteps = 3;
+  constexpr std::ptrdiff_t kPrintedSteps = 3;
   std::erase_if(steps,
                 [](const Suggestion& step) { return step.rank == Suggestion::Rank::unlisted; });
-  std::size_t count = std::min(steps.size(), kPrintedSteps);
-  // If the widest rerun were left out, a partial one would look complete.
-  while (must_choose(steps) && count < steps.size() && steps[count].name.starts_with("--rerun")) {
-    ++count;
+  const auto rest = steps.begin() + std::min(std::ssize(steps), kPrintedSteps);
+  // Reruns are ordered by width. Without the widest one, a partial rerun would look complete.
+  const auto end = std::find_if_not(rest, steps.end(), [&](const Suggestion& step) {
+    return must_choose(steps) && step.name.starts_with("--rerun");
+  });
+  Suggestions printed(steps.begin(), rest);
+  if (end != rest) {
+    printed.push_back(*std::prev(end));
   }
-  steps.resize(count);
-  return steps;
+  return printed;
 }
 
 Suggestions safe_steps(Suggestions steps) {

@@ -28,7 +28,7 @@ Suggestions steps_for_conflicts(const RunState& state, const std::string& run,
                                 const std::vector<OpenConflict>& conflicts);
 /// Returns what follows an operator's mark, skip or rewind.
 Suggestions steps_after_repair(const RunState& state, const std::string& run);
-/// Returns the commands that a stop prints: the first three, and every answer to a correction.
+/// Returns the commands that a stop prints: the first three, and the widest rerun of a choice.
 Suggestions printed_steps(Suggestions steps);
 /// Returns the commands for JSON and notifications: those that repeat no finished once call.
 Suggestions safe_steps(Suggestions steps);

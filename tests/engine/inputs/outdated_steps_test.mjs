@@ -241,7 +241,7 @@ test('a declared input may be named through a link to the project', async (t) =>
 test('a partial rerun names the later work that it keeps', async (t) => {
   const project = await corrected(t, `${BUILD}\n${PAY}\n${UPLOAD}`);
   const answers = advice(await project.exits(11, 'resume'));
-  assert.match(answers[2], /also affects "upload", and not "pay"/);
+  assert.match(answers[2], /also affects "upload", but not "pay"/);
 });
 
 test('a failure after --reuse offers to apply the change after all', async (t) => {
