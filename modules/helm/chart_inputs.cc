@@ -72,13 +72,13 @@ bool uses_chart_files(const fs::path& chart, const std::vector<fs::path>& templa
 
 std::vector<std::filesystem::path> chart_inputs(const std::filesystem::path& root,
                                                 const std::filesystem::path& chart,
-                                                const Json& options) {
+                                                const Json& /*options*/, bool follows_links) {
   std::error_code absent;
   if (!fs::exists(chart / "Chart.yaml", absent)) {
     return {chart};
   }
   const auto with_links = [&](const std::vector<fs::path>& paths) {
-    return options.value("follows_links", true) ? with_linked_directories(root, paths) : paths;
+    return follows_links ? with_linked_directories(root, paths) : paths;
   };
   const bool is_root = fs::equivalent(chart, root, absent);  // which is never an input
   if (!is_root && uses_chart_files(chart, with_links({chart / "templates"}))) {

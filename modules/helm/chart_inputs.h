@@ -10,9 +10,9 @@ namespace runbook::helm {
 
 /// An InputExpansion. A chart's directory often has other files too, such as the values of each
 /// environment. Those count only if the chart uses `.Files`. Helm follows links to directories,
-/// so their targets are inputs too, unless `options` has `follows_links: false`.
+/// so their targets are inputs too.
 std::vector<std::filesystem::path> chart_inputs(const std::filesystem::path& root,
                                                 const std::filesystem::path& chart,
-                                                const Json& options);
+                                                const Json& options, bool follows_links);
 
 }  // namespace runbook::helm

@@ -28,7 +28,7 @@ constexpr std::array<std::string_view, 3> kManifestExtensions{"json", "yaml", "y
 
 /// An InputExpansion.
 std::vector<fs::path> manifest_inputs(const fs::path& root, const fs::path& path,
-                                      const Json& options) {
+                                      const Json& options, bool /*follows_links*/) {
   if (std::vector<fs::path> files = kustomize_inputs(path); !files.empty()) {
     return files;
   }

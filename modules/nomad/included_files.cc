@@ -75,7 +75,7 @@ std::vector<std::string> literal_file_arguments(const std::string& source) {
 
 std::vector<std::filesystem::path> job_inputs(const std::filesystem::path& root,
                                               const std::filesystem::path& file,
-                                              const Json& /*options*/) {
+                                              const Json& /*options*/, bool /*follows_links*/) {
   std::vector<std::filesystem::path> files{file};
   for (const std::string& path : literal_file_arguments(input_text(file))) {
     for (const std::filesystem::path& directory : {file.parent_path(), root}) {

@@ -28,8 +28,7 @@ std::string directory_of_call(const Json& options) {
   return string_field(options, options.contains("cwd") ? "cwd" : "folder");
 }
 
-/// Inputs that only a link to a directory leads to count from edition 3. An InputExpansion finds
-/// that decision in the additional option `follows_links`.
+/// Inputs that only a link to a directory leads to count from edition 3.
 void add_input_paths(std::vector<std::string>& paths, const Option& option, const Json& options,
                      const SessionSettings& settings, const std::string& path) {
   const std::filesystem::path& root = settings.root;
@@ -43,9 +42,8 @@ void add_input_paths(std::vector<std::string>& paths, const Option& option, cons
     add(path);
     return;
   }
-  Json extended = options;
-  extended["follows_links"] = follows_links;
-  for (const std::filesystem::path& file : option.expand_input(root, root / path, extended)) {
+  for (const std::filesystem::path& file :
+       option.expand_input(root, root / path, options, follows_links)) {
     add(file.native());
   }
 }
