@@ -33,7 +33,8 @@ function linkedSubchart(project, value) {
   project.write('base/Chart.yaml', 'apiVersion: v2\nname: base\nversion: 1.0.0\n');
   project.write('base/templates/map.yaml', configMap(value));
   symlinkSync('../../base', project.path('app/charts/base'));
-  return onCluster(project, 'helm', { source: 'base/templates/map.yaml', call: `upgrade { 'app', './app' }`, command: 'helm install app ./app' });
+  const call = `upgrade { 'app', './app' }`;
+  return onCluster(project, 'helm', { edition: 3, source: 'base/templates/map.yaml', call, command: 'helm install app ./app' });
 }
 
 function manifests(project, value) {
@@ -70,7 +71,7 @@ job "${project.id}" {
   };
 }
 
-const recipeOf = ({ handle, call }) => `recipe { edition = 2 } local tool = ${handle} step('deploy', function() tool:${call} end)`;
+const recipeOf = ({ handle, call, edition = 2 }) => `recipe { edition = ${edition} } local tool = ${handle} step('deploy', function() tool:${call} end)`;
 
 function corrected(write) {
   return (project) => {
