@@ -1,6 +1,8 @@
 #include "engine/cli/shared/commands.h"
 
-#include <algorithm>
+#include <map>
+
+#include "engine/base/error.h"
 
 namespace runbook {
 
@@ -43,18 +45,65 @@ Command store_command();
 Command schedule_command();
 Command job_command();
 
+namespace {
+
+struct CommandDeclaration {
+  std::string_view name;
+  Command (*declare)();
+};
+
+constexpr CommandDeclaration kCommandDeclarations[] = {
+    {"run", run_command},
+    {"resume", resume_command},
+    {"stop", stop_command},
+    {"plan", plan_command},
+    {"status", status_command},
+    {"logs", logs_command},
+    {"approve", approve_command},
+    {"deny", deny_command},
+    {"answer", answer_command},
+    {"list", list_command},
+    {"new", new_command},
+    {"check", check_command},
+    {"test", test_command},
+    {"mark", mark_command},
+    {"skip", skip_command},
+    {"rewind", rewind_command},
+    {"cancel", cancel_command},
+    {"undo", undo_command},
+    {"show", show_command},
+    {"report", report_command},
+    {"files", files_command},
+    {"runs", runs_command},
+    {"services", services_command},
+    {"state", state_command},
+    {"explain", explain_command},
+    {"tools", tools_command},
+    {"reference", reference_command},
+    {"doctor", doctor_command},
+    {"prune", prune_command},
+    {"store", store_command},
+    {"schedule", schedule_command},
+    {"meta", meta_command},
+    {"completion", completion_command},
+    {"man", man_command},
+    {"version", version_command},
+    {"serve", serve_command},
+    {"demo", demo_command},
+    {"job", job_command},
+};
+
+}  // namespace
+
 const std::vector<Command>& all_commands() {
-  static const std::vector<Command> commands = {
-      run_command(),        resume_command(), stop_command(),      plan_command(),
-      status_command(),     logs_command(),   approve_command(),   deny_command(),
-      answer_command(),     list_command(),   new_command(),       check_command(),
-      test_command(),       mark_command(),   skip_command(),      rewind_command(),
-      cancel_command(),     undo_command(),   show_command(),      report_command(),
-      files_command(),      runs_command(),   services_command(),  state_command(),
-      explain_command(),    tools_command(),  reference_command(), doctor_command(),
-      prune_command(),      store_command(),  schedule_command(),  meta_command(),
-      completion_command(), man_command(),    version_command(),   serve_command(),
-      demo_command(),       job_command()};
+  static const std::vector<Command> commands = [] {
+    std::vector<Command> declared;
+    for (const CommandDeclaration& declaration : kCommandDeclarations) {
+      declared.push_back(declaration.declare());
+      RB_CHECK(declared.back().name == declaration.name);
+    }
+    return declared;
+  }();
   return commands;
 }
 
@@ -64,11 +113,15 @@ const std::vector<std::string_view>& command_groups() {
   return groups;
 }
 
+// Declares only the requested command: all of them would take a sixth of a short invocation.
 const Command* find_command(std::string_view name) {
-  const auto& commands = all_commands();
-  const auto found = std::find_if(commands.begin(), commands.end(),
-                                  [&](const Command& command) { return command.name == name; });
-  return found == commands.end() ? nullptr : &*found;
+  static std::map<std::string_view, Command> declared;
+  for (const CommandDeclaration& declaration : kCommandDeclarations) {
+    if (declaration.name == name) {
+      return &declared.try_emplace(declaration.name, declaration.declare()).first->second;
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace runbook
