@@ -94,6 +94,7 @@ void BatchWriter::commit() {
   std::unique_lock lock(mutex_);
   if (thread_.joinable()) {
     requested_ = true;
+    lock.unlock();  // or the woken thread would block again
     wake_.notify_one();
   } else {
     write_pending(lock);
@@ -186,15 +187,21 @@ bool BatchWriter::will_commit_soon() const {
 
 void BatchWriter::run() {
   std::unique_lock lock(mutex_);
+  auto idle_since = std::chrono::steady_clock::now();
   while (!stopping_ || has_pending() || !jobs_.empty()) {
     if (!wait_for_work(lock)) {
       continue;
     }
+    // Between commands the pauses are longer, and spinning would take a CPU from the next one.
+    const bool was_pause_short = std::chrono::steady_clock::now() - idle_since < 2 * kLookOut;
     write_and_run_jobs(lock);
     caught_up_.notify_all();
     lock.unlock();
     notify_();
-    look_for_request();
+    idle_since = std::chrono::steady_clock::now();
+    if (was_pause_short) {
+      look_for_request();
+    }
     lock.lock();
   }
 }
