@@ -1,7 +1,7 @@
 #include "engine/view/formats/plain.h"
 
-#include <fmt/format.h>
-
+#include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "engine/advice/titled_text.h"
@@ -73,8 +73,16 @@ void PlainView::print_message(std::string_view label, std::string_view text) {
 
 std::string PlainView::format_line(Timestamp time, std::string_view label, std::string_view text,
                                    Color color) const {
-  return fmt::format("{} {} {}", time == 0 ? "--:--:--" : clock_time(time),
-                     paint(fmt::format("{:<11}", label), color, output_.style), plain_text(text));
+  // Every step prints two lines, and fmt would take a fifth of a short step's time for them.
+  constexpr std::size_t kLabelWidth = 11;
+  std::string padded(label);
+  padded.resize(std::max(label.size(), kLabelWidth), ' ');
+  std::string line = time == 0 ? "--:--:--" : clock_time(time);
+  line += ' ';
+  paint_onto(line, padded, color, output_.style);
+  line += ' ';
+  line += plain_text(text);
+  return line;
 }
 
 std::unique_ptr<View> make_plain_view(ViewOutput output) {
