@@ -16,6 +16,7 @@ namespace runbook::bench {
 namespace {
 
 constexpr int kProgramsRounds = 9;
+constexpr int kMemoryRounds = 5;
 constexpr int kSteps = 10'000;
 constexpr int kManySteps = 100'000;
 constexpr int kEventsOfStep = 2;
@@ -173,7 +174,7 @@ Figure memory_of_run() {
                 .limit_is = "what this process has, which /bin/true begins with",
                 .held_by = "the state of the run, which keeps every step, and the libraries"};
   figure = measure(
-      std::move(figure), 3,
+      std::move(figure), kMemoryRounds,
       [] {
         const Project project(fmt::format(kUnfinished, kSteps), 1);
         return run_runbook({"run", "recipe.lua"}, project.folder.path(), 1).peak_megabytes;
@@ -197,7 +198,8 @@ Figure memory_of_resume() {
        .goal = 40,
        .limit_is = "what this process has, which /bin/true begins with",
        .held_by = "the state of the run, which keeps every step and its result"},
-      3, [&] { return run_runbook({"resume"}, project.folder.path(), 1).peak_megabytes; },
+      kMemoryRounds,
+      [&] { return run_runbook({"resume"}, project.folder.path(), 1).peak_megabytes; },
       [] { return run_program({"/bin/true"}, "/").peak_megabytes; });
 }
 
