@@ -28,13 +28,19 @@ std::string directory_of_call(const Json& options) {
   return string_field(options, options.contains("cwd") ? "cwd" : "folder");
 }
 
+/// Normalizing every path would slow down a step that only reads a file by a tenth.
+bool is_spelled_inside(const std::filesystem::path& root, const std::string& path) {
+  const bool is_plain = !path.starts_with('/') && path.find("..") == std::string::npos;
+  return is_plain || lies_below((root / path).lexically_normal(), root);
+}
+
 /// Inputs that only a link to a directory leads to count from edition 3.
 void add_input_paths(std::vector<std::string>& paths, const Option& option, const Json& options,
                      const SessionSettings& settings, const std::string& path) {
   const std::filesystem::path& root = settings.root;
   const bool follows_links = settings.stops.edition >= 3;
   const auto add = [&](const std::string& file) {
-    if (follows_links || lies_below((root / file).lexically_normal(), root)) {
+    if (follows_links || is_spelled_inside(root, file)) {
       paths.push_back(file);
     }
   };
