@@ -61,7 +61,7 @@ for (const size of SIZES) {
     project.write('online', '');
     return timed(project, 0, program, 'resume');
   };
-  const rounds = size > 1000 ? 3 : 5;
+  const rounds = 5;
   for (const header of ['', 'edition = 2']) {
     const label = `${size} files, { ${header} }`;
     project.write('r.lua', `recipe { ${header} } ${commands(1)}`);

@@ -7,7 +7,7 @@ const ROUNDS = Number(process.env.ROUNDS ?? 11);
 const STEPS = Number(process.env.STEPS ?? 10_000);
 const GOAL = 1.1;
 const { BASELINE } = process.env;
-assert.ok(BASELINE, 'set BASELINE to a program of 9802a88 with the same build type');
+assert.ok(BASELINE, 'set BASELINE to a program of 38e9010f with the default build type');
 
 const RECIPE = `local fs = require 'fs'
 for index = 1, ${STEPS} do step('read ' .. index, function() return #fs.read 'app.conf' end) end
