@@ -77,3 +77,19 @@ export class DownloadProject extends Project {
     assert.deepEqual(fs.readdirSync(this.root).filter((name) => name.includes('.runbook-')), []);
   }
 }
+
+/**
+ * Runs `body(project, seconds)`, whose download has that stall timeout and must succeed. A busy machine can delay the test's own
+ * server beyond a short timeout, so a stall repeats the test with a longer one. A stall that runbook causes occurs with all of them.
+ */
+export async function withStallTimeout(t, body) {
+  for (const seconds of [1, 4]) {
+    try {
+      return await body(new DownloadProject(t), seconds);
+    } catch (error) {
+      if (!error.message.includes('no data received')) throw error;
+      t.diagnostic(`stalled with a timeout of ${seconds} s`);
+    }
+  }
+  return body(new DownloadProject(t), 15);
+}

@@ -7,7 +7,7 @@ import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runbook } from '../support/project.mjs';
 import { waitUntil } from '../support/wait.mjs';
-import { CUT, DownloadProject, FILE, OTHER, PART, VERIFIED, send, sha256 } from './download_project.mjs';
+import { CUT, DownloadProject, FILE, OTHER, PART, VERIFIED, send, sha256, withStallTimeout } from './download_project.mjs';
 
 const hangsOnce = (request, response, count) => send(request, response, { stop: count === 0 && 'hang' });
 const modeOf = (path) => fs.statSync(path).mode & 0o7777;
@@ -60,12 +60,11 @@ describe('http.download', { concurrency: 3 }, () => {
     });
   }
 
-  test('continues after a stall', async (t) => {
-    const project = new DownloadProject(t);
-    await project.prepare(hangsOnce, `stall_timeout = '1s'`);
+  test('continues after a stall', (t) => withStallTimeout(t, async (project, seconds) => {
+    await project.prepare(hangsOnce, `stall_timeout = '${seconds}s'`);
     await project.expect(0, /get/);
     project.assertFile(FILE);
-  });
+  }));
 
   test('a second download to the path waits for the first', async (t) => {
     const project = new DownloadProject(t);
@@ -204,8 +203,7 @@ describe('http.download', { concurrency: 3 }, () => {
     assert.equal((await run.ended).code, 130, run.output);
   });
 
-  test('a slow disk pauses the transfer, and is not a stall', async (t) => {
-    const project = new DownloadProject(t);
+  test('a slow disk pauses the transfer, and is not a stall', (t) => withStallTimeout(t, async (project, seconds) => {
     const rest = Buffer.alloc(32 << 20, OTHER);
     let held;
     const url = await project.listen((q, r) => (held = r).write(FILE.subarray(0, CUT)));
@@ -213,7 +211,7 @@ describe('http.download', { concurrency: 3 }, () => {
     const readers = [];
     // Reading the two pipes occupies both threads that write to the disk.
     project.recipe(`each('work', { 'get', 'one', 'two' }, { jobs = 3 }, function(name)
-      if name == 'get' then return http.download { '${url}', 'file', stall_timeout = '2s' } end
+      if name == 'get' then return http.download { '${url}', 'file', stall_timeout = '${seconds}s' } end
       http.get('${await project.listen((q, r) => readers.push(r))}')
       fs.read(name)
     end)`);
@@ -222,13 +220,13 @@ describe('http.download', { concurrency: 3 }, () => {
     for (const response of readers) response.end();
     const pipes = await Promise.all(['one', 'two'].map((name) => fs.promises.open(project.path(name), 'w')));
     held.end(rest);
-    await sleep(2500);
+    await sleep(seconds * 1000 + 500);
     const wasHeldBack = !held.writableFinished;
     await Promise.all(pipes.map((pipe) => pipe.close()));
     assert.equal((await run.ended).code, 0, run.output);
     assert.ok(wasHeldBack);
     project.assertFile(Buffer.concat([FILE.subarray(0, CUT), rest]));
-  });
+  }));
 
   test('memory does not grow with the file', async (t) => {
     const project = new DownloadProject(t);
