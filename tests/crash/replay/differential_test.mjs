@@ -29,9 +29,12 @@ async function runInNewProject(steps, plan, database, name) {
   }
 }
 
+// Before edition 3, this is a warning under every on_replay. A write that follows a rollback causes it, and it excuses no difference.
+const isOverwrittenEdit = ({ text }) => text?.includes('overwrites an edit of');
+
 // A killed session may not have printed its last events, but it has printed the warning itself.
 function hasWarned({ code, warnings, report }) {
-  return warnings.some(({ kind }) => kind !== 'rollback') || (code === null && report.includes('on_replay'));
+  return warnings.some((warning) => warning.kind !== 'rollback' && !isOverwrittenEdit(warning)) || (code === null && report.includes('on_replay'));
 }
 
 /** Whether an idempotent command that also reads was repeated, and read another value. Each line is "COMMAND VALUE". */
