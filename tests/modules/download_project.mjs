@@ -80,7 +80,7 @@ export class DownloadProject extends Project {
 
 /**
  * Runs `body(project, seconds)`, whose download has that stall timeout and must succeed. A busy machine can delay the test's own
- * server beyond a short timeout, so a stall repeats the test with a longer one. A stall that runbook causes occurs with all of them.
+ * server beyond a short timeout, so a stall repeats the test with a longer one. A stall that occurs with every timeout fails the test.
  */
 export async function withStallTimeout(t, body) {
   for (const seconds of [1, 4]) {

@@ -29,7 +29,7 @@ async function runInNewProject(steps, plan, database, name) {
   }
 }
 
-// Before edition 3, this is a warning under every on_replay. A write that follows a rollback causes it, and it excuses no difference.
+// Before edition 3, a write that follows a rollback gives this warning under every on_replay setting, so the verdict ignores it.
 const isOverwrittenEdit = ({ text }) => text?.includes('overwrites an edit of');
 
 // A killed session may not have printed its last events, but it has printed the warning itself.
