@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <future>
 #include <sstream>
 #include <utility>
 
@@ -85,10 +86,11 @@ std::string read_source_version(const std::filesystem::path& path) {
 }
 
 Checkout::Checkout(std::filesystem::path root)
-    : root_(std::move(root)),
-      commit_(GitRefs(root_).resolve("HEAD")),
-      tracked_(list_tracked_files(root_)) {
-  std::optional<SourceVersions> files = list_commit(root_, commit_);
+    : root_(std::move(root)), commit_(GitRefs(root_).resolve("HEAD")) {
+  // The two listings run concurrently, or in turn if no thread is available.
+  auto listing = std::async([this] { return list_commit(root_, commit_); });
+  tracked_ = list_tracked_files(root_);
+  std::optional<SourceVersions> files = listing.get();
   if (!files) {
     throw Error(Code::file_unreadable, "git cannot list the commit " + commit_);
   }

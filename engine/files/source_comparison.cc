@@ -79,7 +79,9 @@ class SourceTracker::Comparison {
     }
     const SourceVersions& earlier = other ? *other : checkout_.committed();
     std::set<std::string> names = used_.find(checkout_);
-    used_.add_used(earlier, names);
+    if (other) {
+      used_.add_used(*other, names);
+    }
     used_.add_used(snapshot_.modified, names);
     add_files_of_new_directories(earlier, names);
     for (const std::string& name : names) {
@@ -95,6 +97,9 @@ class SourceTracker::Comparison {
 
   /// A file in a new directory counts for the steps that have listed a directory above it.
   void add_files_of_new_directories(const SourceVersions& earlier, std::set<std::string>& names) {
+    if (used_.reads().listings.empty()) {
+      return;
+    }
     const auto existed = [&earlier](std::string_view directory) {
       const std::string prefix = std::string(directory) + "/";
       const auto next = earlier.lower_bound(prefix);

@@ -53,7 +53,7 @@ bool search_directories(const std::filesystem::path& root, std::size_t limit,
 SourceDirectories tracked_directories(const std::filesystem::path& root) {
   constexpr std::size_t kMostDirectories = 10'000;
   try {
-    const std::set<std::string> names = directories_of(list_tracked_files(root));
+    const std::set<std::string> names = list_tracked_directories(root);
     if (names.size() > kMostDirectories) {
       return {.problem = "the checkout has more than 10,000 directories"};
     }

@@ -23,22 +23,31 @@ std::string git_listing(const fs::path& directory, std::vector<std::string> opti
   return git_output(directory, options);
 }
 
-/// An entry has the form "TAG MODE ID STAGE\tNAME". The tag of a tracked file is H. If it is
-/// modified, an entry with another tag follows.
-void add_checkout_files(const fs::path& root, const std::string& prefix, TrackedFiles& files) {
+/// Calls `visit(name, id)` for each entry of the index, and of those of the submodules.
+/// An entry has the form "TAG MODE ID STAGE\tNAME". The tag of a tracked file is H. With the option
+/// --modified, a modified file has a second entry with another tag, and its `id` is empty.
+template <typename Visit>
+void visit_index(const fs::path& root, const std::string& prefix,
+                 const std::vector<std::string>& options, const Visit& visit) {
   constexpr std::size_t kIdStart = 9;
-  std::istringstream listing(
-      git_listing(root / prefix, {"-v", "--stage", "--cached", "--modified"}));
+  std::istringstream listing(git_listing(root / prefix, options));
   for (std::string entry; std::getline(listing, entry, '\0');) {
     const std::string name = prefix + entry.substr(entry.find('\t') + 1);
     const bool is_first_entry = entry.starts_with("H ");
     std::error_code absent;
     if (entry.compare(2, 6, "160000") != 0) {
       const std::size_t length = is_first_entry ? entry.find(' ', kIdStart) - kIdStart : 0;
-      files.insert_or_assign(files.end(), name, entry.substr(kIdStart, length));
+      visit(name, std::string_view(entry).substr(kIdStart, length));
     } else if (is_first_entry && fs::exists(root / name / ".git", absent)) {
-      add_checkout_files(root, name + "/", files);
+      visit_index(root, name + "/", options, visit);
     }
+  }
+}
+
+void add_directories_of(std::string_view file, std::set<std::string>& directories) {
+  std::string_view directory = parent_path(file);
+  while (directories.insert(std::string(directory)).second) {
+    directory = parent_path(directory);
   }
 }
 
@@ -86,9 +95,21 @@ bool is_cache_directory(std::string_view name) {
 TrackedFiles list_tracked_files(const fs::path& root) {
   TrackedFiles files;
   if (!git_work_tree(root).empty()) {
-    add_checkout_files(root, "", files);
+    visit_index(root, "", {"-v", "--stage", "--cached", "--modified"},
+                [&files](const std::string& name, std::string_view id) {
+                  files.insert_or_assign(files.end(), name, std::string(id));
+                });
   }
   return files;
+}
+
+std::set<std::string> list_tracked_directories(const fs::path& root) {
+  std::set<std::string> directories{""};
+  visit_index(root, "", {"-v", "--stage", "--cached"},
+              [&directories](const std::string& name, std::string_view /*id*/) {
+                add_directories_of(name, directories);
+              });
+  return directories;
 }
 
 std::vector<std::string> list_present_files(const fs::path& root, bool is_job) {
@@ -115,10 +136,7 @@ std::vector<std::string> list_present_files(const fs::path& root, bool is_job) {
 std::set<std::string> directories_of(const TrackedFiles& files) {
   std::set<std::string> directories{""};
   for (const auto& file : files) {
-    std::string_view directory = parent_path(file.first);
-    while (directories.emplace(directory).second) {
-      directory = parent_path(directory);
-    }
+    add_directories_of(file.first, directories);
   }
   return directories;
 }

@@ -31,6 +31,9 @@ bool is_cache_directory(std::string_view name);
 TrackedFiles list_tracked_files(const std::filesystem::path& root);
 /// Returns the directories that contain these files at any depth, and "" for the root.
 std::set<std::string> directories_of(const TrackedFiles& files);
+/// Returns the directories of the checkout's tracked files. It reads only the index, so it is
+/// faster than listing the files. Throws Error if git fails.
+std::set<std::string> list_tracked_directories(const std::filesystem::path& root);
 /// Reads kInstalledNamesFile. Throws as read_file() does.
 TrackedFiles list_installed_files(const std::filesystem::path& root);
 /// Lists the checkout without the files that Git ignores, or a job's directory without the usual
