@@ -65,8 +65,9 @@ void add_words(Suggestions& steps, const RunState& state, const std::string& run
     }
     steps.push_back(mark_suggestion(
         run, path, "not-done",
-        is_unsafe ? "only if the work under \"evidence\" may be done twice: runs the call again"
-                  : "only if it did not finish: it starts over, and partial changes remain"));
+        is_unsafe || has_unfinished_call(step)
+            ? "only if the work under \"evidence\" may be done twice: runs the call again"
+            : "only if it did not finish: it starts over, and partial changes remain"));
   } else if (!is_under(path, "undo")) {
     steps.push_back(
         Suggestion{"resume", run, "treats the changed call as new and executes it"}.with("--new",

@@ -34,6 +34,8 @@ function chart(project, templates) {
 }
 
 const MIGRATE = manifest('Pod', hook('migrate', 'pre-install'), { spec: POD });
+/** The first choice after the log is to repeat the call. Its condition is not whether the call finished, which is known. */
+const OFFERS_REPEAT = 'Next: runbook logs [^#]*#[^#]* runbook mark [^ ]* s not-done [^#]*#[^#]* may be done twice';
 const MIGRATE_AGAIN = `"$1" mark @last s not-done --reason checked; kubectl delete pod/migrate; succeed pod/migrate &`;
 
 /** Interrupts an install while it waits for the pod `slow`. A hook and another object share the value of `token`. */
@@ -72,7 +74,7 @@ async function rolledBackUpgrade(project) {
     body: `h:upgrade { 'app', './chart', values = { size = 'large' } }`,
     direct: 'helm upgrade app ./chart --set size=large',
     session: `"$@" & await test -e upgraded; kill -9 $!; wait $! || :; touch killed; helm rollback app
-      exits 11 "$1" resume >/dev/null; printed 'has since rolled back app.*Next: runbook mark [^ ]* s not-done'
+      exits 11 "$1" resume >/dev/null; printed 'has since rolled back app.*${OFFERS_REPEAT}'
       "$1" mark @last s not-done --reason checked; "$1" resume`,
     state: 'kubectl get configmap/app -o jsonpath={.data}',
   });
@@ -166,7 +168,7 @@ export const kubernetes = {
   'hooks: constant data beside a migration': interruptedInstall({ token: '"constant"', hooks: MIGRATE }),
   'hooks: waiting is not offered before the last hook': interruptedInstall({
     token: '"constant"', hooks: MIGRATE + manifest('ConfigMap', hook('last', 'post-install')),
-    recovery: `exits 11 "$1" resume; printed 'Next: runbook mark [^ ]* s not-done'; ${MIGRATE_AGAIN}`,
+    recovery: `exits 11 "$1" resume; printed '${OFFERS_REPEAT}'; ${MIGRATE_AGAIN}`,
   }),
   'values: an upgrade without values keeps them': upgradeWithoutValues('edition = 2'),
   'values: without an edition, it warns': upgradeWithoutValues('', /discards the values/),
