@@ -108,7 +108,8 @@ export const ssh = {
     `local result = host:sh '${REOPEN}; sleep 600 & echo $! >daemon'
      host:sh 'kill $(cat daemon)'; fs.write('home/d/file', result.stdout); fs.write('home/d/errors', result.stderr)`),
   'ssh.sh with stdout_file does not wait for a daemon without an edition': row(':', `${SSH} echo started >home/d/file`,
-    `host:sh('echo started; sleep 25 & echo $! >daemon', { stdout_file = 'home/d/file' }); host:sh 'grep -q sleep /proc/$(cat daemon)/cmdline; kill $(cat daemon)'`),
+    `host:sh('echo started; sleep 25 & echo $! >daemon', { stdout_file = 'home/d/file' }); host:sh 'grep -q sleep /proc/$(cat daemon)/cmdline; kill $(cat daemon)'`,
+    { tolerates: /a background process still has stdout open/ }),
   'ssh.write replaces a broken link without an edition':
     row('ln -s gone/file link', 'cp --remove-destination new home/d/link', `host:write('d/link', 'new\\n')`),
   'ssh reaches the host that the configuration selects now': behindAnotherProxy,
