@@ -23,7 +23,7 @@ std::string git_listing(const fs::path& directory, std::vector<std::string> opti
   return git_output(directory, options);
 }
 
-/// Calls `visit(name, id)` for each entry of the index, and of those of the submodules.
+/// Calls `visit(name, id)` for each entry in the indexes of the checkout and its submodules.
 /// An entry has the form "TAG MODE ID STAGE\tNAME". The tag of a tracked file is H. With the option
 /// --modified, a modified file has a second entry with another tag, and its `id` is empty.
 template <typename Visit>
