@@ -4,10 +4,10 @@ runbook_library(runbook_step HOT
     replay/attempt_replay.cc replay/call_tracer.cc replay/call_tracing.cc once_matching.cc replay/replayed_call.cc attempts.cc replay/call_counters.cc
     replay/replayed_call_end.cc replay/concurrent_writes.cc replay/overwritten_edits.cc replay/rollback_watch.cc replay/step_changes.cc
     replay/watched_targets.cc replay/rules/file_stamps.cc replay/rules/values.cc
-    replay/stored_trace.cc replay/rules/targets.cc replay/rules/trace.cc replay/rules/trace_file.cc
+    replay/stored_trace.cc replay/trace_history.cc replay/rules/targets.cc replay/rules/trace.cc replay/rules/trace_file.cc
   COLD_SOURCES rotated_results.cc retry_rules.cc examination.cc local_evidence.cc replay_only.cc waits.cc questions.cc answer_validity.cc
     dry_run.cc preview.cc loops/batches.cc loops/item_failures.cc loops/item_limit.cc replay/changed_field.cc replay/conflict_details.cc replay/replay_conflicts.cc
-    replay/applied_plan.cc replay/deployments.cc replay/temporary_path.cc replay/trace_history.cc replay/rules/earlier_calls.cc
+    replay/applied_plan.cc replay/deployments.cc replay/temporary_path.cc replay/rules/earlier_calls.cc
     replay/rules/rules.cc masked_diff.cc
     probes.cc replay/command_consent.cc replay/finished_work.cc replay/recorded_deployments.cc replay/changed_inputs.cc
     replay/edited_code.cc replay/removed_items.cc

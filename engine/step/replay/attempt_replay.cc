@@ -13,7 +13,6 @@
 #include "engine/step/replay/concurrent_writes.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay/rollback_watch.h"
-#include "engine/step/replay/trace_history.h"
 
 namespace runbook {
 namespace {
@@ -118,6 +117,7 @@ Task<void> AttemptReplay::begin(const Scope& scope) {
     co_await examine_nested_calls(scope);
   }
   earlier_ = replay::analyze(trace, finality_of(session.state(), attempt.path, trace));
+  marked_followers = find_marked_followers(session.state(), attempt.path, trace);
   for (const replay::TracedCall& call : trace.calls) {
     const replay::EarlierCall* earlier = call.is_own() ? &earlier_.at(call.key) : nullptr;
     if (earlier != nullptr && earlier->finished == &call && earlier->follower != nullptr) {
@@ -227,6 +227,7 @@ void AttemptReplay::review_failure(Error& error) {
 void AttemptReplay::list_repeated_changes(const replay::Trace& whole, Error& error) const {
   const replay::EarlierCalls calls =
       replay::analyze(whole, finality_of(session.state(), attempt.path, whole));
+  const MarkedFollowers marked = find_marked_followers(session.state(), attempt.path, whole);
   for (const replay::TracedCall& call : whole.calls) {
     if (!call.is_own() || calls.at(call.key).finished != &call) {
       continue;
@@ -235,9 +236,7 @@ void AttemptReplay::list_repeated_changes(const replay::Trace& whole, Error& err
     const replay::PresentCall next{.is_temporary = call.primitive == "fs.temp",
                                    .target_stamp = earlier.target_left,
                                    .source_stamp = earlier.source_left};
-    const bool is_skipped =
-        attempt.on_replay == OnReplay::unset &&
-        marked_call_after(session.state(), attempt.path, whole, call) != nullptr;
+    const bool is_skipped = attempt.on_replay == OnReplay::unset && marked.contains(call.key);
     if (is_skipped || judge_change(earlier, next) != replay::Verdict::repeated_change) {
       continue;
     }

@@ -15,6 +15,7 @@
 #include "engine/step/replay/call_tracer.h"
 #include "engine/step/replay/replay_conflicts.h"
 #include "engine/step/replay/rules/rules.h"
+#include "engine/step/replay/trace_history.h"
 
 namespace runbook {
 
@@ -62,7 +63,8 @@ class AttemptReplay {
   Attempt& attempt;
   CallTracer tracer;
   ReplayConflicts conflicts;
-  replay::Trace trace;  ///< of the earlier attempts
+  replay::Trace trace;               ///< of the earlier attempts
+  MarkedFollowers marked_followers;  ///< of `trace`
 
   // See replay::PresentCall.
   replay::Targets rewritten, touched, reused, misread;

@@ -16,6 +16,7 @@
 #include "engine/step/masked_diff.h"
 #include "engine/step/replay/rules/values.h"
 #include "engine/step/replay/stored_trace.h"
+#include "engine/step/replay/trace_history.h"
 
 namespace runbook {
 namespace {
@@ -89,15 +90,11 @@ std::string short_result(const Session& session, const replay::TracedCall& call)
 
 std::string repeated_change_text(const replay::Trace& trace, const replay::TracedCall* follower,
                                  bool is_identical) {
-  const bool follows_failure =
-      follower != nullptr && std::ranges::any_of(trace.calls, [&](const replay::TracedCall& call) {
-        return &call < follower && call.attempt == follower->attempt &&
-               call.end.status == replay::CallStatus::failed;
-      });
+  const bool may_be_rollback = follower != nullptr && follows_failure(trace, *follower);
   return fmt::format(
       "{{}} is about to be repeated{}, but the later {{}} will not be{}",
       is_identical ? "" : " with other arguments",
-      follows_failure ? ". That call followed a failure: if it was a rollback, repeating is right"
+      may_be_rollback ? ". That call followed a failure: if it was a rollback, repeating is right"
                       : "");
 }
 

@@ -196,9 +196,9 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
   const TracedCall& finished = *earlier.finished;
   const bool is_identical = &earlier == earlier_;
   const bool is_undecided = replay_.conflicts.policy_for(kAllChanges, true) == OnReplay::unset;
-  const TracedCall* marked =
-      marked_call_after(replay_.session.state(), replay_.attempt.path, replay_.trace, finished);
-  if (is_undecided && is_identical && finished.end.has_value && marked != nullptr) {
+  if (is_undecided && is_identical && finished.end.has_value &&
+      replay_.marked_followers.contains(finished.key)) {
+    const TracedCall* marked = replay_.marked_followers.at(finished.key);
     replay_.session.warn(fmt::format(
         "warning: {}: {} is not repeated, because the later {} was marked as done. To "
         "make that change again, resume with --repeat {}",

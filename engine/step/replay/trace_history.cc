@@ -1,6 +1,7 @@
 #include "engine/step/replay/trace_history.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <filesystem>
 #include <system_error>
 
@@ -49,6 +50,12 @@ bool has_led_to_fail(const replay::Trace& trace, const TracedCall& read) {
          std::ranges::none_of(trace.calls, [&read](const TracedCall& call) {
            return &call > &read && call.attempt == read.attempt && call.type == CallClass::read;
          });
+}
+
+bool follows_failure(const replay::Trace& trace, const TracedCall& later) {
+  return std::any_of(trace.calls.data(), &later, [&later](const TracedCall& call) {
+    return call.end.status == CallStatus::failed && call.attempt == later.attempt;
+  });
 }
 
 bool overwrites_export(const replay::Trace& trace, const TracedCall& finished,
@@ -118,19 +125,19 @@ bool has_failed_after_reuse(const replay::Trace& trace, const TracedCall* latest
   });
 }
 
-const TracedCall* marked_call_after(const RunState& state, const std::string& step,
-                                    const replay::Trace& trace, const TracedCall& change) {
-  const TracedCall* made = nullptr;
+MarkedFollowers find_marked_followers(const RunState& state, const std::string& step,
+                                      const replay::Trace& trace) {
+  MarkedFollowers followers;
   const TracedCall* marked = nullptr;
-  for (const TracedCall& call : trace.calls) {
-    if (call.is_own() && call.key == change.key) {
-      made = &call;
-    } else if (made != nullptr && made->attempt == call.attempt &&
-               is_marked_done(state, step, call)) {
-      marked = &call;
+  for (std::size_t index = trace.calls.size(); index-- > 0;) {
+    const TracedCall& call = trace.calls[index];
+    if (marked == nullptr || marked->attempt != call.attempt) {
+      marked = is_marked_done(state, step, call) ? &call : nullptr;
+    } else if (call.is_own()) {
+      followers.try_emplace(call.key, marked);
     }
   }
-  return marked;
+  return followers;
 }
 
 }  // namespace runbook

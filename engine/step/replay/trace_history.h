@@ -1,6 +1,7 @@
 #pragma once
 // Facts about a step's earlier attempts that decide a conflict, or the recommended answer to it.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,9 @@ namespace runbook {
 
 /// Returns whether the read failed, and its attempt ended with `fail` without another read.
 bool has_led_to_fail(const replay::Trace& trace, const replay::TracedCall& read);
+
+/// Returns whether an earlier call of the same attempt has failed.
+bool follows_failure(const replay::Trace& trace, const replay::TracedCall& later);
 
 /// Returns whether the call would replace a `stdout_file` whose source the step may have changed
 /// since, as in "export the rows, then delete them". The command may have read any file.
@@ -34,10 +38,10 @@ std::vector<const replay::TracedCall*> failures_before_interruption(const replay
 /// Returns whether an attempt has reused this result, and reached `fail` without any new one.
 bool has_failed_after_reuse(const replay::Trace& trace, const replay::TracedCall* latest);
 
-/// Returns the step's last once call that an operator has marked as done, and that followed the
-/// change in some attempt. Returns null if there is none.
-const replay::TracedCall* marked_call_after(const RunState& state, const std::string& step,
-                                            const replay::Trace& trace,
-                                            const replay::TracedCall& change);
+/// By the key of a call: the step's last once call that an operator has marked as done, and that
+/// followed that call in some attempt.
+using MarkedFollowers = std::map<std::string, const replay::TracedCall*>;
+MarkedFollowers find_marked_followers(const RunState& state, const std::string& step,
+                                      const replay::Trace& trace);
 
 }  // namespace runbook
