@@ -3,7 +3,7 @@
 
 runbook_unit(sessions runbook_recipe runbook_session runbook_operator runbook_runner)
 runbook_unit(checks runbook_check runbook_plan runbook_testing)
-runbook_unit(remote runbook_cluster runbook_notify runbook_report runbook_web)
+runbook_unit(remote runbook_cluster runbook_notify runbook_report)
 
 runbook_unit(chains module_eth module_hardhat)
 runbook_unit(kubernetes module_kubectl module_helm module_devspace)
