@@ -202,7 +202,10 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
            "rename the secret or the parameter");
   }
   const std::string placeholder = session.vault.add(name, value);
-  const std::string print = session.vault.fingerprint(value);
+  // A fingerprint is deliberately slow to compute.
+  const std::string print = declaration != nullptr && value == *read.value
+                                ? declaration->fingerprint
+                                : session.vault.fingerprint(value);
   const bool is_same = first == print;
   if (is_recorded && !is_same) {
     warn_of_rotated_results(session, name);
