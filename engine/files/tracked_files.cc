@@ -44,13 +44,6 @@ void visit_index(const fs::path& root, const std::string& prefix,
   }
 }
 
-void add_directories_of(std::string_view file, std::set<std::string>& directories) {
-  std::string_view directory = parent_path(file);
-  while (directories.insert(std::string(directory)).second) {
-    directory = parent_path(directory);
-  }
-}
-
 }  // namespace
 
 std::string git_output(const fs::path& directory, const std::vector<std::string>& arguments,
@@ -88,6 +81,12 @@ std::string name_from_root(const fs::path& root, const fs::path& top, std::strin
   return relative == "." ? std::string() : relative;
 }
 
+void add_with_parents(std::set<std::string>& names, std::string_view name) {
+  while (names.insert(std::string(name)).second) {
+    name = parent_path(name);
+  }
+}
+
 bool is_cache_directory(std::string_view name) {
   return name == ".runbook" || name == ".terraform" || name == "node_modules";
 }
@@ -107,7 +106,7 @@ std::set<std::string> list_tracked_directories(const fs::path& root) {
   std::set<std::string> directories{""};
   visit_index(root, "", {"-v", "--stage", "--cached"},
               [&directories](const std::string& name, std::string_view /*id*/) {
-                add_directories_of(name, directories);
+                add_with_parents(directories, parent_path(name));
               });
   return directories;
 }
@@ -136,7 +135,7 @@ std::vector<std::string> list_present_files(const fs::path& root, bool is_job) {
 std::set<std::string> directories_of(const TrackedFiles& files) {
   std::set<std::string> directories{""};
   for (const auto& file : files) {
-    add_directories_of(file.first, directories);
+    add_with_parents(directories, parent_path(file.first));
   }
   return directories;
 }

@@ -23,6 +23,8 @@ std::filesystem::path git_work_tree(std::filesystem::path directory);
 /// Converts a name that is relative to the top of the checkout into one of TrackedFiles.
 std::string name_from_root(const std::filesystem::path& root, const std::filesystem::path& top,
                            std::string name);
+/// Adds the name and the directories above it, including "" for the root.
+void add_with_parents(std::set<std::string>& names, std::string_view name);
 /// Returns whether directories of this name hold only downloads or runbook's state.
 bool is_cache_directory(std::string_view name);
 

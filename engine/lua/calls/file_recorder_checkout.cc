@@ -12,6 +12,7 @@
 #include "engine/base/text/utf8.h"
 #include "engine/files/copy_retention.h"
 #include "engine/files/read_watch.h"
+#include "engine/files/tracked_files.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/store/shared_store.h"
 
@@ -37,12 +38,6 @@ void warn_of_untracked_edits(Session& session, const std::string& problem) {
 
 bool is_recordable_name(const Session& session, const std::string& name) {
   return is_utf8(name) && !session.vault.is_masked_in(name);
-}
-
-void add_with_parents(std::set<std::string>& paths, std::string_view path) {
-  while (paths.emplace(path).second) {
-    path = parent_path(path);
-  }
 }
 
 }  // namespace
