@@ -70,6 +70,14 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .condition = "A repeated `fs.write` or `fs.copy` would overwrite an edit from outside its "
                   "step. JSON reports this as `repeated_change`",
      .answers = kChangeAnswers},
+    {.kind = StopKind::outdated_answer,
+     .name = "outdated_answer",
+     .without_edition = When::never,
+     .edition = 3,
+     .on_replay = Policy::decides,
+     .condition = "An earlier `--repeat` would decide a conflict, although the step has finished "
+                  "more work since. JSON reports the kind of that conflict",
+     .answers = kChangeAnswers},
     {.kind = StopKind::changed_call,
      .name = "changed_call",
      .code = Code::outcome_unknown,

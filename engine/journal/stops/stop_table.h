@@ -25,6 +25,7 @@ enum class StopKind : std::uint8_t {
   caught_failure,
   overwritten_export,
   overwritten_edit,
+  outdated_answer,
   changed_call,
   deleted_job,
   repeated_work,

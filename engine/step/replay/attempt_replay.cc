@@ -47,6 +47,25 @@ void predict_stop(const Session& session, const Attempt& attempt, const replay::
   }
 }
 
+/// Returns the changes that are conflicts if their files are still as the step left them.
+std::vector<const replay::TracedCall*> predict_repeated_changes(const replay::Trace& trace,
+                                                                const replay::EarlierCalls& calls) {
+  std::vector<const replay::TracedCall*> changes;
+  for (const replay::TracedCall& call : trace.calls) {
+    if (!call.is_own() || calls.at(call.key).finished != &call) {
+      continue;
+    }
+    const replay::EarlierCall& earlier = calls.at(call.key);
+    const replay::PresentCall next{.is_temporary = call.primitive == "fs.temp",
+                                   .target_stamp = earlier.target_left,
+                                   .source_stamp = earlier.source_left};
+    if (judge_change(earlier, next) == replay::Verdict::repeated_change) {
+      changes.push_back(&call);
+    }
+  }
+  return changes;
+}
+
 /// Returns whether an attempt before the last one has used an earlier result and then ended.
 bool has_ended_after_reuse(const replay::Trace& trace) {
   return std::ranges::any_of(trace.calls, [&trace](const replay::TracedCall& call) {
@@ -228,24 +247,25 @@ void AttemptReplay::list_repeated_changes(const replay::Trace& whole, Error& err
   const replay::EarlierCalls calls =
       replay::analyze(whole, finality_of(session.state(), attempt.path, whole));
   const MarkedFollowers marked = find_marked_followers(session.state(), attempt.path, whole);
-  for (const replay::TracedCall& call : whole.calls) {
-    if (!call.is_own() || calls.at(call.key).finished != &call) {
-      continue;
-    }
-    const replay::EarlierCall& earlier = calls.at(call.key);
-    const replay::PresentCall next{.is_temporary = call.primitive == "fs.temp",
-                                   .target_stamp = earlier.target_left,
-                                   .source_stamp = earlier.source_left};
-    const bool is_skipped = attempt.on_replay == OnReplay::unset && marked.contains(call.key);
-    if (is_skipped || judge_change(earlier, next) != replay::Verdict::repeated_change) {
+  for (const replay::TracedCall* call : predict_repeated_changes(whole, calls)) {
+    if (attempt.on_replay == OnReplay::unset && marked.contains(call->key)) {
       continue;
     }
     Json& listed = error.detail["repeats"];
-    const Json name = call.name();
+    const Json name = call->name();
     if (listed.size() < kMostListedRepeats && std::count(listed.begin(), listed.end(), name) == 0) {
       listed.push_back(name);
     }
   }
+}
+
+std::vector<const replay::TracedCall*> AttemptReplay::conflicting_changes_after(
+    const replay::TracedCall& current) const {
+  std::vector<const replay::TracedCall*> changes = predict_repeated_changes(trace, earlier_);
+  std::erase_if(changes, [&](const replay::TracedCall* change) {
+    return change == &current || has_reached(*change);
+  });
+  return changes;
 }
 
 const replay::EarlierCall* AttemptReplay::match(const std::string& key) {

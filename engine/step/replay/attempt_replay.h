@@ -53,6 +53,9 @@ class AttemptReplay {
   bool has_reached(const replay::TracedCall& call) const { return matched_.contains(call.key); }
   /// Returns an earlier change with other arguments that this one takes the place of, or null.
   const replay::EarlierCall* match_by_position(const MadeCall& call);
+  /// Returns the repeated changes that the attempt is expected to meet after this one.
+  std::vector<const replay::TracedCall*> conflicting_changes_after(
+      const replay::TracedCall& current) const;
   /// Returns whether the recipe was edited after this event.
   bool is_edited_since(Sequence sequence) const;
   /// Returns whether the same version of the recipe made this once call at another "file:line".

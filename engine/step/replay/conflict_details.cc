@@ -29,6 +29,20 @@ std::string masked_description(const Session& session, const replay::TracedCall&
   return session.redactor.redact(call.text.empty() ? call.name() : call.text);
 }
 
+template <typename Describe>
+std::string call_list(const std::string& heading,
+                      const std::vector<const replay::TracedCall*>& calls,
+                      const Describe& describe) {
+  std::string lines = calls.empty() ? "" : heading + ":\n";
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    if (i == kMostListedEffects) {
+      return lines + fmt::format("  ... and {} more\n", calls.size() - i);
+    }
+    lines += fmt::format("  {}\n", describe(*calls[i]));
+  }
+  return lines;
+}
+
 /// Returns whether a result may be a bare credential, which has no key that a diff could recognise.
 bool may_return_credential(const replay::TracedCall& call) {
   constexpr std::string_view kSeparators = " \"'/.={},:?&";
@@ -168,16 +182,20 @@ std::string later_effects_details(const Session& session, const std::string& ste
       effects[position] = &later;
     }
   }
-  std::string lines = effects.empty() ? "" : "side effects since the earlier call:\n";
-  for (std::size_t i = 0; i < effects.size(); ++i) {
-    if (i == kMostListedEffects) {
-      return lines + fmt::format("  ... and {} more\n", effects.size() - i);
-    }
-    lines += fmt::format("  {}: {}{}\n", status_word(status_of(session.state(), step, *effects[i])),
-                         masked_description(session, *effects[i]),
-                         effects[i]->is_own() ? "" : " in step " + effects[i]->step);
-  }
-  return lines;
+  return call_list(
+      "side effects since the earlier call", effects, [&](const replay::TracedCall& effect) {
+        return fmt::format("{}: {}{}", status_word(status_of(session.state(), step, effect)),
+                           masked_description(session, effect),
+                           effect.is_own() ? "" : " in step " + effect.step);
+      });
+}
+
+std::string covered_changes_details(const Session& session,
+                                    const std::vector<const replay::TracedCall*>& changes) {
+  return call_list(
+      "the answer also skips or repeats these changes, and repeating may revert later work",
+      changes,
+      [&](const replay::TracedCall& change) { return masked_description(session, change); });
 }
 
 }  // namespace runbook

@@ -2,6 +2,7 @@
 // Describes conflicts. The parts of ReplayConflict::details are whole lines, with secrets masked.
 
 #include <string>
+#include <vector>
 
 #include "engine/step/replay/rules/trace.h"
 #include "engine/step/session.h"
@@ -27,5 +28,8 @@ std::string result_details(const Session& session, const replay::TracedCall& ear
 /// Lists the side effects that began after a call of the trace.
 std::string later_effects_details(const Session& session, const std::string& step,
                                   const replay::Trace& trace, const replay::TracedCall& call);
+/// Lists the other changes that the answer to a question decides.
+std::string covered_changes_details(const Session& session,
+                                    const std::vector<const replay::TracedCall*>& changes);
 
 }  // namespace runbook

@@ -25,6 +25,20 @@ bool has_waited_since(const RunState& state, const std::string& step, Sequence s
   });
 }
 
+/// Returns whether a side effect has begun since this event that a new attempt does not repeat.
+bool has_kept_work_since(const RunState& state, const std::string& step, const replay::Trace& trace,
+                         Sequence sequence) {
+  const std::vector<replay::Finality> finality = finality_of(state, step, trace);
+  for (std::size_t index = 0; index < trace.calls.size(); ++index) {
+    const replay::TracedCall& call = trace.calls[index];
+    if (call.sequence >= sequence && !call.reverts_nothing &&
+        finality[index] != replay::Finality::repeated) {
+      return true;
+    }
+  }
+  return false;
+}
+
 /// Returns the length of the longest of the names that is the step or contains it; 0 if none is.
 std::size_t longest_name(const std::vector<std::string>& names, const std::string& step) {
   std::size_t longest = 0;
@@ -65,6 +79,25 @@ OnReplay ReplayConflicts::take_flag() {
   return reuse > repeat ? OnReplay::reuse : OnReplay::repeat;
 }
 
+// Repeating could revert work that did not exist when the operator answered. An interruption alone
+// does not end an answer: the questions of a step and its nested step would alternate forever.
+void ReplayConflicts::expire_repeats() {
+  const auto is_repeat = [](const auto& answer) { return answer.second == OnReplay::repeat; };
+  if (must_stop(StopKind::outdated_answer, session_.settings.stops)) {
+    std::erase_if(answers_.by_subject, is_repeat);
+    return;
+  }
+  for (const auto& answer : answers_.by_subject) {
+    if (is_repeat(answer) && attempt_.on_replay != OnReplay::repeat) {
+      outdated_.insert(answer.first);
+    }
+  }
+}
+
+bool ReplayConflicts::is_outdated(const std::string& subject) const {
+  return outdated_.contains(answers_.by_subject.contains(subject) ? subject : kAllConflicts);
+}
+
 void ReplayConflicts::load_answers(const replay::Trace& trace) {
   const RunState& state = session_.state();
   answers_ = trace.answers;
@@ -74,9 +107,14 @@ void ReplayConflicts::load_answers(const replay::Trace& trace) {
       (has_ended || has_waited_since(state, attempt_.path, answers_.sequence))) {
     answers_.by_subject.clear();
   }
+  if (!answers_.by_subject.empty() &&
+      has_kept_work_since(state, attempt_.path, trace, answers_.sequence)) {
+    expire_repeats();
+  }
   if (const OnReplay answer = take_flag(); answer != OnReplay::unset) {
     if (answers_.question.empty()) {
       answers_.by_subject = {{kAllConflicts, answer}};
+      outdated_.clear();
     } else {
       answers_.by_subject[answers_.question] = answer;
     }
@@ -161,6 +199,13 @@ bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subjec
       conflict.details = details();
       session_.warn_of_conflict(conflict);
     }
+  } else if (is_new && is_outdated(subject)) {
+    session_.record_warning(
+        attempt_.path, stop_name(conflict.kind),
+        fmt::format("{} is repeated because of an earlier --repeat, and may revert work that the "
+                    "step has finished since. To stop in this case, set edition = 3 in the "
+                    "recipe's header",
+                    conflict.call));
   }
   has_reused_ |= policy == OnReplay::reuse;
   has_repeated_ |= policy != OnReplay::reuse;

@@ -69,13 +69,16 @@ class ReplayConflicts {
 
  private:
   OnReplay take_flag();
+  void expire_repeats();
+  bool is_outdated(const std::string& subject) const;
   Error ask(ReplayConflict conflict, const std::string& subject, Code code);
 
   Session& session_;
   const Attempt& attempt_;
   CallTracer& tracer_;
   replay::Answers answers_;
-  Sequence kept_call_ = 0;  ///< the last call for which keeps_call() is true
+  std::set<std::string> outdated_;  ///< the subjects of answers that edition 3 would discard
+  Sequence kept_call_ = 0;          ///< the last call for which keeps_call() is true
   std::set<std::string> reported_;
   bool has_asked_ = false;
   bool has_reused_ = false;

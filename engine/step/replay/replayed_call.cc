@@ -200,8 +200,8 @@ std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierC
       replay_.marked_followers.contains(finished.key)) {
     const TracedCall* marked = replay_.marked_followers.at(finished.key);
     replay_.session.warn(fmt::format(
-        "warning: {}: {} is not repeated, because the later {} was marked as done. To "
-        "make that change again, resume with --repeat {}",
+        "warning: {}: {} is not repeated, because the later {} was marked as done. If the "
+        "step fails without that change, resume with --repeat {}",
         replay_.attempt.path, call_.name(), marked->name(), shell_word(replay_.attempt.path)));
     replay_.marked_call = marked;
     RollbackWatch::of(replay_.session).resolve_skipped_change(replay_.attempt, finished);
@@ -267,7 +267,11 @@ bool ReplayedCall::resolve(StopKind kind, const std::string& subject, const Trac
     if (call_.type == CallClass::read) {
       lines += result_details(session, earlier, call_);
     }
-    return lines + later_effects_details(session, replay_.attempt.path, replay_.trace, earlier);
+    lines += later_effects_details(session, replay_.attempt.path, replay_.trace, earlier);
+    if (subject == kAllChanges && replay_.conflicts.policy_for(subject, true) == OnReplay::ask) {
+      lines += covered_changes_details(session, replay_.conflicting_changes_after(earlier));
+    }
+    return lines;
   };
   const TracedCall backup{.primitive = "fs.copy"};  // the only later work that is not a follower
   const TracedCall& later = follower == nullptr ? backup : *follower;

@@ -92,7 +92,7 @@ test('an answer covers one read, and outlasts the next question', async (t) => {
 for (const [answer, calls] of [['reuse', 'x'], ['repeat', 'x x']]) {
   test(`--${answer} covers all repeated changes of the step`, async (t) => {
     const project = await failed(t, { body: TWO_CHANGES }, 'ask');
-    await asks(project, 'repeated_change');
+    assert.match((await asks(project, 'repeated_change')).report, /also skips or repeats .*:\n.*>>second/);
     await exits(project, 0, `resume --${answer} s`);
     assertFiles(project, { first: calls, second: calls });
   });

@@ -22,6 +22,10 @@ export default {
       each('pay', list, function(key) if key == 'b' then verify() end effect(key) end)`,
     script: `echo '["a","b"]' >list; start; echo '["b","c"]' >list; runbook resume --rerun s`,
   },
+  'a kill after --repeat and further work': {
+    steps: step(`${RESET} effect 'load' verify() effect 'index' process.run { 'sh', '-c', 'if mkdir killed; then kill -9 $PPID; fi', reads = true }`),
+    script: 'start; runbook resume --repeat s; runbook resume', warns: /because of an earlier --repeat/,
+  },
   'a repeated write that resets an edit': {
     steps: step("fs.write('conf', 'generated') verify()"), script: 'start; echo debug >conf; runbook resume; cat conf >>effects',
   },

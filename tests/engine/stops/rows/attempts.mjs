@@ -36,6 +36,16 @@ export default {
     },
     answers: REUSE_OR_REPEAT,
   },
+  outdated_answer: {
+    async prepare(project, isHarmful) {
+      const args = await project.fails(step(`process.sh { ': >effects', idempotent = true } effect 'load' verify()
+        ${isHarmful ? "effect 'index'" : ''}
+        process.run { 'sh', '-c', 'if mkdir killed; then kill -9 $PPID; fi', reads = true }`));
+      await project.exits(null, 'resume', '--repeat', 's');
+      return args;
+    },
+    answers: REUSE_OR_REPEAT,
+  },
   changed_call: {
     async prepare(project, isHarmful) {
       const args = await project.fails(step("effect 'alice'"));
