@@ -7,7 +7,8 @@ import { asks, assertFiles, create, exits, failAndRepair } from './session.mjs';
 const CONFLICT = "idempotent 'mkdir -p out' once 'true'";
 const RESET = "idempotent 'echo header >conf'";
 const APPEND = "once 'echo entry >>conf'";
-const KILL = "query 'if mkdir killed; then kill -9 $PPID; fi'";
+// Unlike a query, a side effect starts only after the preceding call's result is durable.
+const KILL = "idempotent 'if mkdir killed; then kill -9 $PPID; fi'";
 
 async function asked(t, edition, rest) {
   const project = create(t, { body: `${CONFLICT} ${rest}` });

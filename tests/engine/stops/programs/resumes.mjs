@@ -23,7 +23,7 @@ export default {
     script: `echo '["a","b"]' >list; start; echo '["b","c"]' >list; runbook resume --rerun s`,
   },
   'a kill after --repeat and further work': {
-    steps: step(`${RESET} effect 'load' verify() effect 'index' process.run { 'sh', '-c', 'if mkdir killed; then kill -9 $PPID; fi', reads = true }`),
+    steps: step(`${RESET} effect 'load' verify() effect 'index' process.run { 'sh', '-c', 'if mkdir killed; then kill -9 $PPID; fi', idempotent = true }`),
     script: 'start; runbook resume --repeat s; runbook resume', warns: /because of an earlier --repeat/,
   },
   'a repeated write that resets an edit': {

@@ -40,7 +40,7 @@ export default {
     async prepare(project, isHarmful) {
       const args = await project.fails(step(`process.sh { ': >effects', idempotent = true } effect 'load' verify()
         ${isHarmful ? "effect 'index'" : ''}
-        process.run { 'sh', '-c', 'if mkdir killed; then kill -9 $PPID; fi', reads = true }`));
+        process.run { 'sh', '-c', 'if mkdir killed; then kill -9 $PPID; fi', idempotent = true }`));
       await project.exits(null, 'resume', '--repeat', 's');
       return args;
     },
