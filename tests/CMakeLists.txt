@@ -92,22 +92,25 @@ crash_test("Teranode on Kubernetes through crashes" 2
 crash_test("Teranode in containers through crashes" 2
   recipes/teranode/tests/single_node_test.lua recipes/teranode/tests/three_nodes_test.lua recipes/teranode/tests/onboard_test.lua)
 
-runbook_command_test("recipes: replay" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/replay_test.mjs)
+runbook_extended_test("recipes: replay" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/replay_test.mjs)
 
 # Recipes with processes that stand for the real ones.
 runbook_sampled_test("recipes: Teranode without containers" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
 
 # The rules that all modules keep. The systems that need real tools run in tests/real.
-foreach(suite once limits secrets)
+foreach(suite once secrets)
   runbook_sampled_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
-foreach(suite streams elsewhere masks responses resumed_secrets replay targets)
+foreach(suite limits streams targets)
+  runbook_extended_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
+endforeach()
+foreach(suite elsewhere masks responses resumed_secrets replay)
   runbook_command_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
 
 foreach(suite modules/chainlink/node_behavior modules/devspace/messages modules/safe/module engine/cli/absent_secrets
     modules/devspace/custom_work modules/hardhat/observer modules/text_edit modules/http_responses modules/template_partials
-    modules/eth/log_filters engine/cli/written_values support/harness support/hosted_endpoint)
+    modules/eth/log_filters engine/cli/written_values support/harness)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
@@ -120,16 +123,18 @@ foreach(suite modules/local_plan modules/devspace/plan modules/git/plan
   runbook_command_test("plan: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
-foreach(suite modules/eth/lagging_nodes modules/eth/node_signer modules/eth/warnings modules/diff_masking modules/download_encoding modules/git/push
-    modules/download modules/download_ranges engine/cluster/doctor engine/cluster/kubernetes_manifest engine/cluster/scheduled_time engine/store/prune
+foreach(suite modules/eth/warnings modules/diff_masking modules/download_encoding
+    modules/download modules/download_ranges engine/cluster/doctor engine/cluster/kubernetes_manifest engine/store/prune
     engine/cli/gate_values engine/web/approvers engine/web/access engine/web/actions engine/web/answers engine/web/pages engine/web/review
     recipes/crib/node_outage)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
+foreach(suite modules/eth/deployments modules/eth/lagging_nodes modules/eth/node_signer modules/git/push engine/cli/titles
+    engine/cluster/scheduled_time support/hosted_endpoint)
+  runbook_extended_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
+endforeach()
 
-runbook_sampled_test("modules/eth/deployments" node ${CMAKE_CURRENT_SOURCE_DIR}/modules/eth/deployments_test.mjs)
 runbook_sampled_test("modules/eth/signer" node ${CMAKE_CURRENT_SOURCE_DIR}/modules/eth/signer_test.mjs)
-runbook_command_test("engine/cli/titles" node ${CMAKE_CURRENT_SOURCE_DIR}/engine/cli/titles_test.mjs)
 runbook_command_test("recipes: titles" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/titles_test.mjs)
 
 # The manual.
@@ -145,7 +150,7 @@ endforeach()
 # Stand-ins for services that cannot be had, each tested apart.
 runbook_extended_test("stand-ins: bitte"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
-runbook_sampled_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
+runbook_extended_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
 runbook_command_test("recipes: GitHub clients" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
 runbook_extended_test("stand-ins: hashicorp_cloud"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
@@ -156,4 +161,4 @@ runbook_command_test("stand-ins: systemctl" bash ${CMAKE_CURRENT_SOURCE_DIR}/mod
 
 # The longest tests start first, so that none of them runs alone at the end.
 set_tests_properties("demo: checkout" "demo: installed" "recipes: Teranode without containers" "conformance: once"
-  "conformance: limits" "stand-ins: github" PROPERTIES COST 1000)
+  PROPERTIES COST 1000)

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
 import { stopTable } from '../../docs/declared.mjs';
+import { sampled } from '../../support/share.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { cases, StopProject } from './cases.mjs';
@@ -65,7 +66,7 @@ test('every row has a case', () => {
 });
 
 describe('edition 3', { concurrency: 2 }, () => {
-  for (const row of rows.filter(({ kind }) => cases[kind])) {
+  for (const row of sampled(rows.filter(({ kind }) => cases[kind]))) {
     const { prepare, answers: expected = [], otherAnswer } = cases[row.kind];
 
     test(`${row.kind} stops in every mode, and each answer finishes the run`, async (t) => {

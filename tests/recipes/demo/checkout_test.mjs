@@ -66,7 +66,7 @@ test("crib passes without touching the user's systems, and --keep keeps its runs
   assert.deepEqual(runs.map((run) => `${run.recipe} ${run.state}`), ['recipes/crib/01_deploy_contracts.lua ok']);
 });
 
-test('coophive passes', async (t) => {
+sampledTest('coophive passes', async (t) => {
   const machine = new Machine(t);
   machine.env.XDG_CACHE_HOME = process.env.XDG_CACHE_HOME || join(homedir(), '.cache'); // examples/setup.sh hardhat
   const output = await machine.run(0, 'demo', 'coophive');
@@ -75,7 +75,7 @@ test('coophive passes', async (t) => {
   machine.assertClean();
 });
 
-test('bitte passes', async (t) => {
+sampledTest('bitte passes', async (t) => {
   const machine = new Machine(t);
   assert.match(await machine.run(0, 'demo', 'bitte'), ENDING);
   machine.assertClean();
