@@ -95,21 +95,21 @@ crash_test("Teranode in containers through crashes" 2
 runbook_extended_test("recipes: replay" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/replay_test.mjs)
 
 # Recipes with processes that stand for the real ones.
-runbook_sampled_test("recipes: Teranode without containers" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
+runbook_extended_test("recipes: Teranode without containers" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
 
 # The rules that all modules keep. The systems that need real tools run in tests/real.
 foreach(suite once secrets)
   runbook_sampled_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
-foreach(suite limits streams targets)
+foreach(suite limits masks streams targets)
   runbook_extended_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
-foreach(suite elsewhere masks responses resumed_secrets replay)
+foreach(suite elsewhere responses resumed_secrets replay)
   runbook_command_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
 
 foreach(suite modules/chainlink/node_behavior modules/devspace/messages modules/safe/module engine/cli/absent_secrets
-    modules/devspace/custom_work modules/hardhat/observer modules/text_edit modules/http_responses modules/template_partials
+    modules/devspace/custom_work modules/text_edit modules/template_partials
     modules/eth/log_filters engine/cli/written_values support/harness)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
@@ -124,13 +124,13 @@ foreach(suite modules/local_plan modules/devspace/plan modules/git/plan
 endforeach()
 
 foreach(suite modules/eth/warnings modules/diff_masking modules/download_encoding
-    modules/download modules/download_ranges engine/cluster/doctor engine/cluster/kubernetes_manifest engine/store/prune
+    modules/download_ranges engine/cluster/doctor engine/cluster/kubernetes_manifest engine/store/prune
     engine/cli/gate_values engine/web/approvers engine/web/access engine/web/actions engine/web/answers engine/web/pages engine/web/review
     recipes/crib/node_outage)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 foreach(suite modules/eth/deployments modules/eth/lagging_nodes modules/eth/node_signer modules/git/push engine/cli/titles
-    engine/cluster/scheduled_time support/hosted_endpoint)
+    modules/download modules/hardhat/observer modules/http_responses engine/cluster/scheduled_time support/hosted_endpoint)
   runbook_extended_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
@@ -151,7 +151,7 @@ endforeach()
 runbook_extended_test("stand-ins: bitte"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
 runbook_extended_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
-runbook_command_test("recipes: GitHub clients" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
+runbook_extended_test("recipes: GitHub clients" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
 runbook_extended_test("stand-ins: hashicorp_cloud"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
 runbook_command_test("modules/minikube/failures" node ${CMAKE_CURRENT_SOURCE_DIR}/modules/minikube/failures_test.mjs)
@@ -160,5 +160,4 @@ runbook_extended_test("stand-ins: quorum" node --test ${CMAKE_CURRENT_SOURCE_DIR
 runbook_command_test("stand-ins: systemctl" bash ${CMAKE_CURRENT_SOURCE_DIR}/modules/systemd/stand_in_test.sh)
 
 # The longest tests start first, so that none of them runs alone at the end.
-set_tests_properties("demo: checkout" "demo: installed" "recipes: Teranode without containers" "conformance: once"
-  PROPERTIES COST 1000)
+set_tests_properties("demo: checkout" "demo: installed" "conformance: once" PROPERTIES COST 1000)

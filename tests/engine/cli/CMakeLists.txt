@@ -34,14 +34,14 @@ runbook_command_test("cli: project state" node ${CMAKE_CURRENT_SOURCE_DIR}/proje
 runbook_command_test("cli: corrections" node ${CMAKE_CURRENT_SOURCE_DIR}/corrections_test.mjs)
 runbook_command_test("cli: plan" node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
 
-foreach(suite called_recipes conflict_answers ci_job left_files new_recipe next_session nights notifications once_for profiles
+foreach(suite called_recipes conflict_answers ci_job left_files new_recipe nights once_for profiles
     project_edition report restart rollback rolling stop help_and_advice stopped_loops store_selection suggested_commands unfinished_runs)
   runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
-foreach(suite context continue git_state moved_items portable_paths repository_layouts saved_edits step_prompts)
+foreach(suite context continue git_state missing_work moved_items next_session notifications portable_paths
+    repository_layouts saved_edits step_prompts)
   runbook_extended_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
-runbook_command_test("cli: missing_work" node ${CMAKE_CURRENT_SOURCE_DIR}/missing_work_test.mjs)
 runbook_command_test("cli: stored_secrets" node ${CMAKE_CURRENT_SOURCE_DIR}/stored_secrets_test.mjs)
 runbook_sampled_test("cli: suspended_waits" node ${CMAKE_CURRENT_SOURCE_DIR}/suspended_waits_test.mjs)
 runbook_command_test("cli: shells" node ${CMAKE_CURRENT_SOURCE_DIR}/shells_test.mjs)
