@@ -6,7 +6,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
 cd "$top"
 sh examples/setup.sh build node
 
-echo 'quickstart: building build/runbook (the first build takes about 5 minutes on two cores)' >&2
+echo 'quickstart: building build/runbook (the first build takes 5 to 8 minutes on two cores)' >&2
 mkdir -p build
 sh examples/configure.sh build >build/configure.log 2>&1 || {
   cat build/configure.log >&2
