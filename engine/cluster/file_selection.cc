@@ -15,7 +15,7 @@
 #include "engine/base/fs/installed.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/missing_inputs.h"
-#include "engine/files/tracked_files.h"
+#include "engine/files/git/tracked_files.h"
 #include "engine/io/loop.h"
 #include "engine/io/process/process.h"
 #include "engine/journal/load.h"

@@ -16,7 +16,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/files/tracked_files.h"
+#include "engine/files/git/tracked_files.h"
 
 namespace runbook {
 namespace {

@@ -1,8 +1,8 @@
 runbook_library(runbook_files HOT
-  SOURCES checkout.cc file_state.cc git_refs.cc input_tracker.cc read_watch.cc saved_edits.cc source_directories.cc
-    tracked_files.cc used_sources.cc
-  COLD_SOURCES directory_watch.cc edit_scanner.cc file_saver.cc file_version.cc
-    project_paths.cc input_comparison.cc change_doubts.cc source_tracker.cc source_comparison.cc inotify.cc
-    copy_retention.cc edit_restoration.cc edit_tracker.cc missing_work.cc new_paths.cc
-    git_commands.cc git_work.cc missing_git_work.cc
+  SOURCES file_state.cc git/checkout.cc git/git_refs.cc git/tracked_files.cc edits/saved_edits.cc
+    inputs/input_tracker.cc inputs/read_watch.cc inputs/source_directories.cc inputs/used_sources.cc
+  COLD_SOURCES file_version.cc inotify.cc project_paths.cc git/git_work.cc
+    inputs/change_doubts.cc inputs/input_comparison.cc inputs/source_comparison.cc inputs/source_tracker.cc
+    edits/copy_retention.cc edits/directory_watch.cc edits/edit_restoration.cc edits/edit_scanner.cc edits/edit_tracker.cc
+    edits/file_saver.cc edits/git_commands.cc edits/missing_git_work.cc edits/missing_work.cc edits/new_paths.cc
   LINK runbook_journal)

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <system_error>
 
+#include "engine/base/fs/change_stamp.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/text/valid_text.h"
-#include "engine/files/change_stamp.h"
 #include "engine/journal/records/kinds.h"
 
 namespace runbook {

@@ -13,7 +13,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/base/text/valid_text.h"
-#include "engine/files/git_refs.h"
+#include "engine/files/git/git_refs.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/files/input_tracker.h"
+#include "engine/files/inputs/input_tracker.h"
 #include "engine/io/loop.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/journal.h"

@@ -16,7 +16,7 @@ class SharedStore;
 /// have not been downloaded. A marker contains the name of its key.
 inline constexpr std::string_view kSavedFilePrefix = "files/saved-";
 inline constexpr std::string_view kKeyMarkerPrefix = "files/undownloaded-key-";
-/// The prefix of the saved edits; see engine/files/saved_edits.h.
+/// The prefix of the saved edits; see engine/files/edits/saved_edits.h.
 inline constexpr std::string_view kEditSetPrefix = "files/edits-";
 
 struct SavedFile {

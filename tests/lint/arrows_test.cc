@@ -67,6 +67,9 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/io/process", {"engine/io/terminal"}},
     {"engine/io/http", {"engine/io"}},
     {"engine/io/rpc", {"engine/io/http", "engine/io/process"}},
+    {"engine/files/git", {"engine/files"}},
+    {"engine/files/inputs", {"engine/files/git"}},
+    {"engine/files/edits", {"engine/files/git"}},
     {"engine/step/replay/rules", {}},
     // One layer: steps and calls use the subfolders, which use the session.
     {"engine/step", {"engine/step/loops", "engine/step/replay"}},

@@ -15,7 +15,7 @@
 #include "engine/base/text/utf8.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/outdated_run.h"
-#include "engine/files/tracked_files.h"
+#include "engine/files/git/tracked_files.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/location/move_decision.h"
 #include "engine/session/run_search.h"

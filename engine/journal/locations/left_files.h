@@ -45,7 +45,7 @@ enum class EditingCall : std::uint8_t {
 };
 
 /// Returns the record that the step's present call has made these sets of edits. The sets are
-/// private (engine/files/saved_edits.h). Append it with the step's path.
+/// private (engine/files/edits/saved_edits.h). Append it with the step's path.
 event::ValueRecorded edits_event(const RunState& state, std::string_view step, EditingCall call,
                                  std::uint32_t first, std::uint32_t last);
 

@@ -14,11 +14,11 @@
 #include <utility>
 #include <vector>
 
-#include "engine/files/edit_tracker.h"
-#include "engine/files/file_saver.h"
+#include "engine/files/edits/edit_tracker.h"
+#include "engine/files/edits/file_saver.h"
 #include "engine/files/file_state.h"
-#include "engine/files/git_refs.h"
-#include "engine/files/git_work.h"
+#include "engine/files/git/git_refs.h"
+#include "engine/files/git/git_work.h"
 #include "engine/lua/calls/primitive.h"
 #include "engine/module/module.h"
 #include "engine/step/first_action.h"

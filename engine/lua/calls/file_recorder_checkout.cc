@@ -10,9 +10,9 @@
 #include "engine/base/ci_variable.h"
 #include "engine/base/path.h"
 #include "engine/base/text/utf8.h"
-#include "engine/files/copy_retention.h"
-#include "engine/files/read_watch.h"
-#include "engine/files/tracked_files.h"
+#include "engine/files/edits/copy_retention.h"
+#include "engine/files/git/tracked_files.h"
+#include "engine/files/inputs/read_watch.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/store/shared_store.h"
 

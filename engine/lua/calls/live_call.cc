@@ -4,7 +4,7 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/files/read_watch.h"
+#include "engine/files/inputs/read_watch.h"
 #include "engine/journal/locations/path_prefixes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/shared_rows.h"

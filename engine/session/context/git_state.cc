@@ -16,9 +16,9 @@
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/valid_text.h"
-#include "engine/files/git_refs.h"
+#include "engine/files/git/git_refs.h"
+#include "engine/files/git/tracked_files.h"
 #include "engine/files/terraform_inputs.h"
-#include "engine/files/tracked_files.h"
 #include "engine/io/process/process.h"
 
 namespace runbook {

@@ -6,7 +6,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
-#include "engine/files/missing_work.h"
+#include "engine/files/edits/missing_work.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/session/location/run_commits.h"

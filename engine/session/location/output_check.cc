@@ -9,8 +9,8 @@
 
 #include "engine/base/ci_variable.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/files/edits/git_commands.h"
 #include "engine/files/file_state.h"
-#include "engine/files/git_commands.h"
 #include "engine/io/terminal/signals.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"

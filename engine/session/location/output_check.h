@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/files/edit_restoration.h"
-#include "engine/files/missing_work.h"
+#include "engine/files/edits/edit_restoration.h"
+#include "engine/files/edits/missing_work.h"
 #include "engine/session/location/output_error.h"
 #include "engine/session/prepared_run.h"
 

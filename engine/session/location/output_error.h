@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/files/missing_work.h"
+#include "engine/files/edits/missing_work.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/session/run_options.h"
 

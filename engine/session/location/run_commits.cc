@@ -9,8 +9,8 @@
 
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/files/git_commands.h"
-#include "engine/files/git_refs.h"
+#include "engine/files/edits/git_commands.h"
+#include "engine/files/git/git_refs.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/load.h"
 #include "engine/journal/locations/left_files.h"

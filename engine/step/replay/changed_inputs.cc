@@ -11,7 +11,7 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/files/git_refs.h"
+#include "engine/files/git/git_refs.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/input_changes.h"

@@ -1,0 +1,194 @@
+#include "engine/files/inputs/read_watch.h"
+
+#include <sys/inotify.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstddef>
+#include <set>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+
+#include "engine/base/path.h"
+#include "engine/files/git/git_refs.h"
+#include "engine/files/git/git_work.h"
+#include "engine/files/git/tracked_files.h"
+#include "engine/files/inotify.h"
+#include "engine/files/inputs/source_directories.h"
+
+namespace runbook {
+
+class ReadWatch::Watch {
+ public:
+  Watch(Loop& loop, std::filesystem::path root, const std::filesystem::path& run_folder,
+        const int& scans)
+      : root_(std::move(root)),
+        run_directory_(run_folder.lexically_relative(root_)),
+        scans_(scans),
+        refs_(root_),
+        readable_(loop.context()) {
+    if (inotify_.descriptor() < 0) {
+      problem_ = "inotify is not available (see fs.inotify.max_user_instances)";
+      return;
+    }
+    readable_.assign(inotify_.descriptor());
+    head_ = refs_.resolve("HEAD");
+    watch_checkout();
+  }
+  ~Watch() { readable_.release(); }
+  Watch(const Watch&) = delete;
+  Watch& operator=(const Watch&) = delete;
+
+  std::shared_ptr<CommandReads> begin_command() {
+    drain();
+    if (running_.empty() && problem_.empty()) {
+      restore_watches();
+    }
+    auto reads = std::make_shared<CommandReads>();
+    reads->problem = problem_;
+    running_.push_back(reads);
+    await_events();
+    return reads;
+  }
+
+  void drain() {
+    std::erase_if(running_, [](const auto& reads) { return reads.expired(); });
+    const bool is_complete = inotify_.read([this](const Inotify::Event& event) { receive(event); });
+    if (!is_complete) {
+      for (const std::weak_ptr<CommandReads>& reads : running_) {
+        reads.lock()->problem = "the inotify queue overflowed (see fs.inotify.max_queued_events)";
+      }
+    }
+  }
+
+  bool has_store_read() const { return has_store_read_; }
+
+ private:
+  void watch_checkout() {
+    const SourceDirectories found = find_source_directories(root_);
+    problem_ = found.problem;
+    absent_submodules_.clear();
+    if (const std::filesystem::path top = git_work_tree(root_); !top.empty()) {
+      for (const std::string& path : uninitialized_submodules(top)) {
+        absent_submodules_.push_back(top / path);
+      }
+    }
+    removed_.clear();
+    inotify_.forget_directories();
+    for (const std::string& directory : found.names) {
+      const int failure = add_watch(directory);
+      if (failure == ENOSPC || failure == ENOMEM) {
+        problem_ = "inotify has too few watches (see fs.inotify.max_user_watches)";
+        break;
+      }
+    }
+    if (!run_directory_.starts_with("..")) {
+      add_watch(run_directory_);
+    }
+    drain();  // the search has listed directories
+  }
+
+  /// IN_ACCESS would overflow the queue. Closing a directory ends a listing.
+  int add_watch(const std::string& directory) {
+    return inotify_.add(root_, directory, IN_CLOSE_NOWRITE);
+  }
+
+  /// A checkout, a pull or a new submodule adds directories, and a replaced one loses its watch.
+  void restore_watches() {
+    constexpr std::size_t kMostRemovedDirectories = 200;
+    const std::string head = refs_.resolve("HEAD");
+    if (std::exchange(head_, head) != head || removed_.size() > kMostRemovedDirectories ||
+        std::ranges::any_of(absent_submodules_, is_initialized_submodule)) {
+      watch_checkout();
+    }
+    std::erase_if(removed_, [this](const std::string& name) { return add_watch(name) != ENOENT; });
+  }
+
+  void receive(const Inotify::Event& event) {
+    if ((event.mask & IN_IGNORED) != 0) {
+      removed_.emplace(event.directory);
+      return;
+    }
+    if (!event.directory.empty() && event.directory == run_directory_) {
+      // Of the files here, this one always exists, and `status` and `logs` do not read it.
+      has_store_read_ = has_store_read_ || (event.entry == "children.lock" && !running_.empty());
+      return;
+    }
+    const bool is_listing = (event.mask & IN_ISDIR) != 0;
+    const bool is_own = scans_ > 0 && (is_listing || event.entry.starts_with(".git"));
+    if (is_own || is_listing != event.entry.empty()) {  // the parent reports a listing too
+      return;
+    }
+    for (const std::weak_ptr<CommandReads>& reads : running_) {
+      if (is_listing) {
+        reads.lock()->listings.emplace(event.directory);
+      } else {
+        reads.lock()->files.insert(join_path(event.directory, event.entry));
+      }
+    }
+  }
+
+  void await_events() {
+    if (running_.empty() || !readable_.is_open() || std::exchange(is_waiting_, true)) {
+      return;
+    }
+    readable_.async_wait(boost::asio::posix::descriptor_base::wait_read,
+                         [this](const boost::system::error_code& destroyed) {
+                           if (!destroyed) {
+                             is_waiting_ = false;
+                             drain();
+                             await_events();
+                           }
+                         });
+  }
+
+  std::filesystem::path root_;
+  std::string run_directory_;
+  const int& scans_;
+  GitRefs refs_;
+  std::string head_;
+  Inotify inotify_;
+  boost::asio::posix::stream_descriptor readable_;
+  bool is_waiting_ = false;
+  bool has_store_read_ = false;
+  std::string problem_;
+  std::set<std::string> removed_;
+  std::vector<std::filesystem::path> absent_submodules_;
+  std::vector<std::weak_ptr<CommandReads>> running_;
+};
+
+ReadWatch::ReadWatch() = default;
+ReadWatch::~ReadWatch() = default;
+
+std::shared_ptr<CommandReads> ReadWatch::begin_command(Loop& loop,
+                                                       const std::filesystem::path& root,
+                                                       const std::filesystem::path& run_folder) {
+  if (!watch_) {
+    watch_ = std::make_unique<Watch>(loop, root, run_folder, scans_);
+  }
+  return watch_->begin_command();
+}
+
+void ReadWatch::drain() {
+  if (watch_) {
+    watch_->drain();
+  }
+}
+
+bool ReadWatch::take_store_read() {
+  return watch_ && watch_->has_store_read() && !std::exchange(has_reported_store_read_, true);
+}
+
+Task<void> ReadWatch::scan_checkout(Loop& loop, std::function<void()> work) {
+  drain();
+  ++scans_;
+  co_await loop.blocking(std::move(work));
+  drain();
+  --scans_;
+}
+
+}  // namespace runbook

@@ -1,0 +1,300 @@
+// The part of SourceTracker that compares the checkout with the last snapshot.
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <iterator>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/fs/change_stamp.h"
+#include "engine/base/path.h"
+#include "engine/files/inputs/change_doubts.h"
+#include "engine/files/inputs/source_tracker.h"
+#include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/kinds.h"
+
+namespace runbook {
+
+class SourceTracker::Comparison {
+ public:
+  Comparison(SourceTracker& tracker, const InputHistory& history, const UsedSources& used,
+             const Checkout& checkout, Timestamp idle_since)
+      : tracker_(tracker),
+        state_(tracker.journal_.state()),
+        history_(history),
+        readers_(history),
+        all_reads_(history.all_reads()),
+        used_(used),
+        checkout_(checkout),
+        snapshot_(records::kSourceSnapshot.find(state_).value_or(SourceSnapshot())),
+        has_moved_(was_elsewhere(state_, snapshot_.sequence)),
+        was_killed_(std::ranges::any_of(state_.steps,
+                                        [this](const StepState& step) {
+                                          return !only_waits(step.kind) &&
+                                                 std::max(step.started, step.finished) >
+                                                     snapshot_.sequence;
+                                        })),
+        idle_since_(idle_since),
+        doubt_when_idle_(doubt_about_change(state_, history,
+                                            {snapshot_.sequence, snapshot_.sequence, idle_since})),
+        doubt_otherwise_(
+            doubt_about_change(state_, history, {snapshot_.sequence, snapshot_.sequence, 0})) {}
+
+  Notes record_changes() {
+    compare_sources();
+    if (!has_moved_ && (!was_killed_ || idle_since_ != 0)) {
+      compare_other_files();
+    }
+    for (const auto& [reason, changes] : kept_) {
+      const std::size_t others = changes.size() - 1;
+      notes_.push_back(kept_work_note(changes.front(), reason) +
+                       (others == 0 ? "" : fmt::format(" (and {} more such files)", others)));
+    }
+    return std::move(notes_);
+  }
+
+ private:
+  /// Further changes are recorded only if they make another step outdated.
+  static constexpr std::size_t kMostChanges = 1'000;
+  static constexpr const char* kUntracked = "Git does not track the file";
+
+  std::int64_t time_of(const std::string& name) const {
+    return change_time(link_status(tracker_.root_, name));
+  }
+
+  void compare_sources() {
+    std::optional<SourceVersions> other;
+    if (snapshot_.commit != checkout_.commit()) {
+      other = list_commit(tracker_.root_, snapshot_.commit);
+      if (!other) {
+        notes_.push_back(fmt::format(
+            "cannot check the files that commands have read: this checkout lacks commit {:.12}",
+            snapshot_.commit));
+        return;
+      }
+    }
+    const SourceVersions& earlier = other ? *other : checkout_.committed();
+    std::set<std::string> names = used_.find(checkout_);
+    if (other) {
+      used_.add_used(*other, names);
+    }
+    used_.add_used(snapshot_.modified, names);
+    add_files_of_new_directories(earlier, names);
+    for (const std::string& name : names) {
+      compare_source(name, version_in(earlier, name));
+    }
+    sources_ = std::move(names);
+    if (snapshot_.is_partial) {
+      notes_.emplace_back(
+          "too many files are modified to check all that commands have read. Commit them before "
+          "the next run");
+    }
+  }
+
+  /// A file in a new directory counts for the steps that have listed a directory above it.
+  void add_files_of_new_directories(const SourceVersions& earlier, std::set<std::string>& names) {
+    if (used_.reads().listings.empty()) {
+      return;
+    }
+    const auto existed = [&earlier](std::string_view directory) {
+      const std::string prefix = std::string(directory) + "/";
+      const auto next = earlier.lower_bound(prefix);
+      return directory.empty() || (next != earlier.end() && next->first.starts_with(prefix));
+    };
+    for (const auto& file : checkout_.tracked()) {
+      if (earlier.contains(file.first) || names.contains(file.first)) {
+        continue;
+      }
+      std::string_view directory = parent_path(file.first);
+      while (!existed(directory) && !used_.reads().has_listed(directory)) {
+        directory = parent_path(directory);
+      }
+      if (used_.reads().has_listed(directory)) {
+        names.insert(file.first);
+        listed_ancestors_[file.first] = directory;
+      }
+    }
+  }
+
+  bool has_changed(const std::string& name, const std::string& committed,
+                   const std::string& present) const {
+    if (const auto modified = snapshot_.modified.find(name); modified != snapshot_.modified.end()) {
+      // Another checkout has its own untracked files. A commit can change the line endings.
+      return (!has_moved_ || !committed.empty() || checkout_.tracked().contains(name)) &&
+             modified->second != tracker_.fingerprint(present) &&
+             modified->second != tracker_.fingerprint(read_source_version(tracker_.root_ / name));
+    }
+    if (present == committed) {
+      return false;
+    }
+    if (has_moved_) {
+      return !snapshot_.is_partial && (!committed.empty() || (checkout_.tracked().contains(name) &&
+                                                              !used_.reads().has_read(name)));
+    }
+    // An untracked file may have been committed as it was, and a snapshot may lack modified files.
+    const bool is_recorded = !committed.empty() && !was_killed_ && !snapshot_.is_partial;
+    return is_recorded || present.empty() || time_of(name) > snapshot_.newest;
+  }
+
+  void compare_source(const std::string& name, const std::string& committed) {
+    const std::string present = checkout_.version_of(name);
+    if (snapshot_.own.contains(name) || !has_changed(name, committed, present) ||
+        !used_.is_compared(name)) {
+      return;
+    }
+    ObservedChange change;
+    if (!all_reads_.has_read(name)) {  // as by a warm make or rsync, which only lists it
+      const auto ancestor = listed_ancestors_.find(name);
+      change.listed_in = ancestor == listed_ancestors_.end() ? parent_path(name) : ancestor->second;
+    }
+    const bool is_known = records::kObservedChange.exists(state_, name);
+    if (change.listed_in && present.empty() && !is_known) {
+      return;
+    }
+    InputChange found = readers_.find(name, change);
+    if (count_ > kMostChanges && std::ranges::all_of(found.steps, [this](const StepState* step) {
+          return outdated_.contains(step);
+        })) {
+      return;
+    }
+    if (const std::string doubt = doubt_about(name); !doubt.empty()) {
+      change.evidence = ChangeEvidence::weak;
+      keep(std::move(found), doubt);
+    } else {
+      outdated_.insert(found.steps.begin(), found.steps.end());
+      std::erase_if(found.steps, [this](const StepState* step) {
+        return !history_.usage_of(*step)->keeps_result;
+      });
+      keep(std::move(found), "of its on_replay");
+    }
+    const auto modified = snapshot_.modified.find(name);
+    add_version(
+        name, std::move(change),
+        modified == snapshot_.modified.end() ? tracker_.fingerprint(committed) : modified->second,
+        tracker_.fingerprint(present));
+  }
+
+  std::string doubt_about(const std::string& name) const {
+    if (holds_state_or_credentials(tracker_.root_ / name)) {
+      return "the file holds a log, state or credentials";
+    }
+    if (was_killed_ && records::kFileState.exists(state_, name)) {
+      return "the run itself also writes this file";
+    }
+    const bool was_idle = !has_moved_ && time_of(name) / kNanosecondsPerMillisecond > idle_since_;
+    return was_idle ? doubt_when_idle_ : doubt_otherwise_;
+  }
+
+  void compare_other_files() {
+    const std::int64_t since =
+        std::max(snapshot_.newest, was_killed_ ? idle_since_ * kNanosecondsPerMillisecond : 0);
+    const bool has_git = !checkout_.tracked().empty();
+    for (const std::string& name : used_.reads().files) {
+      const bool is_own = snapshot_.own.contains(name);
+      const std::int64_t time = time_of(name);
+      if (time <= since || (sources_.contains(name) && !is_own) || !used_.is_compared(name)) {
+        continue;
+      }
+      const bool is_asked = !has_git && !is_own && doubt_about(name).empty();
+      const ObservedChange change{.evidence = is_asked ? ChangeEvidence::without_git
+                                                       : ChangeEvidence::weak};
+      keep(readers_.find(name, change),
+           is_own ? "the file also changed while a step was running" : kUntracked);
+      add_version(name, change, {}, std::to_string(time));
+    }
+    bool has_new_entries = false;
+    for (const std::string& directory : used_.reads().listings) {
+      if (const std::int64_t time = time_of(directory); time > since) {
+        has_new_entries = true;
+        add_version(directory.empty() ? "./" : directory + "/",
+                    {.evidence = ChangeEvidence::weak, .listed_in = directory}, {},
+                    std::to_string(time));
+      }
+    }
+    if (has_new_entries && has_git) {
+      note_new_files(since);
+    }
+  }
+
+  /// A forgotten file is untracked at first. So are logs, but Git usually ignores those.
+  void note_new_files(std::int64_t since) {
+    for (const std::string& name : list_present_files(tracker_.root_, false)) {
+      const std::string_view directory = parent_path(name);
+      if (used_.reads().has_listed(directory) && !sources_.contains(name) &&
+          !used_.reads().has_read(name) && time_of(name) > since && used_.is_compared(name)) {
+        keep(readers_.find(name, {.listed_in = std::string(directory)}), kUntracked);
+      }
+    }
+  }
+
+  void keep(InputChange change, const std::string& reason) {
+    if (!change.steps.empty()) {
+      kept_[reason].push_back(std::move(change));
+    }
+  }
+
+  /// `before` is empty for a file whose content is not compared.
+  void add_version(const std::string& name, ObservedChange change, const std::string& before,
+                   const std::string& present) {
+    if (++count_ > kMostChanges && change.evidence != ChangeEvidence::certain) {
+      return;
+    }
+    const std::optional<ObservedChange> known = records::kObservedChange.find(state_, name);
+    if (known && known->evidence == change.evidence && !known->versions.empty()) {
+      change.versions = known->versions;
+      if (!before.empty()) {
+        change.versions.rbegin()->second = before;  // a session may have changed it since
+      }
+    } else {
+      change.versions[0] = before;
+    }
+    change.versions[state_.last + 1] = present;
+    tracker_.journal_.append(records::kObservedChange.event(change, name));
+  }
+
+  SourceTracker& tracker_;
+  const RunState& state_;
+  const InputHistory& history_;
+  FileReaders readers_;
+  CommandReads all_reads_;
+  const UsedSources& used_;
+  const Checkout& checkout_;
+  SourceSnapshot snapshot_;
+  bool has_moved_;
+  bool was_killed_;  ///< steps have acted since the snapshot
+  Timestamp idle_since_;
+  std::string doubt_when_idle_, doubt_otherwise_;
+  std::set<std::string> sources_;
+  std::map<std::string, std::string_view> listed_ancestors_;
+  std::size_t count_ = 0;
+  std::set<const StepState*> outdated_;
+  std::map<std::string, std::vector<InputChange>> kept_;  ///< by reason
+  Notes notes_;
+};
+
+SourceTracker::Notes SourceTracker::compare(Timestamp idle_since) {
+  const InputHistory history(journal_.state());
+  Notes notes = unobserved_step_notes(history);
+  acting_since_ = SystemClock().now() * kNanosecondsPerMillisecond;
+  has_begun_ = false;
+  if (history.observed_steps().empty()) {
+    return notes;
+  }
+  try {
+    const Checkout checkout(root_);
+    const UsedSources used(journal_.state(), vault_, history, root_);
+    std::ranges::move(Comparison(*this, history, used, checkout, idle_since).record_changes(),
+                      std::back_inserter(notes));
+    journal_.append(records::kSourceSnapshot.event(take_snapshot(checkout, used, false)));
+    has_begun_ = true;
+  } catch (const Error& error) {
+    notes.push_back("cannot check the files that commands have read: " + error.message);
+  }
+  return notes;
+}
+
+}  // namespace runbook

@@ -1,0 +1,86 @@
+#include "engine/files/inputs/source_directories.h"
+
+#include <dirent.h>
+
+#include <cstddef>
+#include <memory>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/fs/change_stamp.h"
+#include "engine/base/path.h"
+#include "engine/files/git/tracked_files.h"
+
+namespace runbook {
+namespace {
+
+bool is_searched(const std::filesystem::path& root, const std::string& parent,
+                 const dirent& entry) {
+  if (entry.d_type != DT_DIR && entry.d_type != DT_UNKNOWN) {
+    return false;
+  }
+  const std::string_view name = static_cast<const char*>(entry.d_name);
+  if (name == "." || name == ".." || name == ".git" || is_cache_directory(name)) {
+    return false;
+  }
+  return entry.d_type == DT_DIR || S_ISDIR(link_status(root, join_path(parent, name)).st_mode);
+}
+
+/// Searches breadth first. Returns false if it has reached the limit.
+bool search_directories(const std::filesystem::path& root, std::size_t limit,
+                        std::vector<std::string>& names) {
+  constexpr std::size_t kEntriesPerDirectory = 25;
+  std::size_t entries = 0;
+  names = {""};
+  for (std::size_t next = 0; next < names.size(); ++next) {
+    const std::string parent = names[next];
+    const std::unique_ptr<DIR, int (*)(DIR*)> listing(
+        ::opendir((root.native() + "/" + parent).c_str()), ::closedir);
+    while (const dirent* entry = listing ? ::readdir(listing.get()) : nullptr) {
+      if (names.size() >= limit || ++entries > limit * kEntriesPerDirectory) {
+        return false;
+      }
+      if (is_searched(root, parent, *entry)) {
+        names.push_back(join_path(parent, static_cast<const char*>(entry->d_name)));
+      }
+    }
+  }
+  return true;
+}
+
+SourceDirectories tracked_directories(const std::filesystem::path& root) {
+  constexpr std::size_t kMostDirectories = 10'000;
+  try {
+    const std::set<std::string> names = list_tracked_directories(root);
+    if (names.size() > kMostDirectories) {
+      return {.problem = "the checkout has more than 10,000 directories"};
+    }
+    return {.names = {names.begin(), names.end()}};
+  } catch (const Error& error) {
+    return {.problem = error.message};
+  }
+}
+
+}  // namespace
+
+SourceDirectories find_source_directories(const std::filesystem::path& root) {
+  constexpr std::size_t kMostWithoutGit = 1'000;
+  constexpr std::size_t kSmallCheckout = 200;  // starting git would take longer than the search
+  const std::filesystem::path top = git_work_tree(root);
+  SourceDirectories found;
+  if (top.empty()) {
+    search_directories(root, kMostWithoutGit, found.names);
+    return found;
+  }
+  if (!search_directories(top, kSmallCheckout, found.names)) {
+    return tracked_directories(root);
+  }
+  for (std::string& name : found.names) {
+    name = name_from_root(root, top, std::move(name));
+  }
+  return found;
+}
+
+}  // namespace runbook

@@ -1,0 +1,82 @@
+#include "engine/files/inputs/used_sources.h"
+
+#include <cstddef>
+#include <fstream>
+#include <system_error>
+#include <utility>
+
+#include "engine/base/path.h"
+#include "engine/base/text/utf8.h"
+#include "engine/files/terraform_inputs.h"
+#include "engine/journal/records/kinds.h"
+
+namespace runbook {
+
+UsedSources::UsedSources(const RunState& state, const SecretVault& vault,
+                         const InputHistory& history, std::filesystem::path root)
+    : state_(state), vault_(vault), root_(std::move(root)) {
+  for (const auto& observed : history.observed_steps()) {
+    reads_.add(observed.first->reads);
+  }
+}
+
+bool UsedSources::is_compared(const std::string& name) const {
+  return name != "runbook.yaml" && !records::kSource.exists(state_, name) && is_utf8(name) &&
+         !vault_.is_masked_in(name);
+}
+
+std::set<std::string> UsedSources::find(const Checkout& checkout) const {
+  std::set<std::string> names;
+  add_used(checkout.tracked(), names);
+  add_used(checkout.committed(), names);
+  if (!checkout.tracked().empty()) {
+    add_terraform_inputs(names);
+  }
+  return names;
+}
+
+void UsedSources::add_used(const SourceVersions& files, std::set<std::string>& names) const {
+  for (const auto& file : files) {
+    if (reads_.has_read(file.first) || reads_.has_listed(parent_path(file.first))) {
+      names.insert(file.first);
+    }
+  }
+}
+
+void UsedSources::add_terraform_inputs(std::set<std::string>& names) const {
+  for (const std::string& file : reads_.files) {
+    if (is_terraform_input(file)) {
+      names.insert(file);
+    }
+  }
+  CommandReads::Names directories = reads_.listings;
+  directories.insert(reads_.directories.begin(), reads_.directories.end());
+  directories.erase(std::string(CommandReads::kEverywhere));
+  for (const std::string& directory : directories) {
+    std::error_code removed;
+    for (std::filesystem::directory_iterator next(root_ / directory, removed), end;
+         !removed && next != end; next.increment(removed)) {
+      if (const std::string entry = next->path().filename(); is_terraform_input(entry)) {
+        names.insert(join_path(directory, entry));
+      }
+    }
+  }
+}
+
+bool holds_state_or_credentials(const std::filesystem::path& path) {
+  constexpr std::size_t kSearchedBytes = std::size_t{64} << 10U;
+  if (path.extension() == ".log" ||
+      path.filename().native().find(".tfstate") != std::string::npos) {
+    return true;
+  }
+  std::error_code absent;
+  if (!std::filesystem::is_regular_file(path, absent)) {
+    return false;
+  }
+  std::string start(kSearchedBytes, '\0');
+  std::ifstream(path, std::ios::binary).read(start.data(), kSearchedBytes);
+  return start.starts_with("$ANSIBLE_VAULT;") ||
+         start.find("ENC[AES256_GCM,data:") != std::string::npos;
+}
+
+}  // namespace runbook
