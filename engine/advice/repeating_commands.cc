@@ -13,6 +13,7 @@
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/open_call.h"
 
 namespace runbook {
 namespace {
@@ -105,14 +106,15 @@ std::string command_with_repeats(const RunState& state, const Suggestion& sugges
 }
 
 std::string new_run_repeats(const RunState& state) {
-  std::vector<const CallState*> calls;
+  std::vector<std::string> names;
   for (const CallState& call : state.calls) {
-    if (!is_ending(call.step)) {
-      calls.push_back(&call);
+    const StepState* step = state.find_step(call.step);
+    const bool is_partly_done = call.end == CallState::End::failed && step != nullptr && partly_done_call(state, *step) == &call;
+    if (!is_ending(call.step) && (call.end == CallState::End::ok || is_partly_done)) {
+      names.push_back((is_partly_done ? "the failed " : "") + call_command(call));
     }
   }
-  const std::string names = finished_call_names(calls);
-  return names.empty() ? "" : "; a new run repeats " + names;
+  return names.empty() ? "" : "; a new run repeats " + listed_calls(names);
 }
 
 Suggestion rerun_suggestion(const RunState& state, const std::string& run,

@@ -21,7 +21,7 @@ constexpr std::string_view kWithLatestRun = " resume status logs show ";
 constexpr std::string_view kWithOnlyRun = " resume status cancel undo rewind stop ";
 constexpr std::string_view kWithRunAndStep = " mark skip approve deny answer logs show ";
 constexpr std::string_view kStepOptions =
-    " --to --until --rerun --new --same --reuse --repeat --except --approve --answer ";
+    " --to --from --until --rerun --new --same --reuse --repeat --except --approve --answer ";
 constexpr std::string_view kWithWords = " run list state store schedule services ";
 /// Between other ordinary words, the remaining commands are prose: "the team runbook status page".
 constexpr std::string_view kLinkingWords = " to and or then when if again run with ";
@@ -223,7 +223,7 @@ Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& con
   std::vector<Suggestion::Option> kept = context.kept;
   std::erase_if(kept, [&suggestion](const Suggestion::Option& option) {
     return suggestion.has(option.flag) ||
-           (option.flag == "--until" && suggestion.command != "resume");
+           ((option.flag == "--until" || option.flag == "--from") && suggestion.command != "resume");
   });
   suggestion.options.insert(suggestion.options.begin(), kept.begin(), kept.end());
   return suggestion;

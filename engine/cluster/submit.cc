@@ -30,6 +30,7 @@
 #include "engine/session/session_record.h"
 #include "engine/session/stale_view.h"
 #include "engine/store/lost_events.h"
+#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {
@@ -271,15 +272,24 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   }
   const Submission next =
       new_submission(launcher, run, previous ? previous->number + 1 : 1, std::move(request));
-  if (cluster_error) {  // the submission keeps its options for the next resume
-    Error cause = job_not_created(run, next, *cluster_error);
-    cause.detail[kFirstUnusedJob] = first_unused_job(state);
-    append_run_events(
-        context, run,
-        {submission_event(next, continues), records::kSubmissionEnd.event(cause.to_json())});
-    throw Error(cause);
+  std::vector<Payload> events;
+  if (!options.from.empty()) {  // recorded here, so that a restarted job cannot rewind again
+    events.emplace_back(rewind_event(state, run, options.from));
   }
-  append_run_events(context, run, {submission_event(next, continues)});
+  events.emplace_back(submission_event(next, continues));
+  std::optional<Error> cause;
+  if (cluster_error) {  // the submission keeps its options for the next resume
+    cause = job_not_created(run, next, *cluster_error);
+    cause->detail[kFirstUnusedJob] = first_unused_job(state);
+    events.emplace_back(records::kSubmissionEnd.event(cause->to_json()));
+  }
+  append_run_events(context, run, events);
+  if (!options.from.empty()) {
+    context.print("note: " + rewound_notice(state, options));
+  }
+  if (cause) {
+    throw Error(*cause);
+  }
   lock.reset();
   if (previous && may_have_job(*previous)) {
     remove_job(context, *previous);
@@ -327,7 +337,7 @@ void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
                                                 .is_tick = draft.is_tick})) {
     lock.reset();
     std::filesystem::remove_all(directory);
-    throw rival->refusal(draft.fresh_command);
+    throw rival->for_start(run_environment(draft.created.profile, first.cluster)).refusal(draft.fresh_command);
   }
   if (!archive.empty()) {
     store.put_blob(archive);

@@ -28,6 +28,7 @@
 #include "engine/store/driver_text.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/shared_store.h"
+#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {
@@ -258,6 +259,9 @@ Plan make_plan(PlanRequest request) {
     require_resumable(request.store, options);
   }
   const std::unique_ptr<Store> copy = copy_for_plan(request.store, options.run);
+  if (!options.from.empty()) {
+    append_directly(*copy, options.run, request.clock, {{.payload = rewind_event(read_run_state(*copy, options.run), options.run, options.from)}});
+  }
   const TemporaryDirectory scratch("runbook-plan");
   DryRun dry_run(scratch.path());
   dry_run.simulation.forks = request.forks;
@@ -277,6 +281,9 @@ Plan make_plan(PlanRequest request) {
   } catch (const Error& error) {
     const int exit = code_info(error.code).exit;
     plan.failure = RunReport{.exit = exit == 1 ? 3 : exit, .error = error};
+  }
+  if (plan.failure && plan.failure->error) {
+    keep_from_in_hint(*plan.failure->error, options);
   }
   add_entries_and_mask(dry_run, *observer.redactor, plan);
   if (plan.is_incomplete() && !plan.failure && !plan.is_undo) {

@@ -20,6 +20,7 @@
 #include "engine/session/stale_view.h"
 #include "engine/session/takeover.h"
 #include "engine/store/lost_events.h"
+#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {
@@ -172,7 +173,7 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
   Next next = Next::nothing;
   try {
     if (std::optional<RunReport> done = finished_run(context.store, options);
-        done && options.rerun.empty()) {
+        done && options.rerun.empty() && options.from.empty()) {
       return {.report = std::move(*done), .has_begun = true};
     }
     const bool is_first = !previous.lock;
@@ -186,12 +187,21 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
     for (const std::string& warning : fetch_run_directory(context.store, options, run)) {
       context.reporter.notice(warning);
     }
+    if (!options.from.empty()) {
+      if (is_first) {
+        reject_self_approval_flags(read_run_state(context.store, run), options);
+      }
+      std::unique_ptr<RunLock> lock = rewind_before_session(context, options, std::move(opened));
+      options.from.clear();
+      opened = open(context, options, std::move(lock), next);
+    }
     result = drive_opened(context, options, std::move(opened), previous, is_first);
   } catch (const LockNotFound& not_found) {
     result.report = not_found.report;
   } catch (const Error& error) {
     const int exit = code_info(error.code).exit;
     result.report = {.exit = exit == 1 ? 3 : exit, .error = error};
+    keep_from_in_hint(*result.report.error, options);
     result.next = next;
     result.rerun = options.rerun;
   }
@@ -220,6 +230,7 @@ RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOption
   std::optional<Error> cause;  // of a cancel
   int exit = 0;
   while (session.next != Next::nothing) {
+    options.from.clear();
     if (session.answered) {
       options = std::move(*session.answered);
     }

@@ -146,6 +146,7 @@ class RivalSearch {
       found.next_command = render_command({found.way_on, other.id}, kept_options(state, other.id));
       found.repeats = new_run_repeats(state);
       found.lost = find_lost_events(store_, other.id);
+      found.environment = run_environment(state);
       found.can_restart = other.is_own && !owner.silent && recipe_.contains(other) &&
                           !has_other_lock(other) && !refusal_to_restart(state, other.id);
     }

@@ -31,7 +31,10 @@ struct Rival {
   std::optional<LostEvents> lost{};             ///< if set, refusal() reports this instead
   std::string repeats{};                        ///< new_run_repeats()
   bool can_restart = false;                     ///< `run --restart` would cancel it
+  std::string environment{};  ///< run_environment()
 
+  /// Returns a copy that offers --restart only if the new run has the same run_environment().
+  Rival for_start(const std::string& new_environment) const;
   /// Returns the error for the blocked run: lock_held if a live process has the lock, run_locked
   /// for a silent starter, else unfinished_run. `start` is fresh_start_command(); empty if no new
   /// run was to begin.
@@ -98,6 +101,11 @@ std::vector<RunRow> find_runs_to_restart(Store& store, const Project& project,
 std::optional<Error> refusal_to_end(const RunState& state, const std::string& run);
 /// Returns why `run --restart` must not cancel a run that no process executes.
 std::optional<Error> refusal_to_restart(const RunState& state, const std::string& run);
+
+/// Returns "--profile NAME --on CLUSTER", or the part that applies. A restart replaces only a run
+/// with the same value. `profile` is a string or null.
+std::string run_environment(const Json& profile, const std::string& cluster);
+std::string run_environment(const RunState& state);
 
 /// Returns the row for a shared store: a lock that contains the project root is also held with "."
 /// in its place, to exclude runs in other checkouts. The literal name may be a remote path, and

@@ -135,6 +135,24 @@ Error Rival::refusal_with_lock(const std::string& start) const {
   return error;
 }
 
+Rival Rival::for_start(const std::string& new_environment) const {
+  Rival rival = *this;
+  rival.can_restart = can_restart && environment == new_environment;
+  return rival;
+}
+
+std::string run_environment(const Json& profile, const std::string& cluster) {
+  std::string flags = profile.is_string() ? "--profile " + shell_word(profile.get<std::string>()) : "";
+  if (!cluster.empty()) {
+    flags += (flags.empty() ? "--on " : " --on ") + shell_word(cluster);
+  }
+  return flags;
+}
+
+std::string run_environment(const RunState& state) {
+  return run_environment(state.created.profile, runs_on_cluster(state) ? state.submission->cluster : "");
+}
+
 Error OnceForRun::refusal() const {
   if (silent_starter) {
     return silent_owner_error(run.id, *silent_starter, "being started");

@@ -29,6 +29,7 @@
 #include "engine/session/stored_recipe.h"
 #include "engine/store/shared_store.h"
 #include "engine/store/unused_run_id.h"
+#include "engine/recipe/profile.h"
 
 namespace runbook {
 namespace {
@@ -83,6 +84,10 @@ std::string lock_name(const RunContext& context, const RunOptions& options, Open
                                    : run.file.header->lock.value_or("");
 }
 
+Rival rival_of_local_start(const Rival& rival, const RunOptions& options) {
+  return rival.for_start(run_environment(options.profile ? Json(options.profile->name) : Json(), ""));
+}
+
 /// Creates the run in the store, unless another one keeps it out. REQUIRES: its lock is held.
 void let_in(const RunContext& context, const RunOptions& options, OpenedRun& run) {
   Admission asked{.run = new_row(context.clock, run, options),
@@ -94,7 +99,7 @@ void let_in(const RunContext& context, const RunOptions& options, OpenedRun& run
   }
   asked.run.lock = lock_name(context, options, run);
   if (const std::optional<Rival> rival = admit(context.store, options.project(), asked)) {
-    throw rival->refusal(fresh_start_command(options, declared));
+    throw rival_of_local_start(*rival, options).refusal(fresh_start_command(options, declared));
   }
 }
 
@@ -204,7 +209,7 @@ OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
   if (!options.beside_others) {  // said first: it may make the parameters needless
     const auto rival = find_rival(context.store, options.project(), options.recorded_recipe());
     if (rival && !is_admitted_by_lock(context, options)) {
-      throw refusal_of_start(context, options, *rival);
+      throw refusal_of_start(context, options, rival_of_local_start(*rival, options));
     }
   }
   OpenedRun run = opened_from_disk(context, options, unused_run_id(context.store));

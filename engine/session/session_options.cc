@@ -50,6 +50,7 @@ std::span<const SessionOption> session_option_table() {
       {"--accept-changes", &RunOptions::accept_changes, "accept_changes", if_rejected, kLasting, "",
        "continue although the run belongs to another commit, a later run has succeeded, or the "
        "recipe differs from that in the previous working directory"},
+      {"--from", &RunOptions::from, "", if_rejected, kOneSession},
       {"--same", &RunOptions::as_same, "same", always},
       {"--new", &RunOptions::as_new, "new", always},
       {"--may-change", &RunOptions::may_change, "may_change", if_rejected},

@@ -40,6 +40,7 @@
 #include "engine/session/start_command.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
+#include "engine/cli/shared/rewind_confirmation.h"
 
 namespace runbook {
 
@@ -152,13 +153,19 @@ std::string restart_command(const Context& context, const Project& project, Stor
          (repeats.empty() ? "" : "\nnote:" + repeats.substr(1));
 }
 
+[[noreturn]] void reject_ended_run(const Context& context, const Project& project, Store& store, const RunRow& row) {
+  const auto phase = static_cast<RunPhase>(row.state);
+  std::string hint = "start a new run: " + restart_command(context, project, store, row);
+  if (phase == RunPhase::ok) {
+    hint += "\nor replace --from with one --rerun for each step to repeat";
+  }
+  throw Error(Code::run_finished, fmt::format("run {} has already ended: {}", row.id, phase_name(phase)), hint);
+}
+
 /// Nothing is left to do: says so, and gives the results again.
 int say_finished(Context& context, const Project& project, Store& store, const RunRow& row) {
   if (static_cast<RunPhase>(row.state) != RunPhase::ok) {
-    throw Error(Code::run_finished,
-                fmt::format("run {} has already ended: {}", row.id,
-                            phase_name(static_cast<RunPhase>(row.state))),
-                "start a new run: " + restart_command(context, project, store, row));
+    reject_ended_run(context, project, store, row);
   }
   context.err.write(fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
   print_recorded_results(context, project, store, row.id);
@@ -175,12 +182,19 @@ int plan_resume(Context& context, const Project& project, Store& store, const Ru
                 "plan a new run: " + command_text("plan", {row.recipe}));
   }
   go_on_with(options, project, store, row);
+  if (!options.from.empty()) {
+    check_from_step(read_run_state(store, row.id), options);
+  }
   return report_plan(context, store, std::move(options));
 }
 
 int resume_notifying(Context& context, Notifier& notifier) {
   check_cluster_options(context.arguments);
   check_dry_run_options(context.arguments);
+  check_yes_option(context.arguments, "from");
+  if (context.arguments.has("from") && context.arguments.text("from").empty()) {
+    throw Error(Code::usage, "--from is empty", "pass the name of a step, or remove --from");
+  }
   const Project project = existing_project(context.arguments);
   RunOptions options = session_options(context.arguments, project);
   const bool is_dry_run = context.arguments.has("dry-run");
@@ -190,6 +204,9 @@ int resume_notifying(Context& context, Notifier& notifier) {
   options.seen = if_head_argument(context.arguments);
   require_head(*store, row.id, options.seen);  // checked again under the lock
   resolve_step_titles(options, context, *store, &row);
+  if (!options.from.empty() && !is_unfinished(row)) {
+    reject_ended_run(context, project, *store, row);
+  }
   if (is_dry_run) {
     return plan_resume(context, project, *store, row, std::move(options));
   }
@@ -205,6 +222,9 @@ int resume_notifying(Context& context, Notifier& notifier) {
     return kNotConfirmed;
   }
   check_newer_run(context, *store, row, options);
+  if (!options.from.empty() && !confirm_from_step(context, *store, options)) {
+    return kNotConfirmed;
+  }
   if (!options.rerun.empty()) {
     const RunState state = read_run_state(*store, row.id);
     show_secret_names(context, project, row.id, state);
@@ -237,6 +257,8 @@ Command resume_command() {
             "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
             "latest run (default: the latest run, or the only unfinished run)",
             optional},
+           {"--from", "STEP", "run this step and all later steps again, with their side effects; lists them and asks first", optional},
+           {"--yes", "", "confirm --from; answers no other question", optional},
            {"--same", "STEP",
             "confirm that this step was renamed, and keep the work recorded under its old name",
             many},

@@ -32,6 +32,8 @@
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
 #include "engine/view/wording.h"
+#include "engine/base/command_text.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 
@@ -105,7 +107,7 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
   notifier.choose_profile_for(store, resumed);
   const std::optional<Error> refusal = refusal_of_resume(context, project, store, state, resumed);
   // A cancel would stop for the changed secret too.
-  const bool can_restart = rival.can_restart && options.rerun.empty() &&
+  const bool can_restart = rival.for_start(typed_environment(context.arguments)).can_restart && options.rerun.empty() &&
                            !(refusal && refusal->code == Code::secret_changed);
   if (const Choice choice = ask_what_to_do(context, facts, state, refusal, can_restart);
       choice != Choice::resume) {
@@ -136,6 +138,11 @@ int run_notifying(Context& context, Notifier& notifier) {
     throw Error(Code::usage, "--continue and --fresh cannot be used together",
                 "use --continue to resume an unfinished run, or --fresh to start a new run");
   }
+  if (arguments.has("from")) {
+    throw Error(Code::usage, "--from applies only to resume; a new run starts at its first step",
+       "to go back in the unfinished run: " + command_text("resume", {arguments.text("recipe")}, "--from " + shell_word(arguments.text("from"))));
+  }
+  check_yes_option(arguments, "restart");
   check_restart_options(arguments);
   check_cluster_options(arguments);
   check_dry_run_options(arguments);
@@ -200,8 +207,10 @@ Command run_command() {
                {"--fresh", "", "start a new run even if an unfinished run exists", optional},
                {"--restart", "",
                 "cancel the unfinished run, with its finally steps, and start a new run; asks "
-                "before it repeats non-idempotent calls",
+                "before it repeats finished non-idempotent calls",
                 optional},
+               {"--yes", "", "confirm --restart; answers no other question", optional},
+               {.name = "--from", .value = "STEP", .help = "rejected with a hint", .is_hidden = true},
                {"--continue", "",
                 "resume the unfinished run without prompting, or start a new run if there is none",
                 optional},

@@ -22,6 +22,7 @@
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/opened_run.h"
+#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {
@@ -50,8 +51,11 @@ FollowedRun submit_or_attach(const ClusterContext& cluster, const ClusterLaunche
   try {
     return submit_again(cluster, launcher, options,
                         updates_files ? Resubmission::update : Resubmission::resume);
-  } catch (const Error& error) {
-    const bool asks_for_change = updates_files || options.purpose == Purpose::undo ||
+  } catch (Error& error) {
+    if (run_without_job(error).empty()) {
+      keep_from_in_hint(error, options);
+    }
+    const bool asks_for_change = updates_files || !options.from.empty() || options.purpose == Purpose::undo ||
                                  !session_flags(options).empty() || !options.parameters.empty() ||
                                  !options.parameter_files.empty();
     if (error.code != Code::run_locked || asks_for_change) {

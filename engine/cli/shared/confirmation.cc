@@ -11,9 +11,6 @@
 
 namespace runbook {
 
-namespace {
-
-/// By one key: Enter and the end of input mean no.
 bool ask_yes(Context& context, const std::string& question) {
   TerminalMode mode(Typing::keys);
   mode.drop_typed();
@@ -32,7 +29,12 @@ bool ask_yes(Context& context, const std::string& question) {
   return false;
 }
 
-}  // namespace
+void check_yes_option(const Arguments& arguments, std::string_view option) {
+  if (arguments.has("yes") && !arguments.has(option)) {
+    throw Error(Code::usage, fmt::format("--yes only confirms --{}", option),
+       "remove --yes. To approve a gate, pass --approve STEP; to never prompt, pass --no-input");
+  }
+}
 
 bool is_confirmed(Context& context, const std::string& question) {
   if (context.arguments.has("yes")) {

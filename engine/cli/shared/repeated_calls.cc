@@ -83,7 +83,7 @@ bool confirm_reruns(Context& context, const RunState& state,
   if (text.empty() || !can_ask(context.arguments)) {
     return true;
   }
-  if (is_confirmed(context, open_requests(state).empty() ? "Repeat these calls?" : "Rerun?")) {
+  if (ask_yes(context, open_requests(state).empty() ? "Repeat these calls?" : "Rerun?")) {
     return true;
   }
   context.err.write("Nothing was changed.\n");

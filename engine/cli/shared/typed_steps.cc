@@ -126,7 +126,7 @@ bool check_until(Context& context, const TypedSteps& steps, const std::string& u
       "warning: --until {} cannot be verified, because the recipe computes its step names\n",
       shell_word(one_line(until))));
   return !can_ask(context.arguments) ||
-         is_confirmed(context, "If no step has this name, the run may not stop. Start anyway?");
+         ask_yes(context, "If no step has this name, the run may not stop. Start anyway?");
 }
 
 }  // namespace

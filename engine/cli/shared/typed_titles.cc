@@ -173,8 +173,10 @@ void resolve_step_titles(RunOptions& options, const Context& context, Store& sto
       steps.push_back(&step);
     }
   }
-  if (!options.until.empty()) {
-    steps.push_back(&options.until);
+  for (std::string* step : {&options.until, &options.from}) {
+    if (!step->empty()) {
+    steps.push_back(step);
+    }
   }
   if (steps.empty() && options.answers.empty()) {
     return;

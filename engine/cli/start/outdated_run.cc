@@ -22,6 +22,7 @@
 #include "engine/session/start_command.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
+#include "engine/cli/start/restart.h"
 
 namespace runbook {
 namespace {
@@ -52,12 +53,12 @@ Error outdated_run_error(const std::string& message, const RunOptions& options,
       Json{{"run", options.run}}};
 }
 
-/// Returns the command that replaces the run; empty if --restart would not do that without asking.
+/// Returns the command that replaces the run; empty if --restart is rejected, or repeats a once call.
 std::string safe_restart_command(const Context& context, const RunState& state,
                                  RunOptions options) {
   const Arguments& arguments = context.arguments;
   if (arguments.has("once-for") || !new_run_repeats(state).empty() || !state.open_calls.empty() ||
-      refusal_to_restart(state, options.run)) {
+      run_environment(state) != typed_environment(arguments) || refusal_to_restart(state, options.run)) {
     return {};
   }
   options.once_for.clear();
@@ -94,7 +95,7 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
                             must_stop(StopKind::newer_run, {.edition = recorded_edition(state)});
   if (options.accept_changes || was_accepted || state.cancel ||
       !must_stop(StopKind::newer_run, command_stop_context(context, options, state)) ||
-      (can_ask(context.arguments) && is_confirmed(context, "Resume the older run?"))) {
+      (can_ask(context.arguments) && ask_yes(context, "Resume the older run?"))) {
     return;
   }
   throw outdated_run_error(

@@ -18,7 +18,6 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/confirmation.h"
-#include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
@@ -238,6 +237,7 @@ class RecipeRestart {
       throw silent_owner_error(row.id, *owner.silent, "executing");
     }
     const RunState state = read_run_state(store_, row.id);
+    check_environment(row, state);
     std::optional<Error> refusal = refusal_to_restart(state, row.id);
     if (owner.driver.pid != 0) {
       refusal = Error(Code::run_locked,
@@ -250,9 +250,23 @@ class RecipeRestart {
       refusal->hint += "\nto restart anyway, first run: " + command_text("cancel", {row.id});
       throw Error(*refusal);
     }
-    RunOptions options = options_;
-    go_on_with(options, project_, store_, row);
-    choose_profile(context_, store_, options);  // rejects a run of another profile
+    place_of(project_, store_, row);  // rejects a run whose project is gone
+  }
+
+  void check_environment(const RunRow& row, const RunState& state) const {
+    const std::string recorded = run_environment(state);
+    const std::string typed = typed_environment(context_.arguments);
+    if (state.last == 0 || recorded == typed) {
+      return;
+    }
+    const auto shown = [](const std::string& flags) { return flags.empty() ? "no --profile or --on" : flags; };
+    std::string hint = fmt::format("to replace it, repeat this command with {}\nor first cancel it: {}", shown(recorded), command_text("cancel", {row.id}));
+    if (lock_.empty() || row.lock.empty()) {
+      hint = fmt::format("keep it, and start another: {}\n{}", new_run_command(true), hint);
+    }
+    throw Error(Code::parameters_changed,
+        fmt::format("the unfinished run {} uses {}, but this command has {}. Nothing was cancelled", row.id, shown(recorded), shown(typed)),
+        hint, Json{{"run", row.id}});
   }
 
   /// Lists the calls that the new run repeats. Returns false if the operator declines.
@@ -274,7 +288,7 @@ class RecipeRestart {
     if (repeated.empty() && (all.size() <= 1 || context_.arguments.has("restart"))) {
       return true;
     }
-    if (!can_ask(context_.arguments)) {
+    if (!can_ask(context_.arguments) && !context_.arguments.has("yes")) {
       throw unconfirmed_error(repeated);
     }
     return is_confirmed(
@@ -282,7 +296,7 @@ class RecipeRestart {
   }
 
   Error unconfirmed_error(const std::vector<std::string>& runs) const {
-    std::string hint = "to confirm, repeat this command at a terminal\n";
+    std::string hint = "to confirm, repeat this command at a terminal, or with --yes\n";
     for (const std::string& run : runs) {
       hint += fmt::format("or first cancel:  {}\n", command_text("cancel", {run}));
     }
@@ -310,6 +324,10 @@ class RecipeRestart {
 };
 
 }  // namespace
+
+std::string typed_environment(const Arguments& arguments) {
+  return run_environment(arguments.has("profile") ? Json(arguments.text("profile")) : Json(), arguments.has("on") ? arguments.text("on") : "");
+}
 
 void check_restart_options(const Arguments& arguments) {
   for (const auto& [name, hint] : kExcludedOptions) {

@@ -1,12 +1,17 @@
 #pragma once
 // `run --restart`: cancels the unfinished runs of a recipe, and starts a new one.
 
+#include <string>
+
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/session/run_options.h"
 #include "engine/store/store.h"
 
 namespace runbook {
+
+/// Returns the run_environment() of the new run that the command line describes.
+std::string typed_environment(const Arguments& arguments);
 
 /// Throws Error(usage) if --restart is combined with an option that it excludes.
 void check_restart_options(const Arguments& arguments);

@@ -139,6 +139,39 @@ test('without a terminal, it does not repeat a non-idempotent call', async (t) =
   await project.exits(0, ...RESTART);
 });
 
+test('with --yes, it lists the repeated calls and continues', async (t) => {
+  const project = await failed(t, PAY);
+  assert.match(await project.exits(0, ...RESTART, '--yes'), /will be repeated:[^]*echo pay/);
+  assert.deepEqual(project.lines('effects'), ['pay', 'pay']);
+});
+
+test('it repeats a failed command, which the advice names without leading with --restart', async (t) => {
+  const project = projectWith(t, "step('pay', function() process.sh 'echo pay >>effects; test -e online' end)", 'edition = 3');
+  await commit(project);
+  await project.exits(1, ...RUN);
+  await commit(project);
+  const output = await project.exits(12, ...RUN, '--continue');
+  assert.match(output, /RB1235[^]*repeats the failed `echo pay/);
+  assert.doesNotMatch(output, /--restart/);
+  project.write('online', '');
+  await project.exits(0, ...RESTART);
+  assert.deepEqual(project.lines('effects'), ['pay', 'pay']);
+});
+
+test('it never cancels a run with another profile, and is not suggested for one', async (t) => {
+  const project = projectWith(t, `${CLEAN} ${CHECK}`);
+  project.write('runbook.yaml', 'version: 1\nprofiles: { prod: {}, test: {} }\n');
+  await project.exits(1, ...RUN, '--profile', 'prod');
+  for (const flags of [[], ['--profile', 'test']]) {
+    assert.match(await project.exits(12, ...RESTART, ...flags), /RB0108.*uses --profile prod[^]*--fresh/);
+    assert.doesNotMatch(await project.exits(12, ...RUN, ...flags), /--restart/);
+  }
+  assert.deepEqual(project.lines('effects'), []);
+  assert.match(await project.exits(12, ...RUN, '--profile', 'prod'), /--restart/);
+  await project.exits(1, ...RESTART, '--profile', 'prod');
+  assert.deepEqual(await states(project), ['failed', 'cancelled']);
+});
+
 test('a terminal confirms repeated calls, after the flag or the prompt', async (t) => {
   const project = await failed(t, PAY);
   const declined = new TerminalRun(project, RESTART);

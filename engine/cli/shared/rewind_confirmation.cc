@@ -1,0 +1,118 @@
+#include "engine/cli/shared/rewind_confirmation.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <cstddef>
+#include <memory>
+#include <vector>
+
+#include "engine/advice/suggested_commands.h"
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/identity.h"
+#include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/repeated_calls.h"
+#include "engine/cli/shared/secret_names.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/journal/load.h"
+#include "engine/journal/locations/left_files.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/rewind.h"
+#include "engine/journal/step_titles.h"
+#include "engine/journal/waits/open_requests.h"
+#include "engine/session/run_rewind.h"
+#include "engine/session/stale_view.h"
+
+namespace runbook {
+namespace {
+
+/// After a rewind, only the first of the discarded steps counts as reached.
+bool has_reached_step(const RunState& state, const std::string& path) {
+  bool is_work_left_before = false;
+  for (const StepState& step : state.steps) {
+    if (is_under(step.path, path)) {
+      if (step.state != State::pending || !is_work_left_before) {
+        return true;
+      }
+    } else if (!is_under(path, step.path) && !step.is_moved && !is_ending(step.path) && !is_kept_on_resume(state, step.path)) {
+      is_work_left_before = true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+std::string rewind_plan_text(const RunState& state, const std::string& run, const event::RunRewound& rewound) {
+  const std::string& to = rewound.to;
+  const std::vector<std::string>& forgotten = rewound.forgotten;
+  std::string text;
+  const StepTitles titles(state);
+  std::size_t count = 0;
+  for (const std::string& path : forgotten) {
+    const bool above = path != to && is_under(to, path);
+    if (state.find_step(path) == nullptr || above) {
+      continue;
+    }
+    ++count;
+    text += fmt::format("  {}\n", titles.shown(path));
+  }
+  text = fmt::format("Results, answers and recorded values to be discarded ({} {}):\n", count,
+                     count == 1 ? "step" : "steps") +
+         text;
+  constexpr std::size_t kMostFiles = 100;
+  if (const std::string files = rewritten_files(state, forgotten, kMostFiles); !files.empty()) {
+    text += "These files will be overwritten, so copy any backup first: " + files + "\n";
+  }
+  const auto calls = calls_made_again(state, to, forgotten);
+  text += calls.empty() ? "No finished non-idempotent calls will be repeated.\n" : repeated_calls(state, calls);
+  return text + open_request_lines(state, run);
+}
+
+void check_from_step(const RunState& state, const RunOptions& options) {
+  require_rewindable(state, options.run);
+  if (has_reached_step(state, options.from)) {
+    return;
+  }
+  const std::vector<const StepState*> unfinished = next_session(state, StepTitles(state)).unfinished;
+  const std::string next = unfinished.empty() ? "STEP" : shown_step(state, unfinished.front()->path);
+  throw Error(Code::step_not_found,
+      fmt::format("--from only goes back, and the run has not reached a step \"{}\"{}", one_line(shown_step(state, options.from)),
+         state.find_step(options.from) == nullptr ? near_step(state, options.from) : ""),
+      fmt::format("continue where it stopped: {}\nor first skip a step:      {}", render_command(continuation(state, options.run)),
+         command_text("skip", {options.run, next}, "--reason '...'")));
+}
+
+bool confirm_from_step(Context& context, Store& store, RunOptions& options) {
+  const std::string& run = options.run;
+  const std::unique_ptr<RunLock> lock = store.lock_run(run, fmt::format("{}, pid {}, runbook resume --from", actor_name(), ::getpid()));
+  require_head(store, run, options.seen);
+  const RunState state = read_run_state(store, run);
+  show_secret_names(context, options.project(), run, state);
+  check_from_step(state, options);
+  const event::RunRewound rewound = rewind_event(state, run, options.from);
+  options.seen = state.last;
+  context.err.write(rewind_plan_text(state, run, rewound));
+  const bool is_harmless = calls_made_again(state, rewound.to, rewound.forgotten).empty() &&
+      rewritten_files(state, rewound.forgotten).empty() && open_requests(state).empty();
+  if (context.arguments.has("yes") || (is_harmless && !can_ask(context.arguments))) {
+    return true;
+  }
+  if (!can_ask(context.arguments)) {
+    throw Error(Code::usage, "--from needs confirmation, but input is not interactive. Nothing was changed",
+        "to keep the finished work, remove --from\nto repeat the work listed above, add --yes");
+  }
+  if (!is_harmless) {
+    context.err.write("To keep that work, answer no, and resume without --from.\n");
+  }
+  if (ask_yes(context, "Rewind and resume?")) {
+    return true;
+  }
+  context.err.write("Nothing was changed.\n");
+  return false;
+}
+
+}  // namespace runbook

@@ -1,0 +1,108 @@
+#include "engine/session/run_rewind.h"
+
+#include <fmt/core.h>
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "engine/advice/suggested_commands.h"
+#include "engine/base/command_text.h"
+#include "engine/base/identity.h"
+#include "engine/journal/load.h"
+#include "engine/journal/rewind.h"
+#include "engine/journal/step_titles.h"
+#include "engine/journal/undo_order.h"
+#include "engine/session/admission.h"
+#include "engine/session/location/directory_change.h"
+#include "engine/session/prepared_run.h"
+
+namespace runbook {
+namespace {
+
+/// Prints nothing, because the session repeats the checks and their notices.
+class RewindCheckObserver final : public RunObserver {
+ public:
+  explicit RewindCheckObserver(bool can_ask) : can_ask_(can_ask) {}
+  bool can_ask() const override { return can_ask_; }
+
+ private:
+  bool can_ask_;
+};
+
+/// The outcome of a call must be known before the call may be repeated.
+void reject_open_call_in_rewind(const RunState& state, const std::vector<const CallState*>& calls,
+                 const std::string& run) {
+  if (const CallState* call = call_blocking_rewind(calls)) {
+    const std::string step = shown_step(state, call->step);
+    throw Error(
+        Code::outcome_unknown,
+        fmt::format(
+            "the outcome of {} in {} (attempt {}) is unknown, and rewinding would repeat the call",
+            call->primitive, step, call->attempt),
+        call->resource.empty()
+            ? command_text("mark", {run, step, "call-done"}, "--reason '...'") +
+                  "   (if the call did not take effect, replace call-done with not-done)"
+            : fmt::format("determine the outcome first: runbook resume {}", run));
+  }
+}
+
+}  // namespace
+
+void require_rewindable(const RunState& state, const std::string& run) {
+  if (state.finished) {
+    throw Error(Code::run_finished,
+                fmt::format("run {} has already ended: {}", run, phase_name(state.phase)));
+  }
+  if (state.cancel) {
+    throw Error(Code::run_finished,
+                fmt::format("run {} was cancelled by {}", run, state.cancel->actor),
+                fmt::format("finish cancelling it: runbook resume {}", run));
+  }
+  if (undo_has_begun(state)) {
+    throw Error(Code::undo_begun, fmt::format("run {} is being undone", run),
+                fmt::format("continue the undo: runbook undo {}", run));
+  }
+}
+
+event::RunRewound rewind_event(const RunState& state, const std::string& run, const std::string& to,
+                               std::string reason) {
+  require_rewindable(state, run);
+  std::vector<std::string> forgotten = forgotten_by_rewind(state, to);
+  reject_open_call_in_rewind(state, calls_made_again(state, to, forgotten), run);
+  return {.kind = "rewind", .to = to, .reason = std::move(reason), .actor = actor_name(), .forgotten = std::move(forgotten)};
+}
+
+std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOptions options,
+                                               OpenedRun opened) {
+  Store& store = context.store;
+  if (const std::optional<Rival> rival = find_rival(store, options.project(), Admission{.run = store.find_run(options.run).value()})) {
+    throw rival->refusal({});
+  }
+  RewindCheckObserver observer(context.reporter.observer.can_ask());
+  RunReporter reporter(observer);
+  const RunContext checking{context.clock, store, context.modules, reporter, context.hooks, context.writer};
+  PreparedRun run(checking, options, std::move(opened));
+  DirectoryChange change(checking, options, run, store.shared());
+  change.check_commit();
+  change.check_sources();
+  run.take_inputs();
+  run.parts.journal.close();
+  const RunState& state = run.parts.journal.state();
+  append_directly(store, options.run, context.clock, {{.payload = rewind_event(state, options.run, options.from)}});
+  context.reporter.notice(rewound_notice(state, options));
+  return std::move(run.opened.lock);
+}
+
+void keep_from_in_hint(Error& error, const RunOptions& options) {
+  // Only a resume without --from can resolve an open call, or finish a cancel.
+  if (!options.from.empty() && error.code != Code::outcome_unknown && error.code != Code::run_finished) {
+    error.hint = render_suggestions(error.hint, {.run = options.run, .kept = {{"--from", options.from}}});
+  }
+}
+
+std::string rewound_notice(const RunState& state, const RunOptions& options) {
+  return fmt::format("rewound to {}; if the run stops, resume it without --from", shown_step(state, options.from));
+}
+
+}  // namespace runbook

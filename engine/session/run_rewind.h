@@ -1,0 +1,32 @@
+#pragma once
+// The rewind of `runbook rewind` and `resume --from`.
+
+#include <memory>
+#include <string>
+
+#include "engine/base/error.h"
+#include "engine/journal/run_state.h"
+#include "engine/session/opened_run.h"
+
+namespace runbook {
+
+/// Throws Error(run_finished | undo_begun) if the run executes no more steps.
+void require_rewindable(const RunState& state, const std::string& run);
+
+/// Returns the event that rewinds the run to the step `to`. Throws as require_rewindable() does,
+/// and Error(step_not_found | outcome_unknown).
+event::RunRewound rewind_event(const RunState& state, const std::string& run, const std::string& to,
+                               std::string reason = "--from");
+
+/// Checks the checkout, the parameters and the recipe's lock, and then records the rewind of
+/// `options.from`. Returns the run's lock, so that the session can open the rewound run.
+std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOptions options,
+                                               OpenedRun opened);
+
+/// Adds any --from to the resume commands of an error that occurred before the rewind.
+void keep_from_in_hint(Error& error, const RunOptions& options);
+
+/// Returns the notice that follows the rewind of --from.
+std::string rewound_notice(const RunState& state, const RunOptions& options);
+
+}  // namespace runbook
