@@ -12,8 +12,8 @@
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/rewind.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/rewind.h"
 
 namespace runbook {
 namespace {
@@ -109,7 +109,8 @@ std::string new_run_repeats(const RunState& state) {
   std::vector<std::string> names;
   for (const CallState& call : state.calls) {
     const StepState* step = state.find_step(call.step);
-    const bool is_partly_done = call.end == CallState::End::failed && step != nullptr && partly_done_call(state, *step) == &call;
+    const bool is_partly_done = call.end == CallState::End::failed && step != nullptr &&
+                                partly_done_call(state, *step) == &call;
     if (!is_ending(call.step) && (call.end == CallState::End::ok || is_partly_done)) {
       names.push_back((is_partly_done ? "the failed " : "") + call_command(call));
     }

@@ -222,8 +222,8 @@ Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& con
   }
   std::vector<Suggestion::Option> kept = context.kept;
   std::erase_if(kept, [&suggestion](const Suggestion::Option& option) {
-    return suggestion.has(option.flag) ||
-           ((option.flag == "--until" || option.flag == "--from") && suggestion.command != "resume");
+    return suggestion.has(option.flag) || ((option.flag == "--until" || option.flag == "--from") &&
+                                           suggestion.command != "resume");
   });
   suggestion.options.insert(suggestion.options.begin(), kept.begin(), kept.end());
   return suggestion;

@@ -27,10 +27,10 @@
 #include "engine/session/location/run_commits.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
+#include "engine/session/run_rewind.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stale_view.h"
 #include "engine/store/lost_events.h"
-#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {
@@ -337,7 +337,8 @@ void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
                                                 .is_tick = draft.is_tick})) {
     lock.reset();
     std::filesystem::remove_all(directory);
-    throw rival->for_start(run_environment(draft.created.profile, first.cluster)).refusal(draft.fresh_command);
+    throw rival->for_start(run_environment(draft.created.profile, first.cluster))
+        .refusal(draft.fresh_command);
   }
   if (!archive.empty()) {
     store.put_blob(archive);

@@ -23,12 +23,12 @@
 #include "engine/session/admission.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/run_rewind.h"
 #include "engine/session/store_secrets.h"
 #include "engine/step/masked_diff.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/shared_store.h"
-#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {
@@ -260,7 +260,9 @@ Plan make_plan(PlanRequest request) {
   }
   const std::unique_ptr<Store> copy = copy_for_plan(request.store, options.run);
   if (!options.from.empty()) {
-    append_directly(*copy, options.run, request.clock, {{.payload = rewind_event(read_run_state(*copy, options.run), options.run, options.from)}});
+    append_directly(
+        *copy, options.run, request.clock,
+        {{.payload = rewind_event(read_run_state(*copy, options.run), options.run, options.from)}});
   }
   const TemporaryDirectory scratch("runbook-plan");
   DryRun dry_run(scratch.path());

@@ -17,10 +17,10 @@
 #include "engine/session/location/directory_change.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/run_rewind.h"
 #include "engine/session/stale_view.h"
 #include "engine/session/takeover.h"
 #include "engine/store/lost_events.h"
-#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {

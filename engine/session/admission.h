@@ -31,7 +31,7 @@ struct Rival {
   std::optional<LostEvents> lost{};             ///< if set, refusal() reports this instead
   std::string repeats{};                        ///< new_run_repeats()
   bool can_restart = false;                     ///< `run --restart` would cancel it
-  std::string environment{};  ///< run_environment()
+  std::string environment{};                    ///< run_environment()
 
   /// Returns a copy that offers --restart only if the new run has the same run_environment().
   Rival for_start(const std::string& new_environment) const;

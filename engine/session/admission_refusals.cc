@@ -142,7 +142,8 @@ Rival Rival::for_start(const std::string& new_environment) const {
 }
 
 std::string run_environment(const Json& profile, const std::string& cluster) {
-  std::string flags = profile.is_string() ? "--profile " + shell_word(profile.get<std::string>()) : "";
+  std::string flags =
+      profile.is_string() ? "--profile " + shell_word(profile.get<std::string>()) : "";
   if (!cluster.empty()) {
     flags += (flags.empty() ? "--on " : " --on ") + shell_word(cluster);
   }
@@ -150,7 +151,8 @@ std::string run_environment(const Json& profile, const std::string& cluster) {
 }
 
 std::string run_environment(const RunState& state) {
-  return run_environment(state.created.profile, runs_on_cluster(state) ? state.submission->cluster : "");
+  return run_environment(state.created.profile,
+                         runs_on_cluster(state) ? state.submission->cluster : "");
 }
 
 Error OnceForRun::refusal() const {

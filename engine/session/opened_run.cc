@@ -18,6 +18,7 @@
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/needs.h"
+#include "engine/recipe/profile.h"
 #include "engine/session/admission.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/recipe_lock.h"
@@ -29,7 +30,6 @@
 #include "engine/session/stored_recipe.h"
 #include "engine/store/shared_store.h"
 #include "engine/store/unused_run_id.h"
-#include "engine/recipe/profile.h"
 
 namespace runbook {
 namespace {
@@ -85,7 +85,8 @@ std::string lock_name(const RunContext& context, const RunOptions& options, Open
 }
 
 Rival rival_of_local_start(const Rival& rival, const RunOptions& options) {
-  return rival.for_start(run_environment(options.profile ? Json(options.profile->name) : Json(), ""));
+  return rival.for_start(
+      run_environment(options.profile ? Json(options.profile->name) : Json(), ""));
 }
 
 /// Creates the run in the store, unless another one keeps it out. REQUIRES: its lock is held.

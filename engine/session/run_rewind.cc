@@ -32,7 +32,7 @@ class RewindCheckObserver final : public RunObserver {
 
 /// The outcome of a call must be known before the call may be repeated.
 void reject_open_call_in_rewind(const RunState& state, const std::vector<const CallState*>& calls,
-                 const std::string& run) {
+                                const std::string& run) {
   if (const CallState* call = call_blocking_rewind(calls)) {
     const std::string step = shown_step(state, call->step);
     throw Error(
@@ -70,18 +70,24 @@ event::RunRewound rewind_event(const RunState& state, const std::string& run, co
   require_rewindable(state, run);
   std::vector<std::string> forgotten = forgotten_by_rewind(state, to);
   reject_open_call_in_rewind(state, calls_made_again(state, to, forgotten), run);
-  return {.kind = "rewind", .to = to, .reason = std::move(reason), .actor = actor_name(), .forgotten = std::move(forgotten)};
+  return {.kind = "rewind",
+          .to = to,
+          .reason = std::move(reason),
+          .actor = actor_name(),
+          .forgotten = std::move(forgotten)};
 }
 
 std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOptions options,
                                                OpenedRun opened) {
   Store& store = context.store;
-  if (const std::optional<Rival> rival = find_rival(store, options.project(), Admission{.run = store.find_run(options.run).value()})) {
+  if (const std::optional<Rival> rival = find_rival(
+          store, options.project(), Admission{.run = store.find_run(options.run).value()})) {
     throw rival->refusal({});
   }
   RewindCheckObserver observer(context.reporter.observer.can_ask());
   RunReporter reporter(observer);
-  const RunContext checking{context.clock, store, context.modules, reporter, context.hooks, context.writer};
+  const RunContext checking{context.clock, store,         context.modules,
+                            reporter,      context.hooks, context.writer};
   PreparedRun run(checking, options, std::move(opened));
   DirectoryChange change(checking, options, run, store.shared());
   change.check_commit();
@@ -89,20 +95,24 @@ std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOpt
   run.take_inputs();
   run.parts.journal.close();
   const RunState& state = run.parts.journal.state();
-  append_directly(store, options.run, context.clock, {{.payload = rewind_event(state, options.run, options.from)}});
+  append_directly(store, options.run, context.clock,
+                  {{.payload = rewind_event(state, options.run, options.from)}});
   context.reporter.notice(rewound_notice(state, options));
   return std::move(run.opened.lock);
 }
 
 void keep_from_in_hint(Error& error, const RunOptions& options) {
   // Only a resume without --from can resolve an open call, or finish a cancel.
-  if (!options.from.empty() && error.code != Code::outcome_unknown && error.code != Code::run_finished) {
-    error.hint = render_suggestions(error.hint, {.run = options.run, .kept = {{"--from", options.from}}});
+  if (!options.from.empty() && error.code != Code::outcome_unknown &&
+      error.code != Code::run_finished) {
+    error.hint =
+        render_suggestions(error.hint, {.run = options.run, .kept = {{"--from", options.from}}});
   }
 }
 
 std::string rewound_notice(const RunState& state, const RunOptions& options) {
-  return fmt::format("rewound to {}; if the run stops, resume it without --from", shown_step(state, options.from));
+  return fmt::format("rewound to {}; if the run stops, resume it without --from",
+                     shown_step(state, options.from));
 }
 
 }  // namespace runbook

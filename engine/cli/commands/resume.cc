@@ -18,6 +18,7 @@
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
+#include "engine/cli/shared/rewind_confirmation.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
@@ -25,6 +26,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/cli/shared/typed_titles.h"
+#include "engine/cli/start/old_commit_prompt.h"
 #include "engine/cli/start/other_checkout.h"
 #include "engine/cli/start/outdated_run.h"
 #include "engine/journal/damaged_run.h"
@@ -40,7 +42,6 @@
 #include "engine/session/start_command.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
-#include "engine/cli/shared/rewind_confirmation.h"
 
 namespace runbook {
 
@@ -153,13 +154,15 @@ std::string restart_command(const Context& context, const Project& project, Stor
          (repeats.empty() ? "" : "\nnote:" + repeats.substr(1));
 }
 
-[[noreturn]] void reject_ended_run(const Context& context, const Project& project, Store& store, const RunRow& row) {
+[[noreturn]] void reject_ended_run(const Context& context, const Project& project, Store& store,
+                                   const RunRow& row) {
   const auto phase = static_cast<RunPhase>(row.state);
   std::string hint = "start a new run: " + restart_command(context, project, store, row);
   if (phase == RunPhase::ok) {
     hint += "\nor replace --from with one --rerun for each step to repeat";
   }
-  throw Error(Code::run_finished, fmt::format("run {} has already ended: {}", row.id, phase_name(phase)), hint);
+  throw Error(Code::run_finished,
+              fmt::format("run {} has already ended: {}", row.id, phase_name(phase)), hint);
 }
 
 /// Nothing is left to do: says so, and gives the results again.
@@ -222,7 +225,8 @@ int resume_notifying(Context& context, Notifier& notifier) {
     return kNotConfirmed;
   }
   check_newer_run(context, *store, row, options);
-  if (!options.from.empty() && !confirm_from_step(context, *store, options)) {
+  if ((!options.from.empty() && !confirm_from_step(context, *store, options)) ||
+      !ask_about_old_commit(context, *store, options)) {
     return kNotConfirmed;
   }
   if (!options.rerun.empty()) {
@@ -257,7 +261,10 @@ Command resume_command() {
             "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
             "latest run (default: the latest run, or the only unfinished run)",
             optional},
-           {"--from", "STEP", "run this step and all later steps again, with their side effects; lists them and asks first", optional},
+           {"--from", "STEP",
+            "run this step and all later steps again, with their side effects; lists them and asks "
+            "first",
+            optional},
            {"--yes", "", "confirm --from; answers no other question", optional},
            {"--same", "STEP",
             "confirm that this step was renamed, and keep the work recorded under its old name",

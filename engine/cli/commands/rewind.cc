@@ -1,7 +1,6 @@
 // runbook rewind RUN --to STEP: forgets the results from a step on, so that the next resume does
 // them again. Lists what will happen twice, and asks.
 
-
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -13,6 +12,7 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/operator_secrets.h"
+#include "engine/cli/shared/rewind_confirmation.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
@@ -22,9 +22,8 @@
 #include "engine/journal/step_titles.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/mocked_run.h"
-#include "engine/view/errors/card.h"
-#include "engine/cli/shared/rewind_confirmation.h"
 #include "engine/session/run_rewind.h"
+#include "engine/view/errors/card.h"
 
 namespace runbook {
 
@@ -55,7 +54,7 @@ int rewind(Context& context) {
   check_mocks(*store, row.id, arguments.has("mocks"), "rewind",
               "--to " + shell_word(arguments.text("to")));
   event::RunRewound rewound = rewind_event(state, row.id, step_path_of(arguments.text("to"), state),
-      reason_typed(context, project, *store, row.id, state));
+                                           reason_typed(context, project, *store, row.id, state));
   show_secret_names(context, project, row.id, state);
   context.err.write(rewind_plan_text(state, row.id, rewound));
   if (!is_confirmed(context, "Rewind?")) {

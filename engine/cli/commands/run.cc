@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "engine/advice/next_commands.h"
+#include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/confirmation.h"
@@ -23,6 +25,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/cli/shared/typed_titles.h"
+#include "engine/cli/start/old_commit_prompt.h"
 #include "engine/cli/start/once_for.h"
 #include "engine/cli/start/outdated_run.h"
 #include "engine/cli/start/restart.h"
@@ -32,8 +35,6 @@
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
 #include "engine/view/wording.h"
-#include "engine/base/command_text.h"
-#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 
@@ -95,7 +96,7 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
 }
 
 /// Asks whether the unfinished run goes on, or another one begins, and sets `options` for that.
-/// Returns `nothing` if the steps of --rerun are not to be done again after all.
+/// Returns `nothing` if the operator declines a question about the resume.
 Choice choose_how_to_start(Context& context, const Project& project, Notifier& notifier,
                            Store& store, const Rival& rival, RunOptions& options) {
   const RunRow& unfinished = rival.run;
@@ -107,7 +108,8 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
   notifier.choose_profile_for(store, resumed);
   const std::optional<Error> refusal = refusal_of_resume(context, project, store, state, resumed);
   // A cancel would stop for the changed secret too.
-  const bool can_restart = rival.for_start(typed_environment(context.arguments)).can_restart && options.rerun.empty() &&
+  const bool can_restart = rival.for_start(typed_environment(context.arguments)).can_restart &&
+                           options.rerun.empty() &&
                            !(refusal && refusal->code == Code::secret_changed);
   if (const Choice choice = ask_what_to_do(context, facts, state, refusal, can_restart);
       choice != Choice::resume) {
@@ -122,7 +124,8 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
       options.may_change.push_back(name.get<std::string>());
     }
   }
-  const bool is_wanted = options.rerun.empty() || confirm_reruns(context, state, options.rerun);
+  const bool is_wanted = ask_about_old_commit(context, store, options) &&
+                         (options.rerun.empty() || confirm_reruns(context, state, options.rerun));
   return is_wanted ? Choice::resume : Choice::nothing;
 }
 
@@ -140,7 +143,9 @@ int run_notifying(Context& context, Notifier& notifier) {
   }
   if (arguments.has("from")) {
     throw Error(Code::usage, "--from applies only to resume; a new run starts at its first step",
-       "to go back in the unfinished run: " + command_text("resume", {arguments.text("recipe")}, "--from " + shell_word(arguments.text("from"))));
+                "to go back in the unfinished run: " +
+                    command_text("resume", {arguments.text("recipe")},
+                                 "--from " + shell_word(arguments.text("from"))));
   }
   check_yes_option(arguments, "restart");
   check_restart_options(arguments);
@@ -201,27 +206,28 @@ int run(Context& context) {
 
 Command run_command() {
   using enum CommandParameter::Count;
-  return {"Everyday", "run", "run a recipe (offers to resume an unfinished run)",
-          run_parameters(
-              {{"recipe", "", "path or name of the recipe", required},
-               {"--fresh", "", "start a new run even if an unfinished run exists", optional},
-               {"--restart", "",
-                "cancel the unfinished run, with its finally steps, and start a new run; asks "
-                "before it repeats finished non-idempotent calls",
-                optional},
-               {"--yes", "", "confirm --restart; answers no other question", optional},
-               {.name = "--from", .value = "STEP", .help = "rejected with a hint", .is_hidden = true},
-               {"--continue", "",
-                "resume the unfinished run without prompting, or start a new run if there is none",
-                optional},
-               kOnceForParameter,
-               kMayChangeParameter,
-               kScheduleParameter,
-               kScheduleNameParameter,
-               kScheduleWaitParameter,
-               kTimeZoneParameter,
-               kPrintParameter}),
-          run};
+  return {
+      "Everyday", "run", "run a recipe (offers to resume an unfinished run)",
+      run_parameters(
+          {{"recipe", "", "path or name of the recipe", required},
+           {"--fresh", "", "start a new run even if an unfinished run exists", optional},
+           {"--restart", "",
+            "cancel the unfinished run, with its finally steps, and start a new run; asks "
+            "before it repeats finished non-idempotent calls",
+            optional},
+           {"--yes", "", "confirm --restart; answers no other question", optional},
+           {.name = "--from", .value = "STEP", .help = "rejected with a hint", .is_hidden = true},
+           {"--continue", "",
+            "resume the unfinished run without prompting, or start a new run if there is none",
+            optional},
+           kOnceForParameter,
+           kMayChangeParameter,
+           kScheduleParameter,
+           kScheduleNameParameter,
+           kScheduleWaitParameter,
+           kTimeZoneParameter,
+           kPrintParameter}),
+      run};
 }
 
 }  // namespace runbook

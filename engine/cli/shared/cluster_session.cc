@@ -55,7 +55,8 @@ FollowedRun submit_or_attach(const ClusterContext& cluster, const ClusterLaunche
     if (run_without_job(error).empty()) {
       keep_from_in_hint(error, options);
     }
-    const bool asks_for_change = updates_files || !options.from.empty() || options.purpose == Purpose::undo ||
+    const bool asks_for_change = updates_files || !options.from.empty() ||
+                                 options.purpose == Purpose::undo ||
                                  !session_flags(options).empty() || !options.parameters.empty() ||
                                  !options.parameter_files.empty();
     if (error.code != Code::run_locked || asks_for_change) {

@@ -31,8 +31,9 @@ bool ask_yes(Context& context, const std::string& question) {
 
 void check_yes_option(const Arguments& arguments, std::string_view option) {
   if (arguments.has("yes") && !arguments.has(option)) {
-    throw Error(Code::usage, fmt::format("--yes only confirms --{}", option),
-       "remove --yes. To approve a gate, pass --approve STEP; to never prompt, pass --no-input");
+    throw Error(
+        Code::usage, fmt::format("--yes only confirms --{}", option),
+        "remove --yes. To approve a gate, pass --approve STEP; to never prompt, pass --no-input");
   }
 }
 

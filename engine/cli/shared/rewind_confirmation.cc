@@ -37,7 +37,8 @@ bool has_reached_step(const RunState& state, const std::string& path) {
       if (step.state != State::pending || !is_work_left_before) {
         return true;
       }
-    } else if (!is_under(path, step.path) && !step.is_moved && !is_ending(step.path) && !is_kept_on_resume(state, step.path)) {
+    } else if (!is_under(path, step.path) && !step.is_moved && !is_ending(step.path) &&
+               !is_kept_on_resume(state, step.path)) {
       is_work_left_before = true;
     }
   }
@@ -46,7 +47,8 @@ bool has_reached_step(const RunState& state, const std::string& path) {
 
 }  // namespace
 
-std::string rewind_plan_text(const RunState& state, const std::string& run, const event::RunRewound& rewound) {
+std::string rewind_plan_text(const RunState& state, const std::string& run,
+                             const event::RunRewound& rewound) {
   const std::string& to = rewound.to;
   const std::vector<std::string>& forgotten = rewound.forgotten;
   std::string text;
@@ -68,7 +70,8 @@ std::string rewind_plan_text(const RunState& state, const std::string& run, cons
     text += "These files will be overwritten, so copy any backup first: " + files + "\n";
   }
   const auto calls = calls_made_again(state, to, forgotten);
-  text += calls.empty() ? "No finished non-idempotent calls will be repeated.\n" : repeated_calls(state, calls);
+  text += calls.empty() ? "No finished non-idempotent calls will be repeated.\n"
+                        : repeated_calls(state, calls);
   return text + open_request_lines(state, run);
 }
 
@@ -77,18 +80,24 @@ void check_from_step(const RunState& state, const RunOptions& options) {
   if (has_reached_step(state, options.from)) {
     return;
   }
-  const std::vector<const StepState*> unfinished = next_session(state, StepTitles(state)).unfinished;
-  const std::string next = unfinished.empty() ? "STEP" : shown_step(state, unfinished.front()->path);
-  throw Error(Code::step_not_found,
-      fmt::format("--from only goes back, and the run has not reached a step \"{}\"{}", one_line(shown_step(state, options.from)),
-         state.find_step(options.from) == nullptr ? near_step(state, options.from) : ""),
-      fmt::format("continue where it stopped: {}\nor first skip a step:      {}", render_command(continuation(state, options.run)),
-         command_text("skip", {options.run, next}, "--reason '...'")));
+  const std::vector<const StepState*> unfinished =
+      next_session(state, StepTitles(state)).unfinished;
+  const std::string next =
+      unfinished.empty() ? "STEP" : shown_step(state, unfinished.front()->path);
+  throw Error(
+      Code::step_not_found,
+      fmt::format("--from only goes back, and the run has not reached a step \"{}\"{}",
+                  one_line(shown_step(state, options.from)),
+                  state.find_step(options.from) == nullptr ? near_step(state, options.from) : ""),
+      fmt::format("continue where it stopped: {}\nor first skip a step:      {}",
+                  render_command(continuation(state, options.run)),
+                  command_text("skip", {options.run, next}, "--reason '...'")));
 }
 
-bool confirm_from_step(Context& context, Store& store, RunOptions& options) {
+bool confirm_from_step(Context& context, Store& store, RunOptions& options, FromSource source) {
   const std::string& run = options.run;
-  const std::unique_ptr<RunLock> lock = store.lock_run(run, fmt::format("{}, pid {}, runbook resume --from", actor_name(), ::getpid()));
+  const std::unique_ptr<RunLock> lock = store.lock_run(
+      run, fmt::format("{}, pid {}, runbook resume --from", actor_name(), ::getpid()));
   require_head(store, run, options.seen);
   const RunState state = read_run_state(store, run);
   show_secret_names(context, options.project(), run, state);
@@ -97,15 +106,19 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options) {
   options.seen = state.last;
   context.err.write(rewind_plan_text(state, run, rewound));
   const bool is_harmless = calls_made_again(state, rewound.to, rewound.forgotten).empty() &&
-      rewritten_files(state, rewound.forgotten).empty() && open_requests(state).empty();
-  if (context.arguments.has("yes") || (is_harmless && !can_ask(context.arguments))) {
+                           rewritten_files(state, rewound.forgotten).empty() &&
+                           open_requests(state).empty();
+  const bool is_typed = source == FromSource::flag;
+  if ((is_typed && context.arguments.has("yes")) ||
+      (is_harmless && !(is_typed && can_ask(context.arguments)))) {
     return true;
   }
   if (!can_ask(context.arguments)) {
-    throw Error(Code::usage, "--from needs confirmation, but input is not interactive. Nothing was changed",
+    throw Error(
+        Code::usage, "--from needs confirmation, but input is not interactive. Nothing was changed",
         "to keep the finished work, remove --from\nto repeat the work listed above, add --yes");
   }
-  if (!is_harmless) {
+  if (is_typed && !is_harmless) {
     context.err.write("To keep that work, answer no, and resume without --from.\n");
   }
   if (ask_yes(context, "Rewind and resume?")) {

@@ -1,6 +1,7 @@
 #pragma once
 // Shows what `rewind` and `resume --from` discard and repeat, before they do so.
 
+#include <cstdint>
 #include <string>
 
 #include "engine/cli/shared/command.h"
@@ -17,8 +18,12 @@ std::string rewind_plan_text(const RunState& state, const std::string& run,
 /// Throws Error unless the run can be rewound to `options.from`, and has reached that step.
 void check_from_step(const RunState& state, const RunOptions& options);
 
+/// A step that the operator has chosen at a prompt is not covered by --yes.
+enum class FromSource : std::uint8_t { flag, prompt };
+
 /// Makes that check, prints the list and asks. Returns false if the operator declines. Sets
 /// `options.seen`, so that the confirmation applies only to the state that was shown.
-bool confirm_from_step(Context& context, Store& store, RunOptions& options);
+bool confirm_from_step(Context& context, Store& store, RunOptions& options,
+                       FromSource source = FromSource::flag);
 
 }  // namespace runbook

@@ -175,7 +175,7 @@ void resolve_step_titles(RunOptions& options, const Context& context, Store& sto
   }
   for (std::string* step : {&options.until, &options.from}) {
     if (!step->empty()) {
-    steps.push_back(step);
+      steps.push_back(step);
     }
   }
   if (steps.empty() && options.answers.empty()) {

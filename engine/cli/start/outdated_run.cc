@@ -11,6 +11,7 @@
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/continued_run.h"
+#include "engine/cli/start/restart.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/edition.h"
@@ -22,7 +23,6 @@
 #include "engine/session/start_command.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
-#include "engine/cli/start/restart.h"
 
 namespace runbook {
 namespace {
@@ -53,12 +53,14 @@ Error outdated_run_error(const std::string& message, const RunOptions& options,
       Json{{"run", options.run}}};
 }
 
-/// Returns the command that replaces the run; empty if --restart is rejected, or repeats a once call.
+/// Returns the command that replaces the run; empty if --restart is rejected, or repeats a once
+/// call.
 std::string safe_restart_command(const Context& context, const RunState& state,
                                  RunOptions options) {
   const Arguments& arguments = context.arguments;
   if (arguments.has("once-for") || !new_run_repeats(state).empty() || !state.open_calls.empty() ||
-      run_environment(state) != typed_environment(arguments) || refusal_to_restart(state, options.run)) {
+      run_environment(state) != typed_environment(arguments) ||
+      refusal_to_restart(state, options.run)) {
     return {};
   }
   options.once_for.clear();

@@ -259,13 +259,19 @@ class RecipeRestart {
     if (state.last == 0 || recorded == typed) {
       return;
     }
-    const auto shown = [](const std::string& flags) { return flags.empty() ? "no --profile or --on" : flags; };
-    std::string hint = fmt::format("to replace it, repeat this command with {}\nor first cancel it: {}", shown(recorded), command_text("cancel", {row.id}));
+    const auto shown = [](const std::string& flags) {
+      return flags.empty() ? "no --profile or --on" : flags;
+    };
+    std::string hint =
+        fmt::format("to replace it, repeat this command with {}\nor first cancel it: {}",
+                    shown(recorded), command_text("cancel", {row.id}));
     if (lock_.empty() || row.lock.empty()) {
       hint = fmt::format("keep it, and start another: {}\n{}", new_run_command(true), hint);
     }
-    throw Error(Code::parameters_changed,
-        fmt::format("the unfinished run {} uses {}, but this command has {}. Nothing was cancelled", row.id, shown(recorded), shown(typed)),
+    throw Error(
+        Code::parameters_changed,
+        fmt::format("the unfinished run {} uses {}, but this command has {}. Nothing was cancelled",
+                    row.id, shown(recorded), shown(typed)),
         hint, Json{{"run", row.id}});
   }
 
@@ -326,7 +332,8 @@ class RecipeRestart {
 }  // namespace
 
 std::string typed_environment(const Arguments& arguments) {
-  return run_environment(arguments.has("profile") ? Json(arguments.text("profile")) : Json(), arguments.has("on") ? arguments.text("on") : "");
+  return run_environment(arguments.has("profile") ? Json(arguments.text("profile")) : Json(),
+                         arguments.has("on") ? arguments.text("on") : "");
 }
 
 void check_restart_options(const Arguments& arguments) {

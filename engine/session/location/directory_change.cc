@@ -9,6 +9,7 @@
 #include "engine/files/edits/missing_work.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/session/location/uncommitted_changes.h"
 #include "engine/session/location/working_directory.h"
@@ -88,6 +89,10 @@ void DirectoryChange::check_commit() {
     commit_warning_ =
         check_run_commit(store_, state_, options_, run_.parts.session.settings.stops, has_moved_);
   }
+  old_commit_ = find_old_commit(store_, state_, options_);
+  if (old_commit_) {
+    warnings.push_back(old_commit_->step + ": " + old_commit_->warning(options_.run));
+  }
 }
 
 void DirectoryChange::check_sources() {
@@ -139,6 +144,14 @@ void DirectoryChange::record() {
   files.record();
   if (commit_warning_) {
     run_.parts.journal.append(*commit_warning_);
+  }
+  if (old_commit_) {
+    record_replay_warning(run_.parts.journal,
+                          {.step = old_commit_->step,
+                           .kind = kOutdatedCommit,
+                           .call = {},
+                           .text = old_commit_->warning(options_.run)},
+                          0);
   }
   if (branch_warning_) {
     run_.parts.session.record_warning({}, "changed_branch", *branch_warning_);

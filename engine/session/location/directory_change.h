@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/session/location/old_commit.h"
 #include "engine/session/location/output_check.h"
 #include "engine/session/prepared_run.h"
 
@@ -28,6 +29,7 @@ class DirectoryChange {
                   SharedStore* shared);
 
   /// See check_run_commit(). The command that submits a cluster job has made this check.
+  /// Also warns of find_old_commit().
   void check_commit();
   /// Throws Error(sources_differ), unless --accept-changes is given. A cancel and an undo pass,
   /// because they execute the recorded sources.
@@ -51,6 +53,7 @@ class DirectoryChange {
   const RunState& state_;
   bool has_moved_ = false;
   std::optional<event::ValueRecorded> commit_warning_;
+  std::optional<OldCommit> old_commit_;
   std::optional<std::string> branch_warning_;
   std::string origin_;  ///< "host:/root" of the previous session
   std::optional<std::map<std::string, std::string>> sources_;  ///< of reachable_sources()

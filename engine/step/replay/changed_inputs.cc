@@ -42,10 +42,10 @@ void record_input_answers(Session& session) {
 }
 
 /// Returns the tags of the commit at which the run has left HEAD; none if HEAD is still there.
-std::string tags_behind_head(const Session& session, const std::map<std::string, LeftRef>& refs,
-                             const std::string& head) {
+std::string tags_behind_head(const RunState& state, const std::filesystem::path& root,
+                             const std::map<std::string, LeftRef>& refs, const std::string& head) {
   std::set<std::string> commits;
-  if (const Json* end = records::kGitAtEnd.find(session.state())) {
+  if (const Json* end = records::kGitAtEnd.find(state)) {
     commits.insert(commit_or_empty(string_field(*end, "commit")));
   }
   if (refs.contains("HEAD")) {  // a killed session has recorded only this
@@ -60,30 +60,19 @@ std::string tags_behind_head(const Session& session, const std::map<std::string,
     arguments.push_back("--points-at=" + commit);
   }
   arguments.emplace_back("refs/tags");
-  return run_git(session.settings.root, arguments).value_or(ProcessResult()).out;
+  return run_git(root, arguments).value_or(ProcessResult()).out;
 }
 
 /// This is no stop, because the new commit may only correct the recipe.
 void warn_of_outdated_tags(Session& session) {
-  const std::map<std::string, LeftRef> refs = left_refs(session.state(), {});
-  if (refs.empty()) {
-    return;
-  }
-  const std::string head = GitRefs(session.settings.root).resolve("HEAD");
-  std::map<std::string, std::vector<std::string>> by_step;
-  std::istringstream names(tags_behind_head(session, refs, head));
-  for (std::string name; std::getline(names, name);) {
-    if (const auto tag = refs.find("refs/tags/" + name);
-        tag != refs.end() && !tag->second.is_fetched) {
-      by_step[tag->second.steps.back()].push_back(shell_word(name));
-    }
-  }
-  for (const auto& [step, tags] : by_step) {
+  for (const auto& [step, tags] : outdated_tags(session.state(), session.settings.root)) {
+    const std::string head = GitRefs(session.settings.root).resolve("HEAD");
     session.record_warning(
         step, "outdated_tag",
         fmt::format(
-            "HEAD has moved to {:.12}, but the tag {} still names the earlier commit. If it "
-            "needs the change, repeat the whole step, and replace any pushed copy of the tag: "
+            "HEAD has moved to {:.12}, but the tag {} still names the earlier commit. A remote "
+            "keeps a pushed tag until you replace it there. To move the local tag, repeat the "
+            "whole step: "
             "git tag -d {} && {}",
             head, fmt::join(tags, ", "), fmt::join(tags, " "),
             command_with_repeats(session.state(), Suggestion{"resume", session.journal.run()}.with(
@@ -150,6 +139,24 @@ OutdatedWork finding_of_changes(const Session& session, const std::vector<InputC
 }
 
 }  // namespace
+
+std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& state,
+                                                              const std::filesystem::path& root) {
+  const std::map<std::string, LeftRef> refs = left_refs(state, {});
+  if (refs.empty()) {
+    return {};
+  }
+  const std::string head = GitRefs(root).resolve("HEAD");
+  std::map<std::string, std::vector<std::string>> by_step;
+  std::istringstream names(tags_behind_head(state, root, refs, head));
+  for (std::string name; std::getline(names, name);) {
+    if (const auto tag = refs.find("refs/tags/" + name);
+        tag != refs.end() && !tag->second.is_fetched) {
+      by_step[tag->second.steps.back()].push_back(shell_word(name));
+    }
+  }
+  return by_step;
+}
 
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) {
   const SessionSettings& settings = session.settings;

@@ -1,12 +1,18 @@
 #pragma once
 // The questions about input files that have changed since finished steps used them.
 
+#include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "engine/step/replay/finished_work.h"
 
 namespace runbook {
+
+/// Returns the run's tags that someone else's move of HEAD has left behind: shell words, by step.
+std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& state,
+                                                              const std::filesystem::path& root);
 
 /// Compares the inputs, prints the notes, and adds one finding for all outdated steps, which
 /// belongs to the first of them. Before edition 3, each declared input has a finding of its own.

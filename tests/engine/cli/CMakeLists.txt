@@ -39,7 +39,7 @@ foreach(suite called_recipes conflict_answers ci_job left_files new_recipe night
   runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 foreach(suite context continue git_state missing_work moved_items next_session notifications portable_paths
-    repository_layouts resume_from saved_edits step_prompts)
+    old_commit repository_layouts resume_from saved_edits step_prompts)
   runbook_extended_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 runbook_command_test("cli: stored_secrets" node ${CMAKE_CURRENT_SOURCE_DIR}/stored_secrets_test.mjs)

@@ -1,0 +1,131 @@
+#include "engine/session/location/old_commit.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "engine/advice/suggested_commands.h"
+#include "engine/base/path.h"
+#include "engine/journal/locations/left_files.h"
+#include "engine/journal/records/replay_warning.h"
+#include "engine/journal/records/session_context.h"
+#include "engine/journal/rewind.h"
+#include "engine/session/context/git_state.h"
+#include "engine/session/location/run_commits.h"
+
+namespace runbook {
+namespace {
+
+/// The sessions from which the run's own calls do not lead to `head`, and their commits.
+class SupersededCommits {
+ public:
+  SupersededCommits(const RunState& state, const std::vector<RecordedCommand>& sessions,
+                    const std::string& head)
+      : state_(state) {
+    auto own_moves = recorded_heads(state);
+    std::set<std::string> current{head};
+    const auto is_current = [&current](const std::string& id) { return current.contains(id); };
+    for (auto number = static_cast<std::uint32_t>(sessions.size()); number > 0; --number) {
+      const RecordedCommand& session = sessions[number - 1];
+      std::vector<std::string>& visited = own_moves[number];
+      if (!session.first_commit.empty()) {
+        visited.push_back(session.first_commit);
+      }
+      if (std::ranges::any_of(visited, is_current)) {
+        current.insert(visited.begin(), visited.end());
+      } else {
+        sessions_.insert(number);
+        commits_.insert(visited.begin(), visited.end());
+        commits_.insert(session.later_commits.begin(), session.later_commits.end());
+      }
+    }
+    std::erase_if(commits_, is_current);
+  }
+
+  /// Returns the commit in the step's result or, if it is unfinished, in that of a kept call.
+  std::string named_by(const StepState& step) const {
+    if (has_result(step.state)) {
+      return named_in(step.value.text(), step.finished);
+    }
+    for (const CallState* call : state_.calls_of(step)) {
+      if (std::string commit = named_in(call->result.text(), call->begun);
+          call->end == CallState::End::ok && !commit.empty()) {
+        return commit;
+      }
+    }
+    return {};
+  }
+
+ private:
+  std::string named_in(std::string_view result, Sequence event) const {
+    constexpr std::size_t kAbbreviatedLength = 7;
+    if (!sessions_.contains(std::ranges::upper_bound(state_.starts, event) -
+                            state_.starts.begin())) {
+      return {};
+    }
+    const auto found = std::ranges::find_if(commits_, [&](std::string_view commit) {
+      return result.find(commit.substr(0, kAbbreviatedLength)) != std::string_view::npos;
+    });
+    return found == commits_.end() ? "" : *found;
+  }
+
+  const RunState& state_;
+  std::set<std::ptrdiff_t> sessions_;
+  std::set<std::string> commits_;
+};
+
+}  // namespace
+
+std::string OldCommit::warning(const std::string& run) const {
+  return fmt::format(
+      "its result still names commit {:.12}, although HEAD has moved to {:.12}. To use the new "
+      "commit, start a new run or, while this one is unfinished: {}",
+      commit, head, render_command(Suggestion{"resume", run}.with("--from", step)));
+}
+
+std::string latest_start_commit(const RunState& state) {
+  const auto context = recorded_context(state.session, state.created);
+  return context && context->git ? context->git->commit : "";
+}
+
+bool is_discarded_by(const RunOptions& options, const RunState& state, const std::string& step) {
+  const auto discards = [&step](const std::string& rerun) {
+    return is_under(step, rerun) || is_under(rerun, step);
+  };
+  return std::ranges::any_of(options.rerun, discards) ||
+         (!options.from.empty() &&
+          std::ranges::count(forgotten_by_rewind(state, options.from), step) > 0);
+}
+
+std::optional<OldCommit> find_old_commit(Store& store, const RunState& state,
+                                         const RunOptions& options) {
+  if (options.purpose != Purpose::run || state.sessions == 0 || options.call_answers != nullptr) {
+    return std::nullopt;
+  }
+  const std::string head =
+      options.submission == 0
+          ? read_git_head(options.root).commit
+          : string_field(state.submission.value().request.value("git", Json()), "commit");
+  // Reading the journal again is slow, and needless unless HEAD has moved, now or earlier.
+  if (head.empty() ||
+      (head == latest_start_commit(state) &&
+       std::ranges::count(replay_warnings(state), kOutdatedCommit, &ReplayWarning::kind) == 0)) {
+    return std::nullopt;
+  }
+  const SupersededCommits superseded(state, recorded_commands(store, options.run, state), head);
+  for (const StepState& step : state.steps) {
+    const std::string commit =
+        step.is_moved || is_ending(step.path) ? "" : superseded.named_by(step);
+    if (!commit.empty() && !is_discarded_by(options, state, step.path)) {
+      return OldCommit{step.path, commit, head};
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace runbook

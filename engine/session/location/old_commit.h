@@ -1,0 +1,33 @@
+#pragma once
+// Finds finished work whose result names a commit from which someone else has moved HEAD.
+
+#include <optional>
+#include <string>
+
+#include "engine/journal/run_state.h"
+#include "engine/session/run_options.h"
+#include "engine/store/store.h"
+
+namespace runbook {
+
+/// The kind of the recorded warning.
+inline constexpr const char* kOutdatedCommit = "outdated_commit";
+
+struct OldCommit {
+  std::string step, commit, head;
+
+  std::string warning(const std::string& run) const;
+};
+
+/// Returns HEAD at the start of the latest session; empty if it is unknown.
+std::string latest_start_commit(const RunState& state);
+
+/// Returns the first such step that the next session keeps, despite its --rerun and --from.
+/// REQUIRES: that session is not recorded yet.
+std::optional<OldCommit> find_old_commit(Store& store, const RunState& state,
+                                         const RunOptions& options);
+
+/// Returns whether --rerun or --from discards the step's result.
+bool is_discarded_by(const RunOptions& options, const RunState& state, const std::string& step);
+
+}  // namespace runbook

@@ -1,0 +1,110 @@
+// A resume after a committed fix, when finished work names the commit that failed.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project, runbook } from '../../support/project.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+
+const read = (command) => `local sha = step('commit', function() return sh { '${command}', reads = true }.text end)`;
+const COMMIT = read('git rev-parse HEAD');
+const TEST = "sh { 'grep good app', reads = true }";
+const DEPLOY = `step('test', function() ${TEST} end)
+  step('deploy', function() sh { 'echo $SHA >live', env = { SHA = sha } } end)`;
+const FIX = 'echo good >app; git commit -qam fix';
+
+async function fixed(t, steps, { fix = FIX, edition = 3 } = {}) {
+  const project = new Project(t);
+  project.write('r.lua', `local sh = require('process').sh\nrecipe { edition = ${edition} }\n${steps}\n`);
+  await project.sh('git init -q; git config user.name a; git config user.email a@b; echo bad >app; git add .; git commit -qm one');
+  await project.exits(1, 'run', 'r.lua');
+  await project.sh(fix);
+  return project;
+}
+
+async function warnedSteps(project) {
+  const { warnings = [] } = JSON.parse((await project.runbook('status', '-o', 'json')).stdout);
+  return warnings.filter(({ kind }) => kind === 'outdated_commit').map(({ step }) => step);
+}
+
+const assertLive = async (project, revision) => assert.equal(project.read('live').trim(), await project.sh(`git rev-parse ${revision}`));
+
+test('an unattended resume and its dry run name the step, also for an abbreviated commit', async (t) => {
+  const project = await fixed(t, `${read('echo image:g$(git rev-parse --short HEAD)')} ${DEPLOY}`);
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /--from\s+commit/);
+  assert.match(await project.exits(0, 'resume'), /warning: commit: its result[^]*running +deploy[^]*warning: commit: its result/);
+  assert.deepEqual(await warnedSteps(project), ['commit']);
+});
+
+test('the warning follows the old commit to later steps, and its command ends it', async (t) => {
+  const project = await fixed(t, `${COMMIT} sha = step('image', function() return sha end) ${DEPLOY}`);
+  await project.exits(0, 'resume', '--until', 'test');
+  const output = await project.exits(0, 'resume', '--rerun', 'commit', '--until', 'test');
+  assert.deepEqual(await warnedSteps(project), ['image']);
+  await project.exits(0, .../is unfinished: runbook (.*)/.exec(output)[1].split(' '));
+  assert.deepEqual(await warnedSteps(project), []);
+  await assertLive(project, 'HEAD');
+});
+
+test('a finished command of the failed step counts too', async (t) => {
+  const project = await fixed(t, `step('all', function() local sha = sh('git rev-parse HEAD').text ${TEST} return sha end)`);
+  await project.exits(0, 'resume');
+  assert.deepEqual(await warnedSteps(project), ['all']);
+});
+
+test('a terminal can leave, or deploy the new commit with one answer', async (t) => {
+  const project = await fixed(t, `${COMMIT} ${DEPLOY}`);
+  for (const [key, code] of [['x', 12], ['f', 0]]) {
+    assert.ok(!project.exists('live'));
+    const terminal = new TerminalRun(project, ['resume']);
+    await terminal.answer(/"commit" has \w{12} in its result/, key);
+    await terminal.exits(code);
+  }
+  await assertLive(project, 'HEAD');
+  assert.deepEqual(await warnedSteps(project), []);
+});
+
+test('a repeated payment needs a confirmation, also after the prompt of run', async (t) => {
+  const project = await fixed(t, `${COMMIT} step('pay', function() sh 'echo paid >>ledger' end) ${DEPLOY}`);
+  const terminal = new TerminalRun(project, ['run', 'r.lua']);
+  await terminal.expect('[R]esume');
+  terminal.press('Enter');
+  await terminal.answer(/\[f\]/, 'f');
+  assert.match(await terminal.expect('[y/N]:'), /echo paid/);
+  terminal.press('y');
+  await terminal.exits(0);
+  await assertLive(project, 'HEAD');
+});
+
+test('a terminal that keeps the old commit is not asked again', async (t) => {
+  const project = await fixed(t, `${COMMIT} ${DEPLOY}`);
+  const terminal = new TerminalRun(project, ['resume', '--until', 'test']);
+  await terminal.answer(/\[k\]/, 'k');
+  await terminal.exits(0);
+  await new TerminalRun(project, ['resume']).exits(0);
+  await assertLive(project, 'HEAD~');
+});
+
+test('for a tag, a terminal gets a command that moves it', async (t) => {
+  const project = await fixed(t, `local sha = 'v1' step('tag', function() sh 'git tag v1' end) ${DEPLOY}`);
+  const terminal = new TerminalRun(project, ['resume']);
+  const prompt = await terminal.answer(/"tag" has tagged it as v1[^]*remote keeps/, 'x');
+  await terminal.exits(12);
+  await project.sh(`${/git tag -d.*/.exec(prompt)[0].replace('runbook', runbook)} --yes`);
+  assert.equal(await project.sh('git show v1:app'), 'good');
+});
+
+const OWN_COMMIT = `${COMMIT} step('bump', function() sh 'git commit -qm bump --allow-empty' end)`;
+for (const [name, steps, options, warned] of [
+  ['no result names the commit', read('echo v1'), {}, []],
+  ['the fix is not committed', COMMIT, { fix: 'echo good >app' }, []],
+  ['the run itself has moved HEAD', OWN_COMMIT, { fix: 'echo good >app' }, []],
+  ['the edition is 2', COMMIT, { edition: 2 }, ['commit']],
+  ['CI is set', OWN_COMMIT, { env: { CI: 'true' } }, ['commit']],
+]) {
+  test(`a terminal is not asked if ${name}`, async (t) => {
+    const project = await fixed(t, `${steps} ${DEPLOY}`, options);
+    Object.assign(project.env, options.env);
+    await new TerminalRun(project, ['resume']).exits(0);
+    assert.deepEqual(await warnedSteps(project), warned);
+  });
+}
