@@ -66,6 +66,9 @@ prove_cluster_files() { offline node --test tests/engine/cluster/project_files_t
 prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs tests/engine/cluster/consent_test.mjs; }
 prove_submissions() { offline node --test tests/engine/cluster/submissions_test.mjs; }
 prove_continuations() { offline node --test tests/engine/cluster/continuation_test.mjs; }
+prove_repeating_flags() {
+  node tests/crash/repeating_flags_test.mjs postgres && offline node --test tests/engine/cluster/repeating_flags_test.mjs
+}
 prove_ci_jobs() { offline node --test tests/engine/cluster/ci_test.mjs; }
 prove_github_workflow() { node --test tests/engine/cli/github_workflow_test.mjs tests/engine/cli/github_pushes_test.mjs; }
 prove_web_ui() {

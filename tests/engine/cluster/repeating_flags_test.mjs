@@ -1,0 +1,99 @@
+// `resume --from` and `run --restart --yes` for runs on a cluster.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { journalKiller } from '../../crash/journal_killer.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { expectExit, startManualCluster } from './manual_cluster.mjs';
+
+const cluster = await startManualCluster({ after });
+const FROM = ['resume', '--from', 'pay', '--yes', '--detach'];
+const RESTART = ['run', 'r.lua', '--restart', '--yes'];
+const REPEATED = ['order', 'pay', 'pay', 'clean'];
+
+/** The last step fails once. Afterwards, it waits while the node has the file `hold`. */
+async function failed(t, { isLocal = false } = {}) {
+  const team = cluster.team(t);
+  const project = await team.checkout(`recipe { edition = 3, params = { site = param.string { default = 'a' } } }
+    finally(function() effect 'clean' end)
+    effect 'order'
+    effect 'pay'
+    step('check', function()
+      sh { 'cd ${team.node.root}; test -e online; touch checking; while test -e hold; do sleep 0.1; done', idempotent = true }
+    end)`);
+  await expectExit(isLocal ? project.runbook('run', 'r.lua') : team.job(await project.submit(), 1)(), 1);
+  team.node.write('online', '');
+  return { team, project, run: (await project.status('@last')).run };
+}
+
+test('the submitter of --from checks and rewinds, and a restarted job does not rewind again', async (t) => {
+  const { team, project, run } = await failed(t);
+  await expectExit(project.runbook('resume', '--from', 'pay', '--detach'), 2, /add --yes/);
+  await expectExit(project.runbook(...FROM, '-p', 'site=b'), 12, /RB0108/);
+  assert.doesNotMatch(await project.exits(0, 'show', run, '-o', 'json'), /run\.rewound/);
+  await expectExit(project.runbook(...FROM), 0, /rewound to pay/);
+  team.node.write('hold', '');
+  const job = team.job(run, 2);
+  const evicted = job();
+  await waitUntil(() => team.node.exists('checking'), { process: evicted });
+  await expectExit(project.runbook(...FROM), 20);
+  evicted.child.kill();
+  await evicted.ended;
+  await team.node.sh('rm hold');
+  await expectExit(job(), 0);
+  assert.deepEqual(team.effects(), REPEATED);
+});
+
+test('with --on, --from moves a local run to the cluster', async (t) => {
+  const { team, project, run } = await failed(t, { isLocal: true });
+  await expectExit(project.runbook(...RESTART, '--on', 'prod', '--detach'), 12, /RB0108.*has --on prod/);
+  await expectExit(project.runbook(...FROM, '--on', 'prod'), 0);
+  await expectExit(team.job(run, 1)(), 0);
+  assert.deepEqual(team.effects(), REPEATED);
+});
+
+test('a killed submitter records the rewind together with the submission, or neither', async (t) => {
+  const runKilled = await journalKiller(t);
+  for (const [point, recovery, job] of [[1, FROM, 2], [2, ['resume', '--detach'], 3]]) {
+    const { team, project, run } = await failed(t);
+    assert.equal((await runKilled(project, point, FROM)).signal, 'SIGKILL');
+    await waitUntil(async () => (await project.exits(0, 'show', run, '-o', 'json')).includes('run.rewound') === (point === 2));
+    await expectExit(project.runbook(...recovery), 0);
+    await expectExit(team.job(run, job)(), 0);
+    assert.deepEqual(team.effects(), REPEATED);
+  }
+});
+
+test('a restart replaces a run only on its own cluster', async (t) => {
+  const { team, project, run } = await failed(t);
+  const configuration = JSON.parse(project.read('runbook.yaml'));
+  configuration.clusters.staging = configuration.clusters.prod;
+  project.write('runbook.yaml', JSON.stringify(configuration));
+  for (const flags of [[], ['--on', 'staging']]) {
+    await expectExit(project.runbook(...RESTART, ...flags), 12, /RB0108.*uses --on prod/);
+    assert.doesNotMatch(await project.exits(12, 'run', 'r.lua', ...flags), /--restart/);
+  }
+  const restart = project.runbook(...RESTART, '--on', 'prod', '--detach');
+  await waitUntil(() => team.names('jobs').includes(`runbook-${run}-2`));
+  await team.job(run, 2)().ended;
+  await expectExit(team.job((await expectExit(restart, 0)).stdout.trim(), 1)(), 0);
+  assert.equal((await project.status(run)).state, 'cancelled');
+  assert.deepEqual(team.effects(), ['order', 'pay', 'clean', 'order', 'pay', 'clean']);
+});
+
+test('after a committed fix, a job names the step that holds the old commit', async (t) => {
+  const team = cluster.team(t);
+  const project = await team.checkout(`recipe { edition = 3 }
+    step('commit', function() return sh { 'cat ${team.node.path('head')}', reads = true }.text end)
+    gate 'go'`);
+  const commit = () => project.sh(`git -c user.name=a -c user.email=a@b commit -qm x --allow-empty; git rev-parse HEAD >${team.node.path('head')}`);
+  await commit();
+  const run = await project.submit();
+  await expectExit(team.job(run, 1)(), 10);
+  await commit();
+  for (const [job, flags, warnings] of [[2, [], 0], [3, ['--update'], 1], [4, ['--from', 'commit'], 0]]) {
+    await expectExit(project.runbook('resume', '--detach', ...flags), 0);
+    await expectExit(team.job(run, job)(), 10);
+    assert.equal(((await project.status(run)).warnings ?? []).filter(({ kind }) => kind === 'outdated_commit').length, warnings);
+  }
+});
