@@ -24,6 +24,7 @@ struct SuggestionContext {
   std::vector<std::string_view> state_commands{};  ///< the commands that take --state
   /// For the commands that execute `run`, unless they have the option. --until is only for resume.
   std::vector<Suggestion::Option> kept{};
+  bool is_verbose = false;  ///< commands that execute a run get -v
 };
 
 Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& context);
@@ -61,6 +62,8 @@ class StateOption {
     option.context_.continuation = continuation;
     return option;
   }
+
+  void keep_verbose() { context_.is_verbose = true; }
 
   /// Returns "runbook resume --state FOLDER 7f3a".
   std::string render(const Suggestion& suggestion, const StepTitles& titles = {}) const {

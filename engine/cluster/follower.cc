@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <filesystem>
-#include <fstream>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -21,6 +21,7 @@
 #include "engine/io/loop.h"
 #include "engine/io/terminal/signals.h"
 #include "engine/journal/fold.h"
+#include "engine/journal/log_reader.h"
 #include "engine/journal/submission.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/step/step_log.h"
@@ -35,17 +36,13 @@ constexpr int kTicksPerPoll = 3;
 constexpr std::chrono::milliseconds kInspectionInterval = 5s;
 constexpr std::chrono::milliseconds kLongestRelease = 3s;
 
-/// Returns the last line of a step's log, without its time and stream.
-std::string last_log_line(const std::filesystem::path& path) {
-  constexpr std::streamoff kTail = 4096;
-  std::ifstream file(path, std::ios::ate);
-  file.seekg(std::max<std::streamoff>(std::streamoff{file.tellg()} - kTail, 0));
-  std::string last;
-  for (std::string line; std::getline(file, line) && !file.eof();) {
-    last = line;
-  }
-  return last.substr(last.find(' ', last.find(' ') + 1) + 1);
-}
+/// The end of a log can arrive after the end of its step.
+constexpr std::chrono::milliseconds kLongestLogDelay = 5s;
+
+struct FollowedLog {
+  LogReader reader;
+  std::chrono::steady_clock::time_point polled_until = std::chrono::steady_clock::time_point::max();
+};
 
 class RunFollower {
  public:
@@ -104,11 +101,13 @@ class RunFollower {
     }
     // The job uploads its last logs before it releases the run.
     if (has_ended_ && (!is_executing || context_.clock.steady() - active_ > kLongestRelease)) {
+      show_new_output();
       show_until(state_.last);
+      show_new_output();
       return ending();
     }
     show_until(known);
-    show_output();
+    show_new_output();
     return has_ended_ ? std::nullopt : watch_job();
   }
 
@@ -142,19 +141,39 @@ class RunFollower {
     for (; !unshown_.empty() && unshown_.front().sequence <= last; unshown_.pop_front()) {
       messages_.show_until(shown_, view_);
       shown_ = unshown_.front().sequence;
+      if (view_.is_live()) {
+        follow_log(unshown_.front());
+      }
       view_.event(unshown_.front(), state_);
     }
     messages_.show_until(shown_, view_);
   }
 
-  void show_output() {
-    if (!view_.is_live()) {
-      return;
+  /// Shows the output that precedes the event.
+  void follow_log(const Event& event) {
+    const bool starts = std::holds_alternative<event::StepStarted>(event.payload);
+    for (auto [log, end] = followed_.equal_range(event.step); log != end; ++log) {
+      show_output(log->first, log->second);
+      if (std::holds_alternative<event::StepFinished>(event.payload)) {
+        log->second.polled_until = context_.clock.steady() + kLongestLogDelay;
+      }
     }
-    for (const StepState& step : state_.steps) {
-      if (step.state == State::running) {
-        view_.output(step.path, last_log_line(logs_ / step_log_name(step.index + 1, step.path,
-                                                                    step.attempts)));
+    if (const StepState* step = state_.find_step(event.step); starts && step != nullptr) {
+      const std::string name = step_log_name(step->index + 1, step->path, event.attempt);
+      followed_.emplace(event.step, FollowedLog{{logs_ / name, false}});
+    }
+  }
+
+  void show_output(const std::string& step, FollowedLog& log) {
+    for (std::string lines = log.reader.read(); !lines.empty(); lines = log.reader.read()) {
+      view_.output({step, lines});
+    }
+  }
+
+  void show_new_output() {
+    for (auto& [step, log] : followed_) {
+      if (has_ended_ || context_.clock.steady() < log.polled_until) {
+        show_output(step, log);
       }
     }
   }
@@ -231,6 +250,7 @@ class RunFollower {
 
   RunState state_;
   std::deque<Event> unshown_;
+  std::multimap<std::string, FollowedLog> followed_;  ///< by step, one for each attempt
   std::uint32_t first_session_ = 1;
   std::string purpose_;  ///< of the first followed submission
   bool has_ended_ = false;

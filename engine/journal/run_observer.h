@@ -10,6 +10,7 @@
 #include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/io/loop.h"
+#include "engine/journal/command_output.h"
 #include "engine/journal/progress.h"
 #include "engine/journal/run_state.h"
 
@@ -47,6 +48,8 @@ struct Prompt {
     char key;
     std::string word;     ///< "[a]pprove"
     std::string meaning;  ///< what it does, one line; may be empty
+    bool is_yes = false;  ///< "y" and "yes" also select it
+    std::string log{};    ///< a step's log file: the view prints it, and asks again
   };
   std::string step;                ///< whose question it is; empty: the run's
   std::vector<std::string> lines;  ///< shown above it
@@ -82,8 +85,8 @@ class RunObserver {
 
   /// Returns whether output() and tick() are wanted.
   virtual bool is_live() const { return false; }
-  /// Receives the last line that a child of the step has printed since the last tick.
-  virtual void output(const std::string& /*step*/, const std::string& /*line*/) {}
+  /// Receives the output of commands, normally after the events that precede it.
+  virtual void output(const CommandOutput& /*output*/) {}
   /// Receives the time, every 100 ms.
   virtual void tick(Timestamp /*now*/) {}
   /// Learns that a child gets the terminal to itself (true), or has given it back.

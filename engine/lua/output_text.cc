@@ -15,9 +15,10 @@
 namespace runbook::lua {
 namespace {
 
-constexpr std::array kWatchedFields{"stdout",    "text",     "value",
+constexpr std::array kWatchedFields{"stdout",    "stderr",   "text",        "value",
                                     "truncated", "replaced", "stdout_state"};
 constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
+constexpr int kUseFlagIndex = 1;  // in the table with the watched fields
 
 char watched_key = 0;   // of the table with the watched fields, in a result
 char listener_key = 0;  // in the registry
@@ -86,6 +87,20 @@ bool push_watched_fields(lua_State* L, int result) {
   return lua_istable(L, -1);
 }
 
+void start_watching(lua_State* L, int result) {
+  luaL_checkstack(L, 5, "value");
+  lua_pushlightuserdata(L, &watched_key);
+  lua_newtable(L);
+  move_watched_fields(L, result, lua_gettop(L));
+  lua_rawset(L, result);
+}
+
+void note_stdout_use(lua_State* L, int result) {
+  if (bool* is_used = take_stdout_flag(L, result)) {
+    *is_used = true;
+  }
+}
+
 /// A built-in module that inspects a result does not do so on the recipe's behalf.
 bool is_indexed_by_project(lua_State* L) {
   lua_Debug record{};
@@ -109,11 +124,12 @@ void report_access(lua_State* L, int fields, std::string_view key) {
   lua_rawget(L, LUA_REGISTRYINDEX);
   auto* listener = static_cast<OutputListener*>(lua_touserdata(L, -1));
   lua_pop(L, 1);
-  if (listener == nullptr || !is_indexed_by_project(L)) {
+  const std::string flag = flag_of_stdout(L, fields);
+  if (listener == nullptr || flag.empty() || !is_indexed_by_project(L)) {
     return;
   }
-  const std::string flag = flag_of_stdout(L, fields);
-  const bool reads_stdout = key == "stdout" || key == "text";
+  const bool reads_stdout =
+      key == "stdout" || key == "text" || (key == "stderr" && flag == "uncaptured");
   if (flag == "redirected") {
     if (reads_stdout) {
       refuse(Code::output_incomplete,
@@ -137,6 +153,9 @@ int output_index(lua_State* L) {
   int fields = 1;
   if (push_watched_fields(L, 1)) {
     fields = lua_gettop(L);
+    if (key == "stdout" || key == "text" || key == "value") {
+      note_stdout_use(L, 1);
+    }
     report_access(L, fields, key);
     push_raw_field(L, fields, key.data());
     if (!lua_isnil(L, -1)) {
@@ -153,6 +172,7 @@ int output_index(lua_State* L) {
 }
 
 int output_newindex(lua_State* L) {
+  bool* is_used = take_stdout_flag(L, 1);
   const bool was_watched = unwatch_output(L, 1);
   const bool replaces_stdout =
       lua_type(L, 2) == LUA_TSTRING && std::string_view(lua_tostring(L, 2)) == "stdout";
@@ -162,6 +182,7 @@ int output_newindex(lua_State* L) {
   if (was_watched && !replaces_stdout) {
     watch_output(L, 1);
   }
+  flag_stdout_use(L, 1, is_used);
   return 0;
 }
 
@@ -175,14 +196,9 @@ void set_output_listener(lua_State* L, OutputListener* listener) {
 
 void watch_output(lua_State* L, int index) {
   index = absolute(L, index);
-  if (flag_of_stdout(L, index).empty()) {
-    return;
+  if (!flag_of_stdout(L, index).empty()) {
+    start_watching(L, index);
   }
-  luaL_checkstack(L, 5, "value");
-  lua_pushlightuserdata(L, &watched_key);
-  lua_newtable(L);
-  move_watched_fields(L, index, lua_gettop(L));
-  lua_rawset(L, index);
 }
 
 bool unwatch_output(lua_State* L, int index) {
@@ -193,6 +209,7 @@ bool unwatch_output(lua_State* L, int index) {
   luaL_checkstack(L, 5, "value");
   const bool is_watched = push_watched_fields(L, index);
   if (is_watched) {
+    note_stdout_use(L, index);
     move_watched_fields(L, lua_gettop(L), index);
     lua_pushlightuserdata(L, &watched_key);
     lua_pushnil(L);
@@ -200,6 +217,33 @@ bool unwatch_output(lua_State* L, int index) {
   }
   lua_pop(L, 1);
   return is_watched;
+}
+
+bool flag_stdout_use(lua_State* L, int index, bool* is_used) {
+  if (is_used == nullptr || !has_metatable(L, index, kOutputMetatable)) {
+    return false;
+  }
+  index = absolute(L, index);
+  unwatch_output(L, index);
+  start_watching(L, index);
+  push_watched_fields(L, index);
+  lua_pushlightuserdata(L, is_used);
+  lua_rawseti(L, -2, kUseFlagIndex);
+  lua_pop(L, 1);
+  return true;
+}
+
+bool* take_stdout_flag(lua_State* L, int index) {
+  const int top = lua_gettop(L);
+  bool* is_used = nullptr;
+  if (has_metatable(L, index, kOutputMetatable) && push_watched_fields(L, absolute(L, index))) {
+    lua_rawgeti(L, -1, kUseFlagIndex);
+    is_used = static_cast<bool*>(lua_touserdata(L, -1));
+    lua_pushnil(L);
+    lua_rawseti(L, -3, kUseFlagIndex);
+  }
+  lua_settop(L, top);
+  return is_used;
 }
 
 void register_output(lua_State* L) {

@@ -3,10 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <system_error>
 #include <utility>
 
 #include "engine/base/identity.h"
+#include "engine/base/path.h"
 #include "engine/journal/loops/loop_progress.h"
+#include "engine/journal/step_titles.h"
 #include "engine/journal/waits/earlier_decisions.h"
 #include "engine/journal/waits/self_approval.h"
 #include "engine/operator/prompts.h"
@@ -14,6 +20,34 @@
 
 namespace runbook {
 namespace {
+
+/// Offers the log of the latest step before a gate that has one. Steps in the gate's own item or
+/// group come first, because other items may have run in between.
+void offer_previous_log(const Session& session, Prompt& prompt) {
+  const RunState& state = session.state();
+  const Sequence opened = state.find_step(prompt.step)->started;
+  std::map<Sequence, const StepState*, std::greater<>> earlier;
+  for (const StepState& step : state.steps) {
+    if (step.started < opened || step.session == state.sessions) {
+      earlier.emplace(step.started, &step);
+    }
+  }
+  for (std::string_view scope = prompt.step; !scope.empty();) {
+    scope = parent_path(scope);
+    for (const auto& [started, step] : earlier) {
+      const std::filesystem::path log =
+          session.logs.file(step->index + 1, step->path, step->attempts);
+      if (std::error_code absent;
+          is_under(step->path, scope) && std::filesystem::exists(log, absent)) {
+        const std::string meaning =
+            fmt::format("show all output of \"{}\"", shown_step(state, step->path));
+        prompt.choices.insert(prompt.choices.end() - 1,
+                              {'o', "[o]utput", meaning, false, log.string()});
+        return;
+      }
+    }
+  }
+}
 
 /// Tests and dry runs have no database role, so they are given the roles that may answer.
 void assume_roles(const std::vector<std::string>& asked, Instruction& said) {
@@ -135,6 +169,7 @@ Task<void> PendingQuestions::ask_verdict(std::string step, CancelPtr cancel) {
        remaining_item_lines(loop_progress(parts_.journal.state()), step)) {
     shown.lines.push_back("  " + line);
   }
+  offer_previous_log(parts_.session, shown);
   if (may_only_deny(step)) {
     std::erase_if(shown.choices, [](const Prompt::Choice& choice) { return choice.key == 'a'; });
     shown.lines.emplace_back("  You started this run, so another user must answer.");

@@ -93,7 +93,7 @@ Prompt verdict_prompt(const StepState& step, const Question& question, Timestamp
   prompt.step = step.path;
   prompt.lines = described(step, question, now);
   const bool manual = step.kind == Kind::manual;
-  prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run continues"},
+  prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run continues", true},
                     {'d', manual ? "[d] it cannot be done" : "[d]eny",
                      "the step fails; you are asked again on resume"},
                     {'x', "[x] leave", "the question stays open; others can answer it"}};

@@ -8,6 +8,7 @@
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
+#include "engine/lua/calls/output_feed.h"
 #include "engine/lua/source.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/conflict_report.h"
@@ -85,9 +86,11 @@ Task<void> tell_time(Loop& loop, RunReporter& reporter) {
 /// Passes on what one part has to tell another: they do not know each other.
 void connect(EngineParts& parts, RunReporter& reporter) {
   Session& session = parts.session;
-  session.output = [&reporter](const std::string& step, std::string_view line) {
-    reporter.output(step, line);
-  };
+  if (reporter.observer.is_live()) {
+    parts.host.of_session<lua::OutputFeed>().show = [&reporter](CommandOutput output) {
+      reporter.output(std::move(output));
+    };
+  }
   session.notice = [&reporter](const std::string& sentence) { reporter.notice(sentence); };
   session.warn = [&reporter](const std::string& sentence) {
     reporter.observer.warning(reporter.observer.redactor->redact(sentence), {});

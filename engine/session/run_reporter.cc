@@ -22,22 +22,42 @@ void RunReporter::notice(const std::string& sentence) {
 }
 
 void RunReporter::log(const std::string& step, const std::string& line) {
-  waiting_.push_back({journal_->state().last, step, line});
+  waiting_.push_back({journal_->state().last, {step, line}});
   pass_lines(told_);
 }
 
 void RunReporter::pass_lines(Sequence durable) {
   for (; !waiting_.empty() && waiting_.front().after <= durable; waiting_.pop_front()) {
-    observer.log(waiting_.front().step, observer.redactor->redact(waiting_.front().text));
+    const CommandOutput& content = waiting_.front().content;
+    if (waiting_.front().is_output) {
+      waiting_bytes_ -= content.text.size();
+      waiting_ticks_ = 0;
+      observer.output(content);
+    } else {
+      observer.log(content.step, observer.redactor->redact(content.text));
+    }
   }
 }
 
-// Only the last of what may be a million lines between two ticks is redacted, and whole: a cut
-// might go through a secret.
-void RunReporter::output(const std::string& step, std::string_view line) {
-  if (observer.is_live()) {
-    output_[step].assign(line);
+void RunReporter::output(CommandOutput output) {
+  constexpr std::size_t kMostWaitingBytes = std::size_t{4} << 20;
+  waiting_bytes_ += output.text.size();
+  waiting_.push_back({journal_->state().last, std::move(output), true});
+  pass_lines(told_);
+  if (waiting_bytes_ > kMostWaitingBytes) {
+    pass_waiting_output();
   }
+}
+
+void RunReporter::pass_waiting_output() {
+  for (const Line& line : waiting_) {
+    if (line.is_output) {
+      observer.output(line.content);
+    }
+  }
+  std::erase_if(waiting_, [](const Line& line) { return line.is_output; });
+  waiting_bytes_ = 0;
+  waiting_ticks_ = 0;
 }
 
 void RunReporter::progress(const WorkProgress& progress) {
@@ -82,11 +102,10 @@ void RunReporter::pass_progress() {
 }
 
 void RunReporter::tick(Timestamp now) {
-  constexpr std::size_t kLongest = 400;
-  for (const auto& [step, line] : output_) {
-    observer.output(step, observer.redactor->redact(line).substr(0, kLongest));
+  constexpr int kMostWaitingTicks = 10;
+  if (waiting_bytes_ > 0 && ++waiting_ticks_ > kMostWaitingTicks) {
+    pass_waiting_output();
   }
-  output_.clear();
   collect_progress(now);
   observer.tick(now);
 }

@@ -2,6 +2,7 @@
 // Stands between a session and its observer: masks secrets, and holds back what is said until the
 // events before it are durable.
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -30,12 +31,11 @@ class RunReporter {
   /// Passes a line of the recipe on, after the events that were appended before it. REQUIRES:
   /// follow() was called.
   void log(const std::string& step, const std::string& line);
-  /// Keeps a line of a child until the next tick(), which passes the last one of each step on.
-  /// Drops it if the observer is not live.
-  void output(const std::string& step, std::string_view line);
+  /// Like log(), but does not wait long for a slow store. REQUIRES: the text is masked.
+  void output(CommandOutput output);
   /// Keeps the counts of a loop or download until the next tick(). Cheap enough for every item.
   void progress(const WorkProgress& progress);
-  /// Tells the observer the time, the last line that each step has printed, and the progress.
+  /// Tells the observer the time and the progress.
   void tick(Timestamp now);
   /// Asks the observer, with secrets masked. Returns the key or the line that was typed; nullopt if
   /// the question is left open, or `cancel` is requested. REQUIRES: observer.can_ask().
@@ -46,7 +46,8 @@ class RunReporter {
  private:
   struct Line {
     Sequence after;
-    std::string step, text;
+    CommandOutput content;
+    bool is_output = false;  ///< otherwise a line of the recipe
   };
 
   struct ProgressReport {
@@ -56,13 +57,15 @@ class RunReporter {
   };
 
   void pass_lines(Sequence durable);
+  void pass_waiting_output();
   void collect_progress(Timestamp now);
   void pass_progress();
 
   const Journal* journal_ = nullptr;
-  Sequence told_ = 0;                          ///< the last event that was passed on
-  std::deque<Line> waiting_;                   ///< lines of the recipe
-  std::map<std::string, std::string> output_;  ///< the last line of each step since the last tick
+  Sequence told_ = 0;  ///< the last event that was passed on
+  std::deque<Line> waiting_;
+  std::size_t waiting_bytes_ = 0;                          ///< of the output in `waiting_`
+  int waiting_ticks_ = 0;                                  ///< since there was none
   std::map<std::string, ActiveWork, std::less<>> active_;  ///< by path
   std::uint64_t last_work_id_ = 0;
   std::optional<ProgressReport> report_;  ///< waits for its events to become durable

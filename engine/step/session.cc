@@ -48,12 +48,6 @@ void Session::log_output(const Scope& scope, std::string_view stream, std::strin
   if (const StepState* step = state().find_step(attempt.path)) {
     logs.write_masked(step->index + 1, attempt.path, attempt.number, stream, lines);
   }
-  if (output) {
-    if (lines.ends_with('\n')) {
-      lines.remove_suffix(1);
-    }
-    output(attempt.path, lines.substr(lines.rfind('\n') + 1));
-  }
 }
 
 std::filesystem::path Session::log_file(const Scope& scope) const {

@@ -104,6 +104,10 @@ std::string EndingPrinter::card(const Event& event, const RunState& state,
   if (const SuggestionContext kept = kept_options(state, run_); !kept.kept.empty()) {
     error.hint = render_suggestions(error.hint, kept);
   }
+  if (const auto lines = last_lines ? last_lines(error.path) : std::nullopt;
+      lines && (error.detail.is_object() || error.detail.is_null())) {
+    error.detail.emplace("lines", *lines);
+  }
   error = titled_error(StepTitles(state), error);
   const CardFacts facts{
       state, run_, error, ended.state, output_.log_file, event.time, output_.state_option};

@@ -1,7 +1,10 @@
 #pragma once
 // What every view prints at the end: results on stdout, what went wrong on stderr.
 
+#include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/journal/run_state.h"
 #include "engine/view/view.h"
@@ -29,6 +32,9 @@ class EndingPrinter {
   /// Returns the card, or lines in its place, also for a run that was cancelled, undone or stopped.
   /// Empty if there is nothing to say: all is well, or it was stopped before there was a run.
   std::string failure(const RunReport& ending) const;
+
+  /// If set, can return the lines that the report of a failed step quotes in place of its log.
+  std::function<std::optional<std::vector<std::string>>(const std::string& step)> last_lines;
 
  private:
   std::string card(const Event& event, const RunState& state,

@@ -54,6 +54,10 @@ bool begins_command(std::string_view line) {
 
 /// The older form, which may stand anywhere.
 void append_broken(std::string& out, std::string_view line) {
+  if (line.find('#') == std::string_view::npos) {
+    out += line;
+    return;
+  }
   for (std::size_t at = 0; at < line.size(); ++at) {
     if (line[at] == '[') {
       std::size_t marks = 0;
@@ -89,7 +93,8 @@ std::string without_github_commands(std::string_view text) {
   std::string out;
   out.reserve(text.size() + 2);
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of("\r\n"), text.size() - 1) + 1;
+    const std::size_t newline = std::min(text.find('\n'), text.size() - 1);
+    const std::size_t end = std::min(text.substr(0, newline).find('\r'), newline) + 1;
     const std::string_view line = text.substr(0, end);
     out += begins_command(line) ? "> " : "";
     append_broken(out, line);

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -43,15 +44,34 @@ std::string TextStream::masked(std::string_view text) const {
                                    : redact_around_references(*redactor_, text);
 }
 
-void TextStream::write(std::string_view text) {
-  const bool has_secrets = redactor_ != nullptr && !redactor_->empty();
+std::string_view TextStream::filtered(std::string_view text, std::string& buffer) const {
+  if (redactor_ != nullptr && !redactor_->empty()) {
+    text = buffer = masked(text);
+  }
   if (guards_commands_) {
     // Last: masking changes where words begin, and a secret that was changed would not be found.
-    pass_on(without_github_commands(has_secrets ? masked(text) : std::string(text)));
-  } else if (has_secrets) {
-    pass_on(masked(text));
-  } else {
-    pass_on(text);
+    text = buffer = without_github_commands(text);
+  }
+  return text;
+}
+
+void TextStream::write(std::string_view text) {
+  std::string buffer;
+  pass_on(filtered(text, buffer));
+}
+
+void TextStream::write_output(std::string_view lines, const std::string& directory) {
+  if (behind_ == nullptr) {
+    write(lines);
+  } else if (failure_ == 0) {
+    std::string buffer;
+    behind_->push_output(filtered(lines, buffer), directory);
+  }
+}
+
+void TextStream::drop_backlog() {
+  if (behind_ != nullptr) {
+    behind_->drop_backlog();
   }
 }
 
@@ -88,6 +108,11 @@ ScreenSize TextStream::size() const {
     return {};
   }
   return {.columns = size.ws_col, .rows = size.ws_row};
+}
+
+bool TextStream::can_block() const {
+  struct stat status = {};
+  return fstat(fd_, &status) == 0 && !S_ISREG(status.st_mode);
 }
 
 bool TextStream::is_terminal() const {

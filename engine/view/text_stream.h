@@ -29,6 +29,11 @@ class TextStream {
   /// Writes on a thread of its own from now on: a terminal that is slow, or was stopped with
   /// Ctrl-S, holds nobody up while less than 4 MiB wait for it.
   void write_behind();
+  /// Like write(), for the output of commands. After write_behind() it never waits: the backlog of
+  /// a slow reader is kept in a file in `directory`.
+  void write_output(std::string_view lines, const std::string& directory);
+  /// Replaces that backlog with a note, so that an interrupted session ends soon.
+  void drop_backlog();
   /// Returns whether something waits to be written.
   bool is_behind() const;
   /// Waits until everything is written. To be called before somebody else writes to the same
@@ -50,6 +55,8 @@ class TextStream {
   void mask_like(const TextStream& other) { redact_with(other.redactor_, other.reader_); }
   /// Returns whether a terminal is behind it.
   bool is_terminal() const;
+  /// Returns whether a reader can delay a write, which is not so for a regular file.
+  bool can_block() const;
   /// Returns the size of the terminal as it is now; 80 by 24 if there is none.
   virtual ScreenSize size() const;
   /// Returns the errno of the write that switched the stream off; 0 while it works.
@@ -60,6 +67,8 @@ class TextStream {
 
  private:
   std::string masked(std::string_view text) const;
+  /// Returns the text as it may be written. The result may point into `buffer`.
+  std::string_view filtered(std::string_view text, std::string& buffer) const;
   void write_all(std::string_view text);
 
   int fd_;

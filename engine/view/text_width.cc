@@ -19,7 +19,8 @@ constexpr Range kNoColumns[] = {{0x0300, 0x036f}, {0x0483, 0x0489}, {0x0591, 0x0
                                 {0x200b, 0x200f}, {0x202a, 0x202e}, {0x2060, 0x2064},
                                 {0x20d0, 0x20ff}, {0xfe00, 0xfe0f}, {0xfeff, 0xfeff}};
 constexpr Range kTwoColumns[] = {
-    {0x1100, 0x115f},   {0x231a, 0x231b},   {0x23e9, 0x23ec},   {0x2e80, 0x303e},  {0x3041, 0xa4cf},
+    {0x1100, 0x115f},   {0x231a, 0x231b},   {0x23e9, 0x23ec},   {0x26a1, 0x26a1},  {0x2705, 0x2705},
+    {0x2728, 0x2728},   {0x274c, 0x274c},   {0x2b50, 0x2b50},   {0x2e80, 0x303e},  {0x3041, 0xa4cf},
     {0xac00, 0xd7a3},   {0xf900, 0xfaff},   {0xfe30, 0xfe6f},   {0xff00, 0xff60},  {0xffe0, 0xffe6},
     {0x1f300, 0x1f64f}, {0x1f680, 0x1f6ff}, {0x1f900, 0x1f9ff}, {0x20000, 0x3fffd}};
 
@@ -99,6 +100,14 @@ std::size_t text_columns(std::string_view text) {
   return columns;
 }
 
+std::size_t text_rows(std::string_view text, std::size_t columns) {
+  std::size_t rows = 0;
+  for (; !text.empty(); ++rows) {
+    text.remove_prefix(first_columns(text, columns).size());
+  }
+  return std::max<std::size_t>(rows, 1);
+}
+
 std::string screen_text(std::string_view text, bool unicode) {
   if (is_printable_ascii(text)) {
     return std::string(text);
@@ -126,12 +135,10 @@ std::string screen_text(std::string_view text, bool unicode) {
 }
 
 std::string screen_lines(std::string_view text) {
-  std::string lines;
-  for (const std::string& plain = plain_text(text); lines.size() < plain.size();) {
-    const std::string_view rest = std::string_view(plain).substr(lines.size());
-    const std::size_t bad = std::min(invalid_utf8(rest), rest.size());
-    lines += rest.substr(0, bad);
-    lines += bad < rest.size() ? "?" : "";
+  std::string lines = plain_text(text);
+  for (std::size_t at = 0, bad = 0;
+       (bad = invalid_utf8(std::string_view(lines).substr(at))) != std::string::npos; at += bad) {
+    lines[at + bad] = '?';
   }
   return lines;
 }

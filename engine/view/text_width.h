@@ -11,6 +11,8 @@ namespace runbook {
 
 /// Returns how many columns `text` takes: wide characters two, combining ones none.
 std::size_t text_columns(std::string_view text);
+/// Returns how many rows `text` takes when a terminal wraps it. REQUIRES: columns >= 2.
+std::size_t text_rows(std::string_view text, std::size_t columns);
 /// Returns `text` as one line that a terminal may get: no control characters, no invalid bytes.
 /// Without `unicode` all but ASCII is "?".
 std::string screen_text(std::string_view text, bool unicode);

@@ -9,6 +9,8 @@
 #include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/terminal/terminal_input.h"
+#include "engine/journal/log_reader.h"
+#include "engine/view/output/clean_lines.h"
 
 namespace runbook {
 namespace {
@@ -84,7 +86,8 @@ const Prompt::Choice* find_choice(const Prompt& prompt, std::string typed) {
     c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   }
   const auto found = std::ranges::find_if(prompt.choices, [&](const Prompt::Choice& choice) {
-    return typed == std::string(1, choice.key) || typed == choice_word(choice);
+    return typed == std::string(1, choice.key) || typed == choice_word(choice) ||
+           (choice.is_yes && (typed == "y" || typed == "yes"));
   });
   return found == prompt.choices.end() ? nullptr : &*found;
 }
@@ -152,6 +155,15 @@ Task<std::optional<std::string>> read_choice(Loop& loop, TerminalInput& input, c
 
 }  // namespace
 
+Task<void> View::print_log(Loop& loop, std::string log, CancelPtr cancel) {
+  LogReader reader(log, true);
+  print_output("\n");
+  for (std::string lines = reader.read(); !lines.empty(); lines = reader.read()) {
+    print_output(clean_lines(lines, *redactor));
+    co_await loop.sleep(std::chrono::milliseconds(1), cancel);
+  }
+}
+
 // Whoever else wants to ask waits.
 Task<std::optional<std::string>> View::ask(Loop& loop, Prompt prompt, CancelPtr cancel) {
   for (std::string& line : prompt.lines) {  // indented lines may be the recipe's own text
@@ -174,8 +186,16 @@ Task<std::optional<std::string>> View::ask(Loop& loop, Prompt prompt, CancelPtr 
     }
     TerminalInput input(loop);
     OpenPrompt open(*this, *asking, prompt);
-    if (!prompt.choices.empty()) {
-      co_return co_await read_choice(loop, input, prompt, open, cancel);
+    while (!prompt.choices.empty()) {
+      const std::optional<std::string> key =
+          co_await read_choice(loop, input, prompt, open, cancel);
+      const std::string log = key ? find_choice(prompt, *key)->log : "";
+      if (log.empty()) {
+        co_return key;
+      }
+      this->prompt(nullptr);
+      co_await print_log(loop, log, cancel);
+      open.ask_again(shown_prompt(prompt).ask);
     }
     std::function<void(const std::string&)> changed = [&open, &prompt](const std::string& text) {
       open.type(prompt.secret ? std::string() : text);

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/advice/suggested_commands.h"
@@ -35,6 +36,9 @@ struct ViewOutput {
   /// Adds the details to the conflicts of a run. If empty, none are shown.
   std::function<void(const std::string& run, std::vector<OpenConflict>&)> add_details = {};
   std::string web_url = {};  ///< of the web UI; empty if none is configured
+  bool is_verbose = false;   ///< show every line of the commands' output
+  bool is_ci = false;
+  std::string backlog_directory = {};  ///< see TextStream::write_output()
 };
 
 /// A question at the terminal as it looks now.
@@ -58,9 +62,14 @@ class View : public RunObserver {
   virtual void end(const RunReport& report) = 0;
 
  protected:
+  /// Prints sanitized lines of output on stderr.
+  virtual void print_output(std::string_view lines) = 0;
+
   StepTitles titles_;  ///< event() must keep it up to date
 
  private:
+  Task<void> print_log(Loop& loop, std::string log, CancelPtr cancel);
+
   const bool can_ask_;
   std::weak_ptr<Latch> asking_;  ///< held by who asks or wants to; closed while a question is open
 };

@@ -21,8 +21,11 @@ void ChannelReply::feed(std::string_view bytes) {
   pending_ += bytes;
   const std::size_t token_at = pending_.find(token_);
   if (token_at == std::string::npos) {
-    const std::size_t whole_lines = pending_.rfind('\n') + 1;  // 0 if there is none
-    deliver(std::max(whole_lines, pending_.size() - std::min(pending_.size(), token_.size())));
+    std::size_t held = std::min(pending_.size(), token_.size());
+    while (!pending_.ends_with(std::string_view(token_).substr(0, held))) {
+      --held;
+    }
+    deliver(pending_.size() - held);
     return;
   }
   deliver(token_at);

@@ -7,6 +7,7 @@
 
 #include "engine/io/process/line_splitter.h"
 #include "engine/io/process/process.h"
+#include "engine/io/process/unfinished_line.h"
 
 namespace runbook::command {
 
@@ -31,6 +32,7 @@ class ChannelReply {
   Stream stream_;
   LineSplitter::Sink sink_;
   LineSplitter lines_;
+  UnfinishedLine unfinished_{spec_, stream_, lines_};
   std::string pending_;  // may be the start of the final line
   std::optional<int> status_;
 };

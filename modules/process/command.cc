@@ -237,6 +237,9 @@ Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const Failed
       }
     };
   }
+  if (spec.interactive) {
+    call.log(Stream::err, "(interactive command: its output is not logged)");
+  }
   const bool is_seen = says && !spec.interactive;
   const std::chrono::milliseconds timeout = spec.timeout;
   const std::size_t capture = spec.capture;

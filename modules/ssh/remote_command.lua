@@ -189,7 +189,9 @@ end
 --- @param result any
 --- @return boolean
 local function has_streams(result)
-  return type(result) == 'table' and type(result.stdout) == 'string' and type(result.stderr) == 'string'
+  -- A result with `ms` has both. Reading its stdout would remove that from the screen.
+  return type(result) == 'table' and type(result.stderr) == 'string'
+    and (result.ms ~= nil or type(result.stdout) == 'string')
 end
 
 --- Makes one call over a shared connection, and returns the result of the local ssh. An unknown outcome never returns

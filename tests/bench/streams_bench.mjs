@@ -1,4 +1,4 @@
-// Compares stdout_file with the shell's `>`, and commands whose long output is not read with the program in BASELINE.
+// Compares stdout_file with the shell's `>`, -v with logging alone, and commands whose long output is not read with the program in BASELINE.
 import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 
@@ -7,6 +7,7 @@ import { Project, runbook } from '../support/project.mjs';
 const ROUNDS = Number(process.env.ROUNDS ?? 5);
 const BYTES = Number(process.env.MEGABYTES ?? 2000) * 1e6;
 const COMMANDS = Number(process.env.COMMANDS ?? 256);
+const LOGGED_BYTES = Number(process.env.LOGGED_MEGABYTES ?? 1000) * 1e6;
 const { BASELINE } = process.env;
 
 const PRODUCER = `head -c ${BYTES} /dev/zero`;
@@ -24,7 +25,8 @@ async function measure(command, steps = '') {
     project.write('r.lua', `local process = require 'process'\n${steps}\n${RECORD_MEMORY}\n`);
     project.write('timed', `TIMEFORMAT='%R %U %S'; { time { ${command}; } 2>&3; } 3>&2 2>times`);
     await project.sh('sync -f .; bash -e timed');
-    if (steps !== UNREAD) assert.equal(statSync(project.path('out')).size, BYTES);
+    if (steps === '' || steps === STREAMED) assert.equal(statSync(project.path('out')).size, BYTES);
+    if (command.includes('>shown')) assert.ok(statSync(project.path('shown')).size > 0.9 * LOGGED_BYTES);
     const [seconds, user, system] = project.read('times').split(' ').map(Number);
     return { seconds, cpu: user + system, memory: (Number(/\d+/.exec(project.read('memory'))) * 1024) / 1e6 };
   } finally {
@@ -47,7 +49,7 @@ async function alternate(contenders) {
 
 function report(rounds, name, figure, { least = 0, most = Infinity } = {}) {
   const figures = rounds.map(figure).sort((a, b) => a - b);
-  const median = figures[Math.floor(ROUNDS / 2)];
+  const median = figures[Math.floor(rounds.length / 2)];
   const line = `${name}: ${median.toFixed(2)} (${figures[0].toFixed(2)} to ${figures.at(-1).toFixed(2)})`;
   console.log(median >= least && median <= most ? line : `!! BELOW THE FLOOR: ${line}, wanted ${least || most}`);
 }
@@ -63,6 +65,29 @@ if (BYTES > 0) {
   report(rounds, 'stdout_file, speed relative to > and sync', ({ streamed, synced }) => synced.seconds / streamed.seconds, { least: 0.8 });
   report(rounds, 'stdout_file, CPU time relative to > and sync', ({ streamed, synced }) => streamed.cpu / synced.cpu);
   report(rounds, 'stdout_file, peak MB', ({ streamed }) => streamed.memory, { most: 64 });
+}
+
+if (LOGGED_BYTES > 0) {
+  const logged = (line) => `step('s', function() process.sh [[ head -c ${LOGGED_BYTES} < <(yes '${line}') ]] end)`;
+  const text = 'compiling engine/view/formats/tree.cc: 12 warnings generated in 0.42 s, 1024 kB';
+  const recipes = {
+    text: logged(text),
+    'a secret': `secret('token', { env = 'TOKEN' }) ${logged(text)}`,
+    colors: logged(`\x1b[32m${text.slice(0, 9)}\x1b[0m${text.slice(9, 70)}`),
+  };
+  const run = (program) => `TOKEN=zq81-hidden-value ${program} run r.lua`;
+  for (const [name, steps] of Object.entries(recipes)) {
+    const rounds = await alternate({ log: [run(BASELINE ?? runbook), steps], verbose: [`${run(runbook)} -v 2>shown`, steps] });
+    report(rounds, `-v with ${name}, CPU time relative to logging`, ({ verbose, log }) => verbose.cpu / log.cpu, { most: 2 });
+    report(rounds, `-v with ${name}, peak MB`, ({ verbose }) => verbose.memory, { most: 64 });
+  }
+  const readers = {
+    '-v with a stalled reader': `${run(runbook)} -v 2>&1 | { timeout 600 sh -c 'until [ -e memory ]; do sleep 1; done'; cat >shown; }`,
+    'a terminal': `TERM=xterm script -qec '${run(runbook)}' /dev/null >/dev/null`,
+  };
+  for (const [name, command] of Object.entries(readers)) {
+    report([await measure(command, recipes.text)], `${name}, peak MB`, ({ memory }) => memory, { most: 64 });
+  }
 }
 
 if (COMMANDS > 0) {

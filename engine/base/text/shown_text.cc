@@ -74,6 +74,14 @@ std::string plain_text(std::string_view text) {
   plain.reserve(text.size());
   while (!text.empty()) {
     const char c = text.front();
+    if (c >= ' ' && c <= '~') {
+      const auto printable = static_cast<std::size_t>(
+          std::ranges::find_if(text, [](char next) { return next < ' ' || next > '~'; }) -
+          text.begin());
+      plain.append(text.substr(0, printable));
+      text.remove_prefix(printable);
+      continue;
+    }
     if (c == '\x1b') {
       text.remove_prefix(escape_length(text));
       continue;

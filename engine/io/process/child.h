@@ -18,6 +18,7 @@
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/line_splitter.h"
 #include "engine/io/process/process.h"
+#include "engine/io/process/unfinished_line.h"
 #include "engine/io/terminal/terminal.h"
 
 namespace runbook {
@@ -85,6 +86,8 @@ class Child : public std::enable_shared_from_this<Child> {
   ProcessResult result_;
   Output out_;
   Output err_;
+  UnfinishedLine unfinished_out_{spec_, Stream::out, out_.lines};
+  UnfinishedLine unfinished_err_{spec_, Stream::err, err_.lines};
   Descriptor process_;  // its pidfd, which can be read from once it has exited
   std::optional<Terminal> terminal_;
   std::chrono::steady_clock::time_point started_;

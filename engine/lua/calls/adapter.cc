@@ -16,6 +16,7 @@
 #include "engine/lua/calls/effect_calls.h"
 #include "engine/lua/calls/incomplete_outputs.h"
 #include "engine/lua/calls/live_call.h"
+#include "engine/lua/calls/output_feed.h"
 #include "engine/lua/calls/passing.h"
 #include "engine/lua/calls/planned_calls.h"
 #include "engine/lua/calls/primitive.h"
@@ -242,6 +243,7 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
         L, [&](lua_State* state) { return push_unknown_result(state, primitive); });
   }
   std::shared_ptr<ShownCall> enclosing = effects.prompts().track(L, primitive, options);
+  auto output = host.of_session<OutputFeed>().track(L, scheduler.scope(), function, options);
   const bool is_real = host.answers != nullptr && is_in_real_body(L);
   const CallAnswers* answers = is_real ? nullptr : host.answers;
   const bool is_answered = answers != nullptr && answers->answers(primitive.name);
@@ -267,6 +269,7 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
   }
   Caller caller{.handles_error = handles_error(L, scheduler.scope()), .is_real = is_real};
   caller.enclosing = std::move(enclosing);
+  caller.output = std::move(output);
   if (session.dry_run != nullptr) {
     caller.is_executed = is_in_executed_body(L);
     caller.site = where(L);
@@ -282,12 +285,14 @@ int Adapter::Impl::await_call(lua_State* L, const Primitive& primitive, Json opt
       L,
       [this, &primitive, is_take, caller = std::move(caller),
        options = std::move(options)](Scope& scope) mutable -> Task<Scheduler::Push> {
+        const std::shared_ptr<OutputSource> output = caller.output;
         Json result = co_await wait_for(scope, primitive, std::move(options), std::move(caller));
-        co_return [&scope, is_take, result = std::move(result)](lua_State* state) {
+        co_return [this, &scope, is_take, output, result = std::move(result)](lua_State* state) {
           if (is_take) {
             lua_pushboolean(state, 1);
           }
           push_call_result(state, *scope.attempt, result);
+          host.of_session<OutputFeed>().watch(state, output);
           return is_take ? 2 : 1;
         };
       });

@@ -12,6 +12,7 @@
 
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/lua/calls/call_stack.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/stream_options.h"
 
@@ -50,19 +51,6 @@ std::string option_value_text(const Json& value, const std::string& root) {
     parts.push_back(value.is_array() ? option_value_text(item, root) : key + " = ...");
   }
   return in_braces(parts);
-}
-
-/// Returns how many functions in Lua are on the stack: core/declared.lua wraps each of them.
-std::size_t declared_depth(lua_State* L) {
-  std::size_t depth = 0;
-  lua_Debug record{};
-  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
-    lua_getinfo(L, "S", &record);
-    if (std::string_view(record.source) == "=stdlib/core/declared") {
-      ++depth;
-    }
-  }
-  return depth;
 }
 
 bool has_side_effect(const Function& function, const Json& options) {

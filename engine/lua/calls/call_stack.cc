@@ -34,4 +34,16 @@ bool is_called_by(lua_State* L, std::string_view marker) {
   return false;
 }
 
+std::size_t declared_depth(lua_State* L) {
+  std::size_t depth = 0;
+  lua_Debug record{};
+  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
+    lua_getinfo(L, "S", &record);
+    if (std::string_view(record.source) == "=stdlib/core/declared") {
+      ++depth;
+    }
+  }
+  return depth;
+}
+
 }  // namespace runbook::lua

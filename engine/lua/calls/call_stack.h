@@ -1,6 +1,7 @@
 #pragma once
 // What the Lua stack shows about the caller of a primitive.
 
+#include <cstddef>
 #include <string_view>
 
 struct lua_State;
@@ -13,5 +14,8 @@ bool is_in_pcall(lua_State* L);
 
 /// Returns whether a function of stdlib/core with this name is on the stack.
 bool is_called_by(lua_State* L, std::string_view marker);
+
+/// Returns how many functions in Lua are on the stack: core/declared.lua wraps each of them.
+std::size_t declared_depth(lua_State* L);
 
 }  // namespace runbook::lua

@@ -67,6 +67,7 @@ struct EffectCalls::Asked {
   ToldCall told{};
   Source source = Source::world;  ///< of its data, once it has run
   Json with_numbers{};            ///< options with secret numbers, which `options` has as strings
+  std::shared_ptr<OutputSource> output{};
 };
 
 EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
@@ -121,6 +122,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   const auto asked = std::make_shared<Asked>(
       Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});
   asked->with_numbers = std::move(with_numbers);
+  asked->output = caller.output;
   asked->is_named = !name.empty();
   tell_test(*asked, spec.effect, caller.is_real);
   if (asked->is_named && known.contains("identity")) {
@@ -289,6 +291,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   call.set_leases(leases_);
   call.set_begun_before(std::exchange(asked->has_failed, true));  // called again only if it fails
   call.set_probed(asked->is_named);
+  call.set_output_source(asked->output);
   call.keep_source_in(asked->source);
   Json result;
   try {
@@ -391,10 +394,6 @@ Task<void> EffectCalls::amend(Sequence begun, std::string step, std::uint32_t at
   session_.journal.append(event::CallAmended{.call = begun, .intent = std::move(recorded)}, step,
                           attempt);
   co_await session_.journal.durable();
-}
-
-LiveCall::NetCheck EffectCalls::net_check(const Primitive& primitive) const {
-  return [this, &primitive](const std::string& url) { check_net(permissions_, primitive, url); };
 }
 
 }  // namespace runbook::lua

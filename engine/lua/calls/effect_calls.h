@@ -26,6 +26,7 @@ struct Caller {
   bool is_real = false;        ///< in a test: it is a function in Lua whose calls are all real
   std::shared_ptr<ShownCall> enclosing{};  ///< with --step: the result of CallPrompts::track()
   TracedSpec traced{};
+  std::shared_ptr<OutputSource> output{};  ///< the result of OutputFeed::track()
   // In a dry run:
   bool is_executed = false;  ///< it is a function in Lua whose calls are all executed
   std::string site{};        ///< "file:line"
@@ -71,7 +72,9 @@ class EffectCalls {
   Task<Json> run(AskedPtr asked, CancelPtr cancel, std::vector<Json> intents,
                  CallSpec::Amend amend);
   Task<void> amend(Sequence begun, std::string step, std::uint32_t attempt, Json intent);
-  LiveCall::NetCheck net_check(const Primitive& primitive) const;
+  LiveCall::NetCheck net_check(const Primitive& primitive) const {
+    return [this, &primitive](const std::string& url) { check_net(permissions_, primitive, url); };
+  }
 
   Session& session_;
   Host& host_;

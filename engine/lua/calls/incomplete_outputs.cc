@@ -68,6 +68,15 @@ IncompleteOutputs::~IncompleteOutputs() {
 
 void IncompleteOutputs::stdout_read(std::string_view text, const std::string& flag,
                                     const std::string& site) {
+  if (flag == "uncaptured") {
+    if (warned_sites_.insert(site).second) {
+      session_.warn(fmt::format(
+          "warning: {} reads the output of a command with interactive = true, which is not "
+          "captured, so it is always empty. Redirect it to a file in the command, and use fs.read",
+          site));
+    }
+    return;
+  }
   const auto [output, is_new] = outputs_.try_emplace(Identity::of(text), Use{flag, site});
   if (is_new) {
     save();

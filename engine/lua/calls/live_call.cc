@@ -76,33 +76,9 @@ LiveCall::LiveCall(Session& session, Scope* scope, Host& host, Json options, Can
 
 LiveCall::~LiveCall() = default;
 
-void LiveCall::end_log() {
-  if (scope_ != nullptr) {
-    flush_log();
-    session_.log_output(*scope_, "out", out_.finish());
-    session_.log_output(*scope_, "err", err_.finish());
-  }
-}
-
 void LiveCall::check_net(const std::string& url) const {
   RB_CHECK(net_check_ != nullptr);
   net_check_(url);
-}
-
-// The same call of a later attempt has the same name but for its number, which is higher; so has
-// one that is repeated within its attempt.
-CommandOrigin LiveCall::origin() const {
-  if (scope_ == nullptr) {
-    return {};
-  }
-  constexpr std::uint32_t kMostRepeats = 1'000;
-  const Attempt& attempt = *scope_->attempt;
-  const int failed = attempt.retries == nullptr ? 0 : attempt.retries->failed;
-  const std::uint32_t number = attempt.number * kMostRepeats + static_cast<std::uint32_t>(failed);
-  const Json arguments = recordable(session_.vault, escape_keys(options()));
-  return {.call = fmt::format("{}.{} {}", fingerprint(arguments), number, attempt.path),
-          .log = session_.log_file(*scope_),
-          .is_repeated = attempt.number > 1 || failed > 0};
 }
 
 std::uint32_t LiveCall::attempt() const {
@@ -147,40 +123,6 @@ bool LiveCall::resolve_conflict(const ReplayConflict& conflict) {
   ReplayConflicts& conflicts = AttemptReplay::of(session_, *scope_->attempt).conflicts;
   const std::string subject = stop_name(conflict.kind) + " " + fingerprint(Json(conflict.call));
   return conflicts.resolve_external(conflict, subject);
-}
-
-void LiveCall::log(Stream stream, std::string_view line) {
-  constexpr std::size_t kMostUnwritten = std::size_t{32} << 10;
-  if (scope_ == nullptr) {
-    return;
-  }
-  if (stream != unwritten_stream_ || unwritten_.size() >= kMostUnwritten) {
-    flush_log();
-  }
-  unwritten_stream_ = stream;
-  unwritten_.append(line).push_back('\n');
-  if (scheduled_flush_ == nullptr) {
-    scheduled_flush_ = std::make_shared<LiveCall*>(this);
-    session_.loop.spawn(flush_log_soon(session_.loop, scheduled_flush_));
-  }
-}
-
-Task<void> LiveCall::flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call) {
-  co_await loop.sleep(std::chrono::milliseconds(0), nullptr);
-  if (const std::shared_ptr<LiveCall*> call = weak_call.lock()) {
-    (*call)->scheduled_flush_.reset();
-    (*call)->flush_log();
-  }
-}
-
-void LiveCall::flush_log() {
-  if (unwritten_.empty()) {
-    return;
-  }
-  const bool is_out = unwritten_stream_ == Stream::out;
-  const std::string masked = (is_out ? out_ : err_).write(unwritten_);
-  unwritten_.clear();
-  session_.log_output(*scope_, is_out ? "out" : "err", masked);
 }
 
 void LiveCall::announce(const std::string& message) {

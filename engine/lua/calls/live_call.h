@@ -3,9 +3,12 @@
 
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <vector>
 
+#include "engine/journal/command_output.h"
 #include "engine/lua/calls/leases.h"
+#include "engine/lua/calls/output_feed.h"
 #include "engine/module/module.h"
 #include "engine/step/calls.h"
 #include "engine/step/session.h"
@@ -52,6 +55,9 @@ class LiveCall final : public Call {
   /// Lines that arrive within one turn of the loop are masked and written together. A line whose
   /// end may be the beginning of a secret is held back until the next line arrives.
   void log(Stream stream, std::string_view line) override;
+  void set_output_source(std::shared_ptr<OutputSource> source) {
+    output_source_ = std::move(source);
+  }
   /// Logs what was held back. The destructor does not: a call may outlive the session.
   void end_log();
   void announce(const std::string& message) override;
@@ -81,9 +87,15 @@ class LiveCall final : public Call {
   Task<void> record_written(std::filesystem::path path, bool is_state);
   void flush_log();
   static Task<void> flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call);
+  void write_output(Stream stream, std::string masked);
+  void show_output(Stream stream, std::string masked, bool is_unfinished) const;
+  void show_unfinished(Stream stream, const std::string& name) const;
+  static Task<void> poll_unfinished(Loop& loop, std::weak_ptr<const LiveCall*> weak_call,
+                                    std::string name);
 
   Session& session_;
   Scope* scope_;
+  const OutputFeed& feed_ = host().of_session<OutputFeed>();
   CallSpec::Amend amend_;
   NetCheck net_check_;
   std::function<std::vector<Json>()> failed_;
@@ -99,6 +111,10 @@ class LiveCall final : public Call {
   std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()
   Stream unwritten_stream_ = Stream::out;
   std::shared_ptr<LiveCall*> scheduled_flush_;  ///< null unless flush_log_soon() is waiting
+  // For the view:
+  mutable std::shared_ptr<OutputSource> output_source_;
+  mutable std::shared_ptr<const LiveCall*> polled_;  ///< poll_unfinished() runs while this is set
+  mutable bool has_new_out_ = false, has_new_err_ = false;  ///< since the last poll
 };
 
 }  // namespace runbook::lua

@@ -54,6 +54,10 @@ bool only_writes_stdout_file(const Json& options) {
 void check_stdout_file(Session& session, const Scope& scope, Host& host, const Function& function,
                        const Json& options, Json& result) {
   StaleFiles(session, scope, host).update(function, options, result);
+  if (options.contains("interactive") && options.at("interactive") == true &&
+      result.contains("stdout") && result.at("stdout") == "") {
+    result["stdout_state"] = "uncaptured";
+  }
   const std::string path = string_field(options, "stdout_file");
   if (path.empty()) {
     return;

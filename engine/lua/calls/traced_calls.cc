@@ -12,6 +12,7 @@
 #include "engine/lua/calls/passing.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lazy.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/values.h"
 #include "engine/module/planned_objects.h"
 #include "engine/step/replay/replayed_call.h"
@@ -28,6 +29,7 @@ struct BodyEnd {
   std::optional<Error> error;
   Json result = Json::value_t::null;
   bool is_data = true;
+  bool* is_stdout_used = nullptr;
 };
 
 BodyEnd read_body_end(lua_State* L) {
@@ -37,11 +39,13 @@ BodyEnd read_body_end(lua_State* L) {
     end.error = to_error(L, 2);
     return end;
   }
+  end.is_stdout_used = take_stdout_flag(L, 2);  // tracing is not a use
   try {
     end.result = to_json(L, 2, "the result");
   } catch (const Error&) {  // such as a handle
     end.is_data = false;
   }
+  flag_stdout_use(L, 2, end.is_stdout_used);
   return end;
 }
 
@@ -56,6 +60,9 @@ Task<Scheduler::Push> finish_body(Attempt& attempt, BodyEnd end) {
   }
   Scheduler::Push push;
   if (is_replaced) {
+    if (end.is_stdout_used != nullptr) {
+      *end.is_stdout_used = true;  // the copy is not watched
+    }
     push = [&attempt, result = std::move(end.result)](lua_State* L) {
       lua_pushboolean(L, 1);
       push_call_result(L, attempt, result);

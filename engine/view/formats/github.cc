@@ -71,7 +71,7 @@ class GithubView final : public PlainView {
   std::vector<std::string> printed(const Event& event, const RunState& state) const {
     const StepState* step = state.find_step(event.step);
     if (!std::holds_alternative<event::StepFinished>(event.payload) || step == nullptr ||
-        !settings().log_file) {
+        !settings().log_file || settings().is_verbose) {
       return {};
     }
     return last_log_lines(settings().log_file(ending().run(), step->index + 1, *step), kGroupLines);

@@ -39,6 +39,8 @@ class JsonLinesView final : public View {
   void end(const RunReport& ending) override { ending_.print_failure(ending); }
 
  private:
+  void print_output(std::string_view lines) override { err_.write(lines); }
+
   TextStream& out_;
   TextStream& err_;
   EndingPrinter ending_;

@@ -15,7 +15,11 @@ PlainView::PlainView(ViewOutput output)
       output_(std::move(output)),
       progress_(output_.style),
       ending_(output_),
-      transitions_(output_.state_option, titles_) {}
+      transitions_(output_.state_option, titles_) {
+  if (output_.is_verbose && output_.err.can_block()) {
+    output_.err.write_behind();
+  }
+}
 
 void PlainView::begun(const std::string& run) {
   ending_.begun(run);
@@ -27,8 +31,24 @@ void PlainView::event(const Event& event, const RunState& state) {
   if (const auto said = transitions_.of(event, state)) {
     print_transition(format_line(event.time, said->what, said->text, said->color), event, state);
   }
+  if (output_.is_verbose) {
+    verbose_.event(event);
+  }
   progress_.event(event);
   ending_.event(event, state);
+}
+
+// A CI system masks its own secrets line by line, so it must not get half a line.
+void PlainView::output(const CommandOutput& output) {
+  if (!output.is_unfinished) {
+    print_output(verbose_.lines(output));
+  } else if (!output_.is_ci && output_.clock != nullptr) {
+    print_output(verbose_.unfinished(output, output_.clock->now()));
+  }
+}
+
+void PlainView::print_output(std::string_view lines) {
+  output_.err.write_output(lines, output_.backlog_directory);
 }
 
 void PlainView::progress(const std::vector<ActiveWork>& active, Timestamp time) {

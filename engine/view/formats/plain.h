@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/view/ending.h"
+#include "engine/view/output/verbose_lines.h"
 #include "engine/view/progress_lines.h"
 #include "engine/view/prompt_line.h"
 #include "engine/view/transitions.h"
@@ -20,6 +21,9 @@ class PlainView : public View {
 
   void begun(const std::string& run) override;
   void event(const Event& event, const RunState& state) override;
+  bool is_live() const override { return output_.is_verbose; }
+  void output(const CommandOutput& output) override;
+  void lend_terminal(bool /*lent*/) override { output_.err.flush(); }
   bool shows_progress() const override { return true; }
   void progress(const std::vector<ActiveWork>& active, Timestamp time) override;
   void notice(const std::string& sentence) override;
@@ -29,6 +33,7 @@ class PlainView : public View {
   void end(const RunReport& report) override;
 
  protected:
+  void print_output(std::string_view lines) override;
   /// Prints the formatted line of an event.
   virtual void print_transition(const std::string& line, const Event& event, const RunState& state);
   /// Prints a line that is not an event: a "note", a "log" line or a row of the resume table.
@@ -45,6 +50,7 @@ class PlainView : public View {
   EndingPrinter ending_;
   Transitions transitions_;
   PromptLine asked_;
+  VerboseLines verbose_{titles_, *redactor, output_.style};
 };
 
 /// Returns such a view.

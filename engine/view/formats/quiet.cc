@@ -28,6 +28,8 @@ class QuietView final : public View {
   }
 
  private:
+  void print_output(std::string_view lines) override { err_.write(lines); }
+
   TextStream& err_;
   EndingPrinter ending_;
   PromptLine asked_;

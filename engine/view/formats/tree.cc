@@ -12,6 +12,8 @@
 #include "engine/view/formats/tree_lines.h"
 #include "engine/view/formats/tree_screen.h"
 #include "engine/view/formats/tree_steps.h"
+#include "engine/view/output/tree_output.h"
+#include "engine/view/output/verbose_lines.h"
 #include "engine/view/progress_meter.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/text_width.h"
@@ -47,7 +49,14 @@ class TreeView final : public View {
         style_(output.style),
         screen_(output.err),
         ending_(output),
-        transitions_(output.state_option, titles_) {}
+        transitions_(output.state_option, titles_),
+        output_(output, *redactor),
+        backlog_directory_(output.backlog_directory) {
+    if (output.is_verbose) {
+      verbose_.emplace(titles_, *redactor, style_);
+    }
+    ending_.last_lines = [this](const std::string& step) { return output_.failure_lines(step); };
+  }
 
   void begun(const std::string& run) override {
     run_ = run;
@@ -70,6 +79,10 @@ class TreeView final : public View {
         keep_said(said->what, said->text);
       }
     }
+    screen_.keep(output_.event(event, state, style()));
+    if (verbose_) {
+      verbose_->event(event);
+    }
     steps_.event(event, state);
     meter_.event(event);
     ending_.event(event, state);
@@ -84,8 +97,11 @@ class TreeView final : public View {
     draw();
   }
 
-  void output(const std::string& step, const std::string& line) override {
-    steps_.output(step, line);
+  void output(const CommandOutput& output) override {
+    output_.add(output, now_);
+    if (verbose_ && !output.is_unfinished) {
+      print_output(verbose_->lines(output));
+    }
   }
   bool is_live() const override { return true; }
   bool shows_progress() const override { return true; }
@@ -133,6 +149,10 @@ class TreeView final : public View {
   }
 
  private:
+  void print_output(std::string_view lines) override {
+    screen_.keep_output(lines, backlog_directory_);
+  }
+
   /// Hides what is typed, which would be written into what is drawn. A shell that stops us has the
   /// terminal meanwhile, and leaves it otherwise than it was.
   void keep_terminal() {
@@ -243,13 +263,11 @@ class TreeView final : public View {
                     .now = now_,
                     .began = began_,
                     .meter = &meter_,
-                    .titles = &titles_};
+                    .titles = &titles_,
+                    .output = &output_};
     const std::vector<std::string> asked = prompt_lines(frame.size);
     frame.taken = asked.size();
-    std::vector<std::string> region;
-    for (const StyledLine& line : tree_lines(steps_, frame, style_)) {
-      region.push_back(line.render(style_, frame.size.columns - 1));
-    }
+    std::vector<std::string> region = tree_lines(steps_, frame, style_);
     region.insert(region.end(), asked.begin(), asked.end());
     screen_.draw(std::move(region), prompt_.has_value());
   }
@@ -304,6 +322,9 @@ class TreeView final : public View {
   TreeScreen screen_;
   EndingPrinter ending_;
   Transitions transitions_;
+  TreeOutput output_;
+  std::optional<VerboseLines> verbose_;
+  std::string backlog_directory_;
   TreeSteps steps_;
   ProgressMeter meter_;
   std::string run_;

@@ -1,6 +1,6 @@
-// Everything is laid out at its fullest first (each step with a line of detail), then ever more
-// tightly until it fits: details beside the names, then of each loop only its oldest and newest
-// items.
+// Everything is laid out at its fullest first (each step with a window of output), then ever more
+// tightly until it fits: smaller windows, details beside the names, then of each loop only its
+// oldest and newest items.
 
 #include "engine/view/formats/tree_lines.h"
 
@@ -77,24 +77,60 @@ class Layout {
   Layout(const TreeSteps& steps, const TreeFrame& frame, const Style& style)
       : steps_(steps), frame_(frame), style_(style) {}
 
-  /// False if it takes more than `limit` lines.
-  bool fits(const Node& root, std::size_t limit, bool details_below, std::size_t children) {
+  /// False if it takes more than `limit` rows. With no `window_rows`, details are beside the names.
+  bool fits(const Node& root, std::size_t limit, std::size_t window_rows, std::size_t children) {
     lines.clear();
     limit_ = limit;
-    details_below_ = details_below;
+    rows_ = 0;
+    window_rows_ = window_rows;
+    details_below_ = window_rows > 0;
     children_ = children;
     show_children(root, 0);
-    return lines.size() <= limit;
+    return rows_ <= limit;
   }
 
-  std::vector<StyledLine> lines;
+  std::vector<std::string> lines;
+  bool has_output = false;
 
  private:
+  void add_row(const StyledLine& line) {
+    lines.push_back(line.render(style_, frame_.size.columns - 1));
+    ++rows_;
+  }
+
+  void add_window(const OutputTail::Lines& window, const std::string& bar) {
+    constexpr std::size_t kWindowLines = 6;
+    const OutputRoom room{kWindowLines, window_rows_, frame_.size.columns};
+    for (const StyledLine& line : fitted_output(window, bar, room, style_)) {
+      lines.push_back(line.render(style_, 0));
+      rows_ += text_rows(line.render({}, 0), room.columns);
+      has_output = true;
+    }
+  }
+
+  void add_detail(const Node& node, const std::string& detail, std::size_t depth) {
+    const std::string bar = std::string(depth * 2, ' ') + (style_.unicode ? "│   " : "|   ");
+    if (const OutputTail::Lines window = window_of(node);
+        !window.empty() && !frame_.output->is_brief()) {
+      add_window(window, bar);
+    } else {
+      add_row(StyledLine()
+                  .add(bar, Color::dim)
+                  .add(detail, node.step->waits ? Color::wait : Color::dim));
+    }
+  }
+
+  OutputTail::Lines window_of(const Node& node) const {
+    return frame_.output == nullptr || node.step->waits
+               ? OutputTail::Lines()
+               : frame_.output->window(node.path, frame_.now);
+  }
+
   void show_children(const Node& node, std::size_t depth) {
     const std::size_t all = node.children.size();
     const std::size_t newest = all > children_ ? children_ / 3 : 0;
     const std::size_t oldest = all > children_ ? children_ - newest : all;
-    for (std::size_t i = 0; i < oldest && lines.size() <= limit_; ++i) {
+    for (std::size_t i = 0; i < oldest && rows_ <= limit_; ++i) {
       show(*node.children[i], depth);
     }
     if (oldest + newest < all) {
@@ -103,9 +139,9 @@ class Layout {
       more.add(
           fmt::format("{} and {} more running", style_.unicode ? "⋮" : ":", all - oldest - newest),
           Color::dim);
-      lines.push_back(std::move(more));
+      add_row(more);
     }
-    for (std::size_t i = all - newest; i < all && lines.size() <= limit_; ++i) {
+    for (std::size_t i = all - newest; i < all && rows_ <= limit_; ++i) {
       show(*node.children[i], depth);
     }
   }
@@ -128,7 +164,7 @@ class Layout {
     StyledLine line = name_of(node, depth);
     const std::size_t name = name_columns(frame_.size.columns);
     const WorkMeter* meter = frame_.meter == nullptr ? nullptr : frame_.meter->find(node.path);
-    std::string detail = node.step == nullptr ? "" : detail_of(*node.step, depth);
+    std::string detail = node.step == nullptr ? "" : detail_of(node, depth);
     if (meter != nullptr && node.step != nullptr && details_below_ && detail.empty()) {
       detail = meter->text(0, style_, room_after(depth * 2 + kBarColumns));  // a download
       meter = nullptr;
@@ -151,11 +187,9 @@ class Layout {
     if (!beside.empty()) {
       line.add("  ").add(beside, Color::dim);
     }
-    lines.push_back(std::move(line));
+    add_row(line);
     if (below) {
-      StyledLine second;
-      second.add(std::string(depth * 2, ' ')).add(style_.unicode ? "│   " : "|   ", Color::dim);
-      lines.push_back(std::move(second.add(detail, node.step->waits ? Color::wait : Color::dim)));
+      add_detail(node, detail, depth);
     }
     show_children(node, depth + 1);
   }
@@ -186,9 +220,11 @@ class Layout {
   }
 
   /// Below its step, when a wait ends is to be seen however long the reason is.
-  std::string detail_of(const LiveStep& step, std::size_t depth) const {
+  std::string detail_of(const Node& node, std::size_t depth) const {
+    const LiveStep& step = *node.step;
     if (!step.waits) {
-      return screen_text(step.output, style_.unicode);
+      const OutputTail::Lines window = window_of(node);
+      return window.empty() ? "" : screen_text(window.back(), style_.unicode);
     }
     std::string ending;
     if (step.until != 0) {
@@ -210,7 +246,7 @@ class Layout {
   const TreeSteps& steps_;
   const TreeFrame& frame_;
   const Style& style_;
-  std::size_t limit_ = 0;
+  std::size_t limit_ = 0, rows_ = 0, window_rows_ = 0;
   bool details_below_ = true;
   std::size_t children_ = 0;
 };
@@ -231,8 +267,8 @@ std::string counts_text(const StepCounts& progress, std::size_t running, const S
   return text;
 }
 
-std::vector<StyledLine> tree_lines(const TreeSteps& steps, const TreeFrame& frame,
-                                   const Style& style) {
+std::vector<std::string> tree_lines(const TreeSteps& steps, const TreeFrame& frame,
+                                    const Style& style) {
   const Node root = make_tree(steps);
   if (root.running == 0) {
     return {};
@@ -240,12 +276,18 @@ std::vector<StyledLine> tree_lines(const TreeSteps& steps, const TreeFrame& fram
   const std::size_t height = frame.size.rows - std::min(frame.taken, frame.size.rows);
   const std::size_t limit = most_lines(height) - 2;
   Layout layout(steps, frame, style);
-  bool fits = layout.fits(root, limit, true, limit);
-  for (std::size_t children = limit; !fits && children > 0; --children) {
-    fits = layout.fits(root, limit, false, children);
+  bool fits = false;
+  for (const std::size_t window_rows : {12U, 6U, 4U, 3U, 2U, 1U}) {
+    fits = fits || layout.fits(root, limit, window_rows, limit);
   }
-  std::vector<StyledLine> lines = std::move(layout.lines);
-  if (lines.size() > limit) {
+  if (!fits && layout.has_output && height > limit + 3) {
+    fits = layout.fits(root, height - 3, 1, limit);
+  }
+  for (std::size_t children = limit; !fits && children > 0; --children) {
+    fits = layout.fits(root, limit, 0, children);
+  }
+  std::vector<std::string> lines = std::move(layout.lines);
+  if (!fits) {
     lines.resize(limit);
   }
   StyledLine foot;
@@ -254,7 +296,7 @@ std::vector<StyledLine> tree_lines(const TreeSteps& steps, const TreeFrame& fram
   }
   foot.add(fmt::format("{:>{}}", whole_seconds(frame.now - frame.began), kTimeColumns), Color::dim);
   foot.add("  ").add(counts_text(steps.progress(""), root.running, style), Color::dim);
-  lines.push_back(std::move(foot));
+  lines.push_back(foot.render(style, frame.size.columns - 1));
   return lines;
 }
 

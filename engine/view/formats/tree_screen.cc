@@ -21,11 +21,19 @@ const ScreenSize& TreeScreen::measure() {
 std::size_t TreeScreen::rows_above_cursor(std::size_t columns) const {
   std::size_t rows = 0;
   for (const std::string& line : region_) {
-    rows += columns < columns_
-                ? std::max<std::size_t>(1, (text_columns(plain_text(line)) + columns - 1) / columns)
-                : 1;
+    rows += text_rows(plain_text(line), columns);
   }
   return rows - (open_end_ && rows > 0 ? 1 : 0);
+}
+
+void TreeScreen::keep_output(std::string_view lines, const std::string& backlog_directory) {
+  if (kept_.size() + lines.size() <= kMuch && !is_behind()) {
+    keep(lines);
+    return;
+  }
+  measure();
+  clear();
+  err_.write_output(lines, backlog_directory);
 }
 
 void TreeScreen::draw(std::vector<std::string> region, bool open_end) {

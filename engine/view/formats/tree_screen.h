@@ -23,12 +23,14 @@ class TreeScreen {
   const ScreenSize& measure();
   /// Adds whole lines that stay. They are written with the next draw().
   void keep(std::string_view lines) { kept_ += lines; }
+  /// Like keep(), for any amount of text: see TextStream::write_output().
+  void keep_output(std::string_view lines, const std::string& backlog_directory);
   /// Returns whether so much was kept that it is to be drawn now.
   bool has_much() const { return kept_.size() > kMuch; }
   /// Returns whether the terminal has not shown yet what was drawn last.
   bool is_behind() const { return err_.is_behind(); }
   /// Writes what was kept and the region, if either is new. With `open_end` the cursor stays behind
-  /// the last line, where something is typed. REQUIRES: each line is narrower than the terminal.
+  /// the last line, where something is typed. The terminal wraps long lines.
   void draw(std::vector<std::string> region, bool open_end);
   /// Writes what was kept, and removes the region.
   void clear() { draw({}, false); }

@@ -83,15 +83,6 @@ void TreeSteps::event(const Event& event, const RunState& /*state*/) {
   }
 }
 
-bool TreeSteps::output(const std::string& path, const std::string& line) {
-  LiveStep* step = live(path);
-  if (step == nullptr || step->output == line) {
-    return false;
-  }
-  step->output = line;
-  return true;
-}
-
 const StepCounts& TreeSteps::progress(std::string_view prefix) const {
   static const StepCounts kNone;
   if (prefix.empty()) {
@@ -120,7 +111,6 @@ void TreeSteps::begin(const Event& event, const event::StepStarted& started) {
     step.kind = started.kind;
     step.started = event.time;
   } else {
-    step.output.clear();
     go_on(step);
   }
 }

@@ -20,7 +20,6 @@ struct LiveStep {
   std::string detail;   ///< what it waits for
   std::string ending;   ///< what happens at `until`: "gives up"
   Timestamp until = 0;  ///< 0: nobody knows
-  std::string output;   ///< the last line of its children
 };
 
 /// What ended under a path.
@@ -32,9 +31,6 @@ class TreeSteps {
  public:
   /// Notes which steps the event has begun, ended, or lets wait.
   void event(const Event& event, const RunState& state);
-  /// Notes the last line that a child of the step has printed. Returns false if that changes
-  /// nothing.
-  bool output(const std::string& step, const std::string& line);
 
   /// Returns what runs now, by path.
   const std::map<std::string, LiveStep, std::less<>>& running() const { return running_; }

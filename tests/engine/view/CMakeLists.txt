@@ -10,3 +10,5 @@ add_dependencies(test_view screen_program)
 target_compile_definitions(test_view PRIVATE SCREEN_PROGRAM="$<TARGET_FILE:screen_program>")
 
 runbook_command_test("view: loop output" node ${CMAKE_CURRENT_SOURCE_DIR}/loop_output_test.mjs)
+runbook_command_test("view: verbose output" node ${CMAKE_CURRENT_SOURCE_DIR}/verbose_test.mjs)
+runbook_extended_test("view: live output" node ${CMAKE_CURRENT_SOURCE_DIR}/live_output_test.mjs)

@@ -91,8 +91,8 @@ void runs(Scene& scene) {
   scene.script.begin("rollout/a service with quite a long name that does not fit").begin("cool");
   scene.play();
   scene.view.log("contracts", "seven of them are there already");
-  scene.view.output("rollout/a service with quite a long name that does not fit",
-                    "Waiting for deployment \"sequencer\" rollout to finish: 2 of 3 updated");
+  scene.view.output({"rollout/a service with quite a long name that does not fit",
+                     "Waiting for deployment \"sequencer\" rollout to finish: 2 of 3 updated"});
   scene.pass(72'000);
 }
 
@@ -225,7 +225,7 @@ void has_200(Scene& scene) {
     scene.script.ok("upgrade/node-" + std::to_string(1000 + 10 * i));
   }
   scene.play();
-  scene.view.output("upgrade/node-1001", "draining: 3 pods left");
+  scene.view.output({"upgrade/node-1001", "draining: 3 pods left"});
   scene.pass(1'000);
 }
 

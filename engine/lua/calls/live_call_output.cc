@@ -1,0 +1,124 @@
+// The part of LiveCall that masks a call's output, logs it and passes it to the view.
+
+#include <fmt/core.h>
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "engine/io/process/unfinished_line.h"
+#include "engine/lua/calls/live_call.h"
+#include "engine/lua/calls/output_feed.h"
+#include "engine/lua/values.h"
+#include "engine/step/fingerprint.h"
+
+namespace runbook::lua {
+
+// The same call of a later attempt has the same name but for its number, which is higher; so has
+// one that is repeated within its attempt.
+CommandOrigin LiveCall::origin() const {
+  if (scope_ == nullptr) {
+    return {};
+  }
+  constexpr std::uint32_t kMostRepeats = 1'000;
+  const Attempt& attempt = *scope_->attempt;
+  const int failed = attempt.retries == nullptr ? 0 : attempt.retries->failed;
+  const std::uint32_t number = attempt.number * kMostRepeats + static_cast<std::uint32_t>(failed);
+  const Json arguments = recordable(session_.vault, escape_keys(options()));
+  std::string name = fmt::format("{}.{} {}", fingerprint(arguments), number, attempt.path);
+  if (!polled_ && feed_.show) {  // a command is about to start
+    polled_ = std::make_shared<const LiveCall*>(this);
+    session_.loop.spawn(poll_unfinished(session_.loop, polled_, name));
+  }
+  return {.call = std::move(name),
+          .log = session_.log_file(*scope_),
+          .is_repeated = attempt.number > 1 || failed > 0};
+}
+
+void LiveCall::log(Stream stream, std::string_view line) {
+  constexpr std::size_t kMostUnwritten = std::size_t{32} << 10;
+  if (scope_ == nullptr) {
+    return;
+  }
+  if (stream != unwritten_stream_ || unwritten_.size() >= kMostUnwritten) {
+    flush_log();
+  }
+  unwritten_stream_ = stream;
+  unwritten_.append(line).push_back('\n');
+  if (scheduled_flush_ == nullptr) {
+    scheduled_flush_ = std::make_shared<LiveCall*>(this);
+    session_.loop.spawn(flush_log_soon(session_.loop, scheduled_flush_));
+  }
+}
+
+Task<void> LiveCall::flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call) {
+  co_await loop.sleep(std::chrono::milliseconds(0), nullptr);
+  if (const std::shared_ptr<LiveCall*> call = weak_call.lock()) {
+    (*call)->scheduled_flush_.reset();
+    (*call)->flush_log();
+  }
+}
+
+void LiveCall::flush_log() {
+  if (unwritten_.empty()) {
+    return;
+  }
+  std::string masked = (unwritten_stream_ == Stream::out ? out_ : err_).write(unwritten_);
+  unwritten_.clear();
+  write_output(unwritten_stream_, std::move(masked));
+}
+
+void LiveCall::end_log() {
+  if (scope_ != nullptr) {
+    flush_log();
+    write_output(Stream::out, out_.finish());
+    write_output(Stream::err, err_.finish());
+  }
+  polled_.reset();
+  if (output_source_) {
+    output_source_->has_ended = true;
+  }
+}
+
+void LiveCall::write_output(Stream stream, std::string masked) {
+  session_.log_output(*scope_, stream == Stream::out ? "out" : "err", masked);
+  (stream == Stream::out ? has_new_out_ : has_new_err_) = true;
+  show_output(stream, std::move(masked), false);
+}
+
+void LiveCall::show_output(Stream stream, std::string masked, bool is_unfinished) const {
+  if (masked.empty() || !feed_.show) {
+    return;
+  }
+  if (!output_source_) {
+    output_source_ = std::make_shared<OutputSource>();
+  }
+  output_source_->has_ended = false;  // a retry of the call has the same source
+  feed_.show({scope_->attempt->path, std::move(masked), stream == Stream::out, is_unfinished,
+              output_source_});
+}
+
+Task<void> LiveCall::poll_unfinished(Loop& loop, std::weak_ptr<const LiveCall*> weak_call,
+                                     std::string name) {
+  while (!weak_call.expired()) {
+    co_await loop.sleep(std::chrono::milliseconds(200), nullptr);
+    if (const std::shared_ptr<const LiveCall*> call = weak_call.lock()) {
+      (*call)->show_unfinished(Stream::out, name);
+      (*call)->show_unfinished(Stream::err, name);
+    }
+  }
+}
+
+// A copy of the stream holds back the possible start of a secret, and leaves the log unchanged.
+void LiveCall::show_unfinished(Stream stream, const std::string& name) const {
+  const bool has_paused =
+      !std::exchange(stream == Stream::out ? has_new_out_ : has_new_err_, false);
+  const std::string_view line = UnfinishedLine::of(name, stream);
+  if (has_paused && !line.empty() && unwritten_.empty()) {
+    Redactor::Stream copy = stream == Stream::out ? out_ : err_;
+    show_output(stream, copy.write(line), true);
+  }
+}
+
+}  // namespace runbook::lua

@@ -1,0 +1,64 @@
+// --verbose without a terminal, and commands that need a terminal.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Project } from '../../support/project.mjs';
+
+function projectWith(t, steps) {
+  const project = new Project(t, { TOKEN: 'zq81-hidden-value' });
+  project.write('r.lua', `local sh = require('process').sh\n${steps}`);
+  return project;
+}
+
+test('only -v in plain and github prints output, once and between the lines of its step', async (t) => {
+  const project = projectWith(t, `step('a', function() sh { 'seq -f n%g 300', reads = true } end) output { x = 1 }`);
+  const lines = Array.from({ length: 300 }, (_, index) => `  \\| n${index + 1}\n`).join('');
+  for (const format of ['plain', 'github']) {
+    const { stdout, stderr } = await project.runbook('run', 'r.lua', '-v', '-o', format);
+    assert.equal(stdout, 'x: 1\n');
+    assert.match(stderr, new RegExp(`running +a.*\n${lines}\\S+ ok +a`));
+    assert.equal(stderr.split('n300').length, 2);
+  }
+  for (const flags of [[], ['-v', '-o', 'quiet'], ['--verbose', '-o', 'json']]) {
+    assert.doesNotMatch(await project.exits(0, 'run', 'r.lua', ...flags), /n300/);
+  }
+});
+
+test('lines are sanitized and masked, and name their step if it is concurrent', async (t) => {
+  const project = projectWith(t, `secret('token', { env = 'TOKEN' })
+    each('host', { 'a', 'b' }, { jobs = 2 }, function() sh 'cat text' end)`);
+  project.write('text', '10%\r100%\r\n\x1b[2Jzq81-\x1b[1mhidden-value\n##[error]x\n::add-mask::undeclared\nno newline');
+  const output = await project.exits(0, 'run', 'r.lua', '-v', '-o', 'github');
+  for (const host of ['a', 'b']) {
+    const lines = [...output.matchAll(new RegExp(`^  host/${host} \\| (.*)`, 'gm'))].map((match) => match[1]);
+    assert.deepEqual(lines, ['100%', '[secret token]', '## [error]x', '::add-mask::***', 'no newline']);
+  }
+});
+
+test('suggested commands keep -v, and run as printed', async (t) => {
+  const project = projectWith(t, `finally(function() sh 'echo cleaned' end)
+    step('a', function() sh { 'cat input', reads = true } end)`);
+  const output = await project.exits(1, 'run', 'r.lua', '-v');
+  assert.doesNotMatch(output, /runbook (logs|status|mark|skip) .* -v|-v -v/);
+  const resume = /^Next[^]*?runbook (resume \S+ -v)\b/m.exec(output)[1].split(' ');
+  assert.doesNotMatch(await project.exits(1, 'resume'), / -v\b/);
+  assert.match(await project.exits(1, ...resume), /^  \| cat: input/m);
+  assert.match(await project.exits(0, 'cancel', '@last', '-v'), /^  \| cleaned/m);
+});
+
+test('reading the output of an interactive command warns, but reading its status does not', async (t) => {
+  const project = projectWith(t, `step('a', function() return sh { 'true', interactive = true }.code end)
+    step('b', function() return sh { 'echo 0', interactive = true }.text end)
+    step('c', function() return sh { 'echo 0', interactive = true }.stderr end)`);
+  const output = await project.exits(0, 'run', 'r.lua');
+  assert.deepEqual(output.match(/r.lua:\d(?= reads the output of a command with interactive)/g), ['r.lua:3', 'r.lua:4']);
+  assert.match(await project.exits(0, 'logs', '@last', 'b'), /output is not logged/);
+});
+
+test('a command that lacks a terminal is told of interactive, even if its script hides the failure', async (t) => {
+  for (const [script, code] of [['sudo id', 1], ['read </dev/tty', 1], ['if sudo true; then :; fi', 0], ['false', 1]]) {
+    const project = projectWith(t, `step('a', function() sh '${script}' end)`);
+    project.install('sudo', 'echo "sudo: a terminal is required to read the password" >&2; exit 1');
+    const output = await project.exits(code, 'run', 'r.lua');
+    assert.equal(output.includes('interactive = true'), script !== 'false', output);
+  }
+});
