@@ -24,6 +24,7 @@
 #include "engine/session/answer_obstacles.h"
 #include "engine/view/errors/failure_card.h"
 #include "engine/web/actions/command_process.h"
+#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 
@@ -127,7 +128,12 @@ int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, 
     out.guard_commands();  // what programs printed may be a command to GitHub's runner
   }
   Context context{parsed.arguments, clock, out, err, modules, state_option};
-  return command.run(context);
+  try {
+    return command.run(context);
+  } catch (Error& error) {
+    suggest_outer_store(parsed.arguments, error);
+    throw;
+  }
 }
 
 /// Prints what a library threw and nobody caught; returns the exit code.

@@ -24,6 +24,7 @@
 #include "engine/journal/stops/edition.h"
 #include "engine/recipe/project_store.h"
 #include "engine/recipe/setting.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {
@@ -260,9 +261,18 @@ std::string syntax_problem(const Error& error) {
                    "check the indentation, quotes and aliases, and look for duplicate keys"));
 }
 
-bool has_version_one(const Json& data) {
+/// Another tool's edition, such as "enterprise", is not a number.
+bool has_numeric_edition(const Json& data) {
+  return data.contains("edition") && Json::parse(value_text(data.at("edition")), nullptr, false).is_number();
+}
+
+bool is_lone_edition(const Json& data) {
+  return data.size() == 1 && has_numeric_edition(data);
+}
+
+bool is_own_configuration(const Json& data) {
   const Json version = data.is_object() ? data.value("version", Json()) : Json();
-  return version == 1 || version == "1";
+  return version == 1 || version == "1" || is_lone_edition(data);
 }
 
 /// Invalid YAML is an error if the file is ours and `is_needed`. Otherwise it gives null.
@@ -323,8 +333,26 @@ std::optional<int> read_project_edition(const std::filesystem::path& root) {
     return std::nullopt;
   }
   const bool has_key = text.starts_with("edition") || text.find("\nedition") != std::string::npos;
-  const bool is_ours = has_version_one(parse_configuration(text, has_key));
+  const bool is_ours = is_own_configuration(parse_configuration(text, has_key));
   return is_ours ? find_edition_setting(Setting(load_yaml_tree(text), "", "", 1)) : std::nullopt;
+}
+
+bool has_only_edition(const std::filesystem::path& root) {
+  Configuration unused;
+  return is_lone_edition(parse_configuration(configuration_text(root, unused), false));
+}
+
+std::string ignored_configuration_reason(const std::filesystem::path& root) {
+  Configuration configuration;
+  const std::string text = configuration_text(root, configuration);
+  if (!configuration.exists || !configuration.ignored.empty()) {
+    return configuration.ignored;
+  }
+  const Json data = parse_configuration(text, false);
+  if (data.is_null() ? has_version_line(text) : is_own_configuration(data)) {
+    return {};
+  }
+  return missing_version_reason(text) + (has_numeric_edition(data) ? ". Add that line to use edition " + value_text(data.at("edition")) : "");
 }
 
 Configuration read_configuration(const std::filesystem::path& root) {
@@ -334,7 +362,7 @@ Configuration read_configuration(const std::filesystem::path& root) {
     return configuration;
   }
   const Json data = parse_configuration(text, true);
-  if (!has_version_one(data)) {
+  if (!is_own_configuration(data)) {
     configuration.ignored = missing_version_reason(text);
     return configuration;
   }

@@ -35,4 +35,10 @@ Configuration read_configuration(const std::filesystem::path& root);
 /// if a syntax error hides it, so that other mistakes in the file do not block a resume.
 std::optional<int> read_project_edition(const std::filesystem::path& root);
 
+/// Returns whether `edition` is the file's only key. Such a file needs no `version`.
+bool has_only_edition(const std::filesystem::path& root);
+
+/// Returns Configuration::ignored without validating the file.
+std::string ignored_configuration_reason(const std::filesystem::path& root);
+
 }  // namespace runbook

@@ -13,37 +13,14 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/project_store.h"
+#include "engine/recipe/project_root.h"
 
 namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kStateFolder = ".runbook";
 constexpr std::string_view kRecipes = "recipes/";  // may be left out where a recipe is named
-
-/// The nearest folder at or above `start` that holds `name`.
-std::optional<fs::path> folder_above(const fs::path& start, const char* name) {
-  for (fs::path folder = start;; folder = folder.parent_path()) {
-    std::error_code unreadable;  // a folder that cannot be read holds nothing of ours
-    if (fs::exists(folder / name, unreadable)) {
-      return folder;
-    }
-    if (folder == folder.parent_path()) {
-      return std::nullopt;
-    }
-  }
-}
-
-/// A fresh checkout has no .runbook yet, so a runbook.yaml that names a database marks a root, too.
-fs::path find_root(const fs::path& start) {
-  const std::optional<fs::path> configured = folder_above(start, "runbook.yaml");
-  if (configured && mentions_database(*configured / "runbook.yaml")) {
-    const std::optional<fs::path> nearer = folder_above(start, kStateFolder);
-    return nearer && lies_below(*nearer, *configured) ? *nearer : *configured;
-  }
-  return folder_above(start, kStateFolder).value_or(folder_above(start, ".git").value_or(start));
-}
 
 fs::path absolute_folder(const fs::path& start, const std::string& text) {
   fs::path folder = (start / text).lexically_normal();
@@ -146,13 +123,13 @@ Project find_project(const fs::path& start, const std::string& state_option,
                      const std::string& state_environment) {
   const std::string& state = state_option.empty() ? state_environment : state_option;
   if (state.empty() || is_state_url(state)) {
-    const fs::path root = find_root(start);
+    const fs::path root = find_root(start, !state.empty());
     return {root, root / kStateFolder, shared_store_settings(root, state)};
   }
   const fs::path folder = absolute_folder(start, state);
   reject_address_without_scheme(state, folder);
   if (folder.filename() != kStateFolder) {
-    return {find_root(start), folder};
+    return {find_root(start, true), folder};
   }
   const fs::path root = real_path(folder.parent_path());  // as recipes are found
   return {root, root / kStateFolder};

@@ -27,8 +27,7 @@ std::unique_ptr<Store> open_store(const Project& project, OpenMode mode);
 bool has_store(const Project& project);
 
 /// Returns the project. Its state folder is `state_option` (--state), else `state_environment`
-/// (RUNBOOK_STATE), else the nearest .runbook at or above `start`, else the .runbook that is to be
-/// made in the nearest folder at or above `start` that holds .git, or in `start` itself. The root
+/// (RUNBOOK_STATE), else the .runbook in find_root(), which may not exist yet. The root
 /// is the folder in which .runbook lies, without links on the way to it; with a given state folder
 /// of another name it is found as if none had been given. A URL, given or in runbook.yaml,
 /// selects a shared store; see project_store.h, also for errors. REQUIRES: `start` is canonical.

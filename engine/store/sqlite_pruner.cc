@@ -131,4 +131,10 @@ std::unique_ptr<LocalPruner> open_sqlite_pruner(const std::filesystem::path& fol
   return std::make_unique<SqlitePruner>(folder);
 }
 
+bool has_pruned_once_for(const std::filesystem::path& folder) {
+  Database database(database_file(folder).string(), Database::Access::read_only, nullptr);
+  return database.query("SELECT 1 FROM sqlite_schema WHERE name = 'pruned'").next() &&
+         database.query("SELECT 1 FROM pruned WHERE once_for <> ''").next();
+}
+
 }  // namespace runbook

@@ -35,6 +35,7 @@
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
 #include "engine/view/wording.h"
+#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 
@@ -199,7 +200,7 @@ int run_notifying(Context& context, Notifier& notifier) {
 }
 
 int run(Context& context) {
-  return with_notifier(context, run_notifying);
+  return choose_root(context) ? with_notifier(context, run_notifying) : kNotConfirmed;
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <filesystem>
 
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -16,6 +17,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/check_job.h"
 #include "engine/module/module.h"
+#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 
@@ -70,6 +72,10 @@ std::vector<Finding> check_installation(Context& context, const Project& project
   } else {
     check_cluster_entries(context, project, findings);
     look_at_tools(modules, project, findings);
+  }
+  if (const auto here = std::filesystem::current_path(); project.root != here) {
+    findings.push_back({Finding::State::remark, "root", "the project root is " + project.root.string(),
+                        root_warning(context.arguments, project.root, here)});
   }
   return findings;
 }

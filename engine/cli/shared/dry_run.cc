@@ -21,6 +21,7 @@
 #include "engine/store/memory_store.h"
 #include "engine/testing/served_mocks.h"
 #include "engine/view/errors/failure_card.h"
+#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 namespace {
@@ -146,6 +147,7 @@ int plan_new_run(Context& context) {
 int report_plan(Context& context, Store& store, RunOptions options) {
   const Arguments& arguments = context.arguments;
   choose_profile(context, store, options);
+  announce_project(context, options);
   std::unique_ptr<CallAnswers> mocks;
   if (arguments.has("mocks")) {
     mocks = testing::connect_to_mocks(options.state_folder);

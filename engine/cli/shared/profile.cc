@@ -76,12 +76,12 @@ void reject_nested_edition(Context& context, const std::filesystem::path& root) 
     if (!edition || edition == read_project_edition(root)) {
       continue;
     }
-    if (*edition >= 3) {
+    if (*edition >= 3 && !has_only_edition(directory)) {  // 0.5.0 runs beside such a file
       refuse_nested_configuration(Code::configuration_invalid,
                                   fmt::format("edition {} would not apply", *edition), root,
                                   directory);
     }
-    warn("Its edition does not apply");
+    warn("Its edition does not apply; set it in the root's runbook.yaml, or in the recipe");
   }
 }
 
@@ -130,8 +130,8 @@ std::vector<std::string> profile_names(const Configuration& configuration) {
   return names;
 }
 
-std::string ignored_file_text(const Configuration& configuration) {
-  return fmt::format("{} is ignored: {}", kConfigurationFile, plain_text(configuration.ignored));
+std::string ignored_file_text(const std::string& reason) {
+  return fmt::format("{} is ignored: {}", kConfigurationFile, plain_text(reason));
 }
 
 std::shared_ptr<Profile> load_profile(const Context& context, const RunOptions& options,
@@ -154,7 +154,7 @@ std::shared_ptr<Profile> load_profile(const Context& context, const RunOptions& 
   }
   if (!configuration.ignored.empty()) {
     refuse(Code::configuration_invalid,
-           fmt::format("{}, because {}", missing, ignored_file_text(configuration)),
+           fmt::format("{}, because {}", missing, ignored_file_text(configuration.ignored)),
            "make sure that the file is readable and has the line \"version: 1\"");
   }
   const std::vector<std::string> names = profile_names(configuration);
@@ -190,9 +190,7 @@ void note_unused_configuration(Context& context, const RunOptions& options) {
   if (!formats.empty() && (formats.back() == "json" || formats.back() == "quiet")) {
     return;
   }
-  if (!configuration.ignored.empty()) {
-    context.err.write(fmt::format("note: {}\n", ignored_file_text(configuration)));
-  } else if (!configuration.profiles.empty()) {
+  if (!configuration.profiles.empty()) {
     context.err.write(
         fmt::format("note: no profile is used; {} defines {} (select with --profile)\n",
                     kConfigurationFile, fmt::join(profile_names(configuration), ", ")));
@@ -237,11 +235,15 @@ void choose_profile(Context& context, Store& store, RunOptions& options) {
   }
 }
 
+void note_ignored_configuration(Context& context, const std::filesystem::path& root) {
+  if (const std::string reason = ignored_configuration_reason(root); !reason.empty()) {
+    context.err.write(fmt::format("note: {}\n", ignored_file_text(reason)));
+  }
+}
+
 void check_configuration(Context& context, const Project& project) {
   const Configuration configuration = read_configuration(project.root);
-  if (!configuration.ignored.empty()) {
-    context.err.write(fmt::format("note: {}\n", ignored_file_text(configuration)));
-  }
+  note_ignored_configuration(context, project.root);
   DeclaredParameters is_declared(project, context.modules);
   for (const auto& [name, profile] : configuration.profiles) {
     for (const auto& entry : profile.parameters.items()) {

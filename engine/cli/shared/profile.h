@@ -1,6 +1,8 @@
 #pragma once
 // Chooses the profile of a session: the one given with --profile, or the one that the run recorded.
 
+#include <filesystem>
+
 #include "engine/cli/shared/command.h"
 #include "engine/session/run_options.h"
 
@@ -10,6 +12,9 @@ namespace runbook {
 /// Error(configuration_invalid | profile_not_found), and Error(parameters_changed) if --profile
 /// names another profile than the run in options.run has recorded.
 void choose_profile(Context& context, Store& store, RunOptions& options);
+
+/// Prints a note if the root has a runbook.yaml that is ignored.
+void note_ignored_configuration(Context& context, const std::filesystem::path& root);
 
 /// Validates runbook.yaml, and warns about parameters that no recipe declares. Executes nothing.
 /// Throws Error(configuration_invalid).

@@ -32,6 +32,7 @@
 #include "engine/view/formats/quiet.h"
 #include "engine/view/formats/tree.h"
 #include "engine/view/github_command.h"
+#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 
@@ -244,6 +245,7 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   SessionPlacement placement(context, project, store, options);
   if (!placement.is_remote()) {
     notifier.check_webhooks();
+    announce_project(context, options);
   }
   std::unique_ptr<CallAnswers> mocks;
   if (context.arguments.has("mocks") && !options.force) {

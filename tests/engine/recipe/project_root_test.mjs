@@ -1,0 +1,136 @@
+// The project root of a checkout below another .runbook. With --released, a released version writes the outer store.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project, runbook } from '../../support/project.mjs';
+import { releasedProgram } from '../../support/released.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+
+const earlier = process.argv.includes('--released') ? releasedProgram : runbook;
+const WARNING = /warning: commands run in the project root .* without the existing runs and deployments: (mkdir \S+)/;
+const PAY = `step('pay', function() require('process').sh 'echo paid >>ledger' end)`;
+
+/** A home directory in which a recipe has run, with the checkout `shop`. */
+class Home extends Project {
+  static async create(t) {
+    const home = new Home(t);
+    home.write('hello.lua', "step('hello', function() end)");
+    home.write('shop/pay.lua', PAY);
+    await home.sh(`git init -q shop && ${earlier} run hello.lua`);
+    return home;
+  }
+
+  async inShop(expected, args, program = runbook) {
+    const { code, output } = await this.start('env', '-C', 'shop', program, ...args.split(' ')).ended;
+    assert.equal(code, expected, output);
+    return output;
+  }
+
+  terminal(...args) {
+    return new TerminalRun({ root: this.path('shop'), env: this.env, path: this.path.bind(this), defer: this.defer.bind(this) }, args);
+  }
+}
+
+for (const place of ['home', 'world-writable']) {
+  test(`an unrelated store in a ${place} directory is not the root of a checkout`, async (t) => {
+    const home = await Home.create(t);
+    if (place !== 'home') {
+      await home.sh('chmod 777 .');
+      home.env.HOME = home.path('elsewhere');
+    }
+    assert.doesNotMatch(await home.inShop(0, 'run pay.lua'), /warning|Project root/);
+    assert.deepEqual([home.read('ledger'), home.read('shop/ledger')], ['', 'paid\n']);
+    const [id] = /\w{4}-\w+-\w+/.exec(await home.exits(0, 'runs'));
+    const [option] = /--state \S+\.runbook/.exec(await home.inShop(2, `status ${id}`));
+    assert.match(await home.inShop(0, `status ${id} ${option}`), /hello/);
+  });
+}
+
+for (const [reason, script] of Object.entries({
+  'a runbook.yaml': 'echo "version: 1" >runbook.yaml',
+  'project state': `echo "step('s', function() require('state').put('k', 1) end)" >s.lua; ${earlier} run s.lua`,
+  'an unfinished run': `echo "gate 'g'" >g.lua; ! ${earlier} run g.lua`,
+  'a --once-for value': `${earlier} run hello.lua --once-for monday`,
+  'a pruned --once-for value': `${earlier} run hello.lua --once-for monday; ${earlier} run hello.lua; ${earlier} prune --keep 1 --yes`,
+  'a run of its recipe': `cp hello.lua shop; ${earlier} run shop/hello.lua`,
+  'a run from before its rename': `mv shop old; cp hello.lua old; ${earlier} run old/hello.lua; mv old shop`,
+  'runs in another store': `rm -r .runbook/*; ${earlier} run hello.lua --state other`,
+})) {
+  test(`a checkout keeps an outer root that has ${reason}`, async (t) => {
+    const home = await Home.create(t);
+    await home.sh(script);
+    assert.match(await home.inShop(0, 'run pay.lua'), WARNING);
+    assert.deepEqual([home.read('ledger'), home.exists('shop/.runbook')], ['paid\n', false]);
+  });
+}
+
+test('a damaged outer store does not count as empty', async (t) => {
+  const home = await Home.create(t);
+  await home.sh('rm .runbook/state.db*');
+  assert.match(await home.inShop(50, 'run pay.lua'), /state.db is missing/);
+});
+
+test('a run in an outer store resumes in the same working directory', async (t) => {
+  const home = await Home.create(t);
+  home.write('shop/pay.lua', `${PAY} gate 'go' step('ship', function() require('process').sh 'pwd >>ledger' end)`);
+  await home.inShop(10, 'run pay.lua --state ../.runbook', earlier);
+  for (const command of ['resume --dry-run', 'resume --approve go']) {
+    assert.ok((await home.inShop(0, command)).includes(`Project root: ${home.root}\n`));
+  }
+  assert.deepEqual(home.lines('ledger'), ['paid', home.root]);
+});
+
+test('the warning in a worktree lasts, and both of its remedies work', async (t) => {
+  const home = await Home.create(t);
+  home.env.HOME = home.path('elsewhere');
+  await home.sh(`rm -rf shop; git init -q; git -c user.name=a -c user.email=a@b commit -qm a --allow-empty; git worktree add -q shop`);
+  home.write('shop/pay.lua', PAY);
+  assert.match(await home.inShop(0, 'plan pay.lua -o markdown'), WARNING);
+  const output = await home.inShop(0, 'run pay.lua');
+  for (const line of [0, -1]) assert.match(output.trim().split('\n').at(line), WARNING);
+  for (const command of ['status', 'status -o json', 'doctor pay.lua']) assert.match(await home.inShop(0, command), /commands run in the project root/);
+  assert.doesNotMatch(await home.exits(0, 'run', 'shop/pay.lua'), /root/);
+  assert.equal(await home.inShop(0, 'run ../hello.lua -o quiet'), '');
+  assert.equal(await home.inShop(0, 'run pay.lua --state ../.runbook/ -o quiet'), '');
+  await home.sh(WARNING.exec(output)[1]);
+  assert.doesNotMatch(await home.inShop(0, 'run pay.lua'), /warning/);
+  assert.equal(home.read('shop/ledger'), 'paid\n');
+});
+
+test('a subdirectory of an ordinary project causes no warning', async (t) => {
+  const home = await Home.create(t);
+  home.env.HOME = home.path('elsewhere');
+  await home.sh('rm -rf shop/.git');
+  assert.doesNotMatch(await home.inShop(0, 'run pay.lua'), /warning/);
+});
+
+for (const [answer, ledger] of [['1', 'ledger'], ['2', 'shop/ledger']]) {
+  test(`a terminal asks once below a home directory without Git: answer ${answer}`, async (t) => {
+    const home = await Home.create(t);
+    await home.sh('rm -rf shop/.git');
+    for (const [key, code] of [['q', 12], [answer, 0]]) {
+      const terminal = home.terminal('run', 'pay.lua');
+      assert.match(await terminal.expect('[q]uit:'), /starts without the existing runs and deployments/);
+      terminal.press(key, 'Enter');
+      await terminal.exits(code);
+    }
+    assert.doesNotMatch(await home.terminal('run', 'pay.lua').expect('exit 0.'), /warning|Which/);
+    assert.deepEqual(home.lines(ledger), ['paid', 'paid']);
+  });
+}
+
+test('a runbook.yaml with only an edition is obeyed, and every session reports an ignored one', async (t) => {
+  const project = new Project(t);
+  project.write('pay.lua', PAY.replace('ledger', 'ledger; false'));
+  project.write('runbook.yaml', 'edition: 3\n');
+  assert.doesNotMatch(await project.exits(1, 'run', 'pay.lua'), /ignored/);
+  await project.exits(12, 'run', 'pay.lua', '--continue');
+  assert.deepEqual(project.lines('ledger'), ['paid']);
+  project.write('runbook.yaml', 'edition: 3\nproject: shop\n');
+  for (const args of [['resume'], ['run', 'pay.lua', '--continue']]) {
+    assert.match((await project.runbook(...args)).output, /runbook.yaml is ignored: .*"version: 1".*edition 3/);
+  }
+  project.write('ops/runbook.yaml', 'edition: 3\n');
+  project.write('ops/r.lua', '');
+  assert.match(await project.sh(`cd ops; ${runbook} run r.lua 2>&1`), /Its edition does not apply/);
+});
