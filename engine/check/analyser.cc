@@ -255,7 +255,7 @@ std::vector<EffectSite> Analyser::find_effects(const ProgramText& program) {
     lua_rawgeti(L_, -1, index);
     sites.push_back({text_field(L_, "primitive"), text_field(L_, "step"), text_field(L_, "site"),
                      text_field(L_, "arguments"), text_field(L_, "lines"),
-                     text_field(L_, "methods")});
+                     text_field(L_, "methods"), text_field(L_, "recipe")});
     lua_pop(L_, 1);
   }
   lua_pop(L_, 1);

@@ -1,5 +1,7 @@
--- Lists the calls of a recipe's steps that may have a side effect (effect_site.h).
+-- Lists a recipe's steps, and their calls that may have a side effect (effect_site.h).
 
+local declared = require 'check.declared'
+local shapes = require 'check.shapes'
 local trace_recipe = require 'check.replay.trace'
 local values = require 'check.replay.values'
 
@@ -11,6 +13,10 @@ local SHOWS_ALL = { run = true, exec = true, copy = true, delete = true }
 --- Primitives that take an HTTP method.
 local TAKES_METHOD = { ['consul.run'] = true, ['http.request'] = true, ['nomad.run'] = true, ['vault.run'] = true }
 local READING_METHODS = { GET = true, HEAD = true, LIST = true }
+local CREATES_STEPS = {
+  step = true, each = true, parallel = true, wait_until = true, gate = true, ask = true, manual = true, sleep = true,
+  run_recipe = true,
+}
 
 --- @param value TracedValue
 --- @return string
@@ -78,23 +84,91 @@ local function lines_of(frames)
   return table.concat(lines)
 end
 
+--- @param call table
+--- @return string
+local function site_of(call)
+  return ('%s:%d'):format(call.file.path, call.tree.line)
+end
+
+--- @param trace Trace
+--- @param ... string further segments
+--- @return string pattern
+--- @return string text
+local function path_of(trace, ...)
+  local patterns, texts = {}, {}
+  for _, segments in ipairs { trace.path, { ... } } do
+    for _, segment in ipairs(segments) do
+      patterns[#patterns + 1] = segment:gsub(COMPUTED, '*'):gsub('[/%%[\\]', '*')
+      texts[#texts + 1] = segment:gsub(COMPUTED, '…'):gsub('^%*$', '…')
+    end
+  end
+  return table.concat(patterns, '/'), table.concat(texts, '/')
+end
+
+--- @param sites table[] receives the steps, and the places where steps may be hidden
+--- @param followed table<table, true> receives the syntax trees of the calls that create steps
+--- @return TraceObserver
+local function step_observer(sites, followed)
+  local observer, latest = {}, nil
+  local function add(trace, primitive, call, ...)
+    local site = { primitive = primitive, site = site_of(call) }
+    site.step, site.arguments = path_of(trace, ...)
+    if trace.on_effect then -- not in a handler
+      table.insert(sites, site)
+    end
+    return site
+  end
+
+  function observer.declared(trace, call, name, arguments)
+    latest = call
+    local first = arguments[1] and arguments[1].text
+    if not first then
+      return
+    elseif name == 'load' or (name == 'require' or name == 'run_recipe') and first:find(COMPUTED) then
+      add(trace, '?', call)
+    elseif name == 'run_recipe' then
+      local options = arguments[3] and (arguments[3].fields or { name = values.new() }) or {}
+      add(trace, name, call, options.name and options.name.text or '').recipe = first
+    elseif CREATES_STEPS[name] then
+      add(trace, name, call, first)
+      local branches = shapes.keys(name == 'parallel' and arguments[2] and arguments[2].fields or {})
+      table.sort(branches)
+      for _, branch in ipairs(branches) do
+        add(trace, 'step', call, first, branch)
+      end
+    end
+    followed[call.tree] = true
+  end
+
+  -- Inside a step, an unknown function is usually a method of a result.
+  function observer.unfollowed(trace)
+    local call = trace.frames[#trace.frames] or latest
+    if call and (not trace.step or call.tree.tag ~= 'Invoke') then
+      add(trace, '?', call)
+    end
+  end
+  return observer
+end
+
 --- @param program Program
 --- @return table[] sites in the order of execution
 return function(program)
-  local sites = {}
+  local sites, followed = {}, {}
   trace_recipe(program, function(trace, name, arguments)
     if is_http_read(name, arguments) then
       return
     end
-    local segments, first = {}, trace.frames[1]
-    for index, segment in ipairs(trace.path) do
-      segments[index] = segment:gsub(COMPUTED, '*'):gsub('[/%%[\\]', '*')
-    end
     table.insert(sites, {
-      primitive = name, step = table.concat(segments, '/'), site = ('%s:%d'):format(first.file.path, first.tree.line),
+      primitive = name, step = path_of(trace), site = site_of(trace.frames[1]),
       arguments = arguments_text(name, arguments), lines = lines_of(trace.frames),
       methods = rpc_methods(name, arguments),
     })
-  end)
+  end, step_observer(sites, followed))
+  for _, call in ipairs(program.calls) do
+    local type = declared.called(call)
+    if type and CREATES_STEPS[type.name] and not followed[call.tree] then
+      table.insert(sites, { primitive = '?', site = site_of(call) })
+    end
+  end
   return sites
 end

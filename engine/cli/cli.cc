@@ -16,15 +16,16 @@
 #include "engine/cli/completion/complete.h"
 #include "engine/cli/front_page.h"
 #include "engine/cli/parse.h"
+#include "engine/cli/recipe_help.h"
 #include "engine/cli/shared/commands.h"
 #include "engine/cli/shared/help.h"
+#include "engine/cli/shared/root_choice.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/io/process/first_process.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/view/errors/failure_card.h"
 #include "engine/web/actions/command_process.h"
-#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 
@@ -111,7 +112,9 @@ int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, 
   const Command& command = chosen_command(arguments);
   Parsed parsed = parse(command, arguments);
   if (!parsed.help.empty()) {
-    out.write(parsed.help);
+    if (!describe_recipe(command, arguments, bare)) {
+      out.write(parsed.help);
+    }
     return 0;
   }
   if (is_from_web) {

@@ -105,7 +105,15 @@ Task<void> StepConfirmation::before_attempt(std::string step, Kind kind, CancelP
   if (!is_asking_ || asks_itself || !confirmed_.insert(step).second) {
     co_return;
   }
-  Prompt shown = attempt_prompt(step, kind, state_.find_step(step));
+  const StepState* known = state_.find_step(step);
+  std::string title = step;  // the view has the titles of known steps
+  if (known == nullptr) {
+    title = kind == Kind::item
+                ? join_path(shown_step(state_, parent_path(step)), last_segment(step))
+                : shown_step(state_, step);
+  }
+  Prompt shown = attempt_prompt(title, kind, known);
+  shown.step = step;
   co_await confirm(std::move(shown), false, cancel);
 }
 

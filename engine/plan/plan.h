@@ -74,6 +74,7 @@ struct Plan {
   Json parameters = Json::value_t::null;
   StepTitles titles{};  ///< the other members have names
   std::vector<UnreachedCall> may_also_run{};
+  std::vector<std::string> remaining_steps{};         ///< in order; written as in `may_also_run`
   bool is_source_checked = false;                     ///< `may_also_run` has been computed
   std::map<std::string, std::string> handle_sites{};  ///< "file:line" by numbered name: "chain 2"
 

@@ -125,6 +125,10 @@ void add_omitted_content(const OmittedContent& content, std::string& note) {
 }
 
 void shorten_row_content(const PlanEntry& entry, PlanRow& row) {
+  if (entry.item.primitive.starts_with("state.")) {
+    row.diff.clear();
+    return;
+  }
   row.diff = entry.short_diff;
   for (const OmittedContent& content : entry.omitted) {
     add_omitted_content(content, row.note);
@@ -169,6 +173,9 @@ PlanRow row_of_entry(const PlanEntry& entry, bool is_in_wait, bool is_verbose) {
     case Type::abandoned:
       row.label = is_in_wait || item.is_wait ? "wait" : "abandoned";
       row.text = text_with_site(item);
+      if (!is_verbose) {
+        row.note.clear();  // an error on assumed data
+      }
       if (item.is_check) {
         row.label = "check";
         row.text += "; assumed to pass";

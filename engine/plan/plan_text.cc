@@ -7,6 +7,8 @@
 #include <optional>
 #include <set>
 
+#include <boost/algorithm/string/replace.hpp>
+
 #include "engine/base/text/shown_text.h"
 #include "engine/plan/folded_rows.h"
 #include "engine/plan/plan_rows.h"
@@ -20,7 +22,7 @@ namespace {
 
 constexpr std::size_t kLabelWidth = 11;
 constexpr std::size_t kMostStepsNotReached = 30;
-constexpr std::size_t kMostUnreachedCalls = 15;
+constexpr std::size_t kMostUnreachedCalls = 5;
 constexpr std::ptrdiff_t kMostUnfoldedLines = 40;
 constexpr std::ptrdiff_t kMostShortPlanLines = 10;
 constexpr std::size_t kMostCaveatSites = 5;
@@ -144,52 +146,83 @@ std::string fit_plan_to_comment(const std::string& body) {
                      omitted, body.substr(tail));
 }
 
-std::string may_also_run_text(const Plan& plan, bool is_verbose) {
-  if (plan.may_also_run.empty()) {
-    return {};
-  }
-  std::string out = "May also run (in the source, but not reached by the plan):\n";
-  for (std::size_t index = 0; index < plan.may_also_run.size(); ++index) {
-    if (index == kMostUnreachedCalls && !is_verbose) {
-      return out +
-             fmt::format("  and {} more; --verbose lists all\n", plan.may_also_run.size() - index);
+/// Returns the step's calls or, in a long list, one line with their functions.
+std::string remaining_step_text(const Plan& plan, const std::string& step, bool is_verbose) {
+  std::vector<std::string> lines;
+  std::vector<std::string> functions;
+  for (const UnreachedCall& call : plan.may_also_run) {
+    if (call.step == step) {
+      lines.push_back(
+          fmt::format("  {} ({}): {}\n", one_line(step), one_line(call.site), call.text));
+      const std::string function = call.text.substr(0, call.text.find(' '));
+      if (std::ranges::count(functions, function) == 0) {
+        functions.push_back(function);
+      }
     }
-    const UnreachedCall& call = plan.may_also_run[index];
-    out += fmt::format("  {} ({}): {}\n", one_line(call.step), one_line(call.site), call.text);
   }
-  return out;
+  if (lines.empty()) {
+    const auto is_inside = [&step](const std::string& other) {
+      return other.starts_with(step + '/');
+    };
+    return std::ranges::any_of(plan.remaining_steps, is_inside) ? "" : "  " + one_line(step) + '\n';
+  }
+  if (is_verbose || plan.may_also_run.size() <= kMostUnreachedCalls) {
+    return fmt::to_string(fmt::join(lines, ""));
+  }
+  return fmt::format("  {}: {}\n", one_line(step), fmt::join(functions, ", "));
+}
+
+std::string may_also_run_text(const Plan& plan, bool is_verbose) {
+  std::string out;
+  for (const std::string& step : plan.remaining_steps) {
+    out += remaining_step_text(plan, step, is_verbose);
+  }
+  return out.empty() ? out : "May also run (in the source, but not reached by the plan):\n" + out;
 }
 
 std::string not_reached_text(const Plan& plan) {
-  if (plan.not_reached.empty()) {
-    return plan.stop && plan.last_run.empty() && plan.may_also_run.empty()
+  std::vector<std::string> steps = plan.not_reached;
+  std::erase_if(steps, [&plan](const std::string& step) {
+    return std::ranges::count(plan.remaining_steps, step) > 0;
+  });
+  if (steps.empty()) {
+    return plan.stop && plan.last_run.empty() && plan.remaining_steps.empty()
                ? "The remaining steps are not known, because the "
                  "recipe has no successful run yet.\n"
                : "";
   }
   std::string out =
       fmt::format("Not reached, as listed from the last successful run ({}):\n", plan.last_run);
-  for (std::size_t index = 0; index < plan.not_reached.size(); ++index) {
+  for (std::size_t index = 0; index < steps.size(); ++index) {
     if (index == kMostStepsNotReached) {
-      return out + fmt::format("  and {} more; --output json lists all\n",
-                               plan.not_reached.size() - index);
+      return out + fmt::format("  and {} more; --output json lists all\n", steps.size() - index);
     }
-    out += "  " + one_line(plan.not_reached[index], 1000) + '\n';
+    out += "  " + one_line(steps[index], 1000) + '\n';
   }
   return out;
 }
 
-std::string stop_text(const PlanItem& stop) {
+std::string stop_text(const PlanItem& stop, bool is_verbose) {
   const std::string step = stop.step.empty() ? "" : fmt::format(" in step \"{}\"", stop.step);
-  std::string note = stop.preview.note.empty() ? "" : "  " + stop.preview.note + '\n';
-  if (stop.text.starts_with("needs the result of step ")) {
-    note += "  That step was abandoned. To plan further, move this code into a step.\n";
-  } else if (stop.text.starts_with("needs ")) {
-    note +=
-        "  To plan further, mark commands that only read with reads = true, answer questions with "
-        "--answer, or move this code into a step.\n";
+  const std::string note =
+      is_verbose && !stop.preview.note.empty() ? "  " + stop.preview.note + '\n' : "";
+  return plain_text(
+      fmt::format("The plan stops{}: {}\n{}  To plan further, see: runbook explain RB1230\n", step,
+                  text_with_site(stop), note));
+}
+
+/// The cost that a module has added up is a lower bound if the plan has missed a part of the run.
+std::string plan_note_text(const Plan& plan, std::string note) {
+  const auto is_abandoned = [](const PlanEntry& entry) {
+    return entry.item.type == PlanItem::Type::abandoned && !entry.item.is_check &&
+           !entry.item.is_wait;
+  };
+  if (plan.stop ||
+      (!plan.may_also_run.empty() && std::ranges::any_of(plan.entries, is_abandoned))) {
+    boost::replace_first(note, " would spend about ", " would spend ");
+    boost::replace_first(note, " would spend ", " would spend at least ");
   }
-  return plain_text(fmt::format("The plan stops{}: {}\n{}", step, text_with_site(stop), note));
+  return plain_text(note) + '\n';
 }
 
 /// Explains the numbered names of handles that `entries` mentions, as `"chain 2"` or at a line's
@@ -225,8 +258,15 @@ std::string plan_body(const Plan& plan, const Style& style, bool is_verbose) {
   if (!is_verbose && std::ranges::any_of(plan.entries, has_omitted)) {
     paragraphs.emplace_back("--verbose shows the content that is created or deleted.\n");
   }
+  const auto has_error = [](const PlanItem& item) {
+    return item.type == PlanItem::Type::abandoned && !item.preview.note.empty();
+  };
+  if (!is_verbose && ((plan.stop && has_error(*plan.stop)) ||
+                      std::ranges::any_of(plan.entries, has_error, &PlanEntry::item))) {
+    paragraphs.emplace_back("--verbose shows the errors that occur without the changes above.\n");
+  }
   if (plan.stop) {
-    paragraphs.push_back(stop_text(*plan.stop));
+    paragraphs.push_back(stop_text(*plan.stop, is_verbose));
   }
   paragraphs.push_back(may_also_run_text(plan, is_verbose));
   paragraphs.push_back(not_reached_text(plan));
@@ -236,7 +276,7 @@ std::string plan_body(const Plan& plan, const Style& style, bool is_verbose) {
                     plan.finally_count, plan.finally_count == 1 ? "" : "s"));
   }
   for (const std::string& note : plan.notes) {
-    paragraphs.push_back(plain_text(note) + '\n');
+    paragraphs.push_back(plan_note_text(plan, note));
   }
   paragraphs.push_back(caveat_line(plan));
   std::string out;

@@ -89,11 +89,32 @@ bool is_reading_rpc_site(const EffectSite& site) {
   return !site.methods.empty();
 }
 
+/// Returns whether the site creates a step that a stopped plan has not begun.
+bool is_step_after_stop(const EffectSite& site, const Plan& plan, bool is_called) {
+  const auto is_begun = [&](const PlanStep& step) {
+    return matches_step_pattern(site.step, step.path, is_called);
+  };
+  return plan.stop && site.primitive != EffectSite::kUnfollowed && site.primitive != "run_recipe" &&
+         !is_in_settled_step(site, plan, is_called) && std::ranges::none_of(plan.steps, is_begun);
+}
+
 void add_unreached_sites(const std::vector<EffectSite>& sites, bool is_called,
                          const Redactor& redactor, Plan& plan) {
   static const std::set<std::string_view> temporary{"fs.temp", "terraform.plan",
                                                     "kubectl.port_forward", "ssh.forward"};
+  const auto add_step = [&plan](const std::string& step) {
+    if (std::ranges::count(plan.remaining_steps, step) == 0) {
+      plan.remaining_steps.push_back(step);
+    }
+  };
   for (const EffectSite& site : sites) {
+    const std::string step = redactor.redact((is_called ? "*/" : "") + site.step);
+    if (!site.is_effect()) {
+      if (is_step_after_stop(site, plan, is_called)) {
+        add_step(step);
+      }
+      continue;
+    }
     if (temporary.contains(site.primitive) || is_reading_rpc_site(site) ||
         is_in_settled_step(site, plan, is_called) ||
         is_site_in_plan(site, sites, plan, is_called)) {
@@ -103,8 +124,8 @@ void add_unreached_sites(const std::vector<EffectSite>& sites, bool is_called,
     if (!site.arguments.empty() && !has_private_key(site.arguments)) {
       text += ' ' + mask_credentials(redactor.redact(site.arguments), "(hidden)");
     }
-    const UnreachedCall call{redactor.redact((is_called ? "*/" : "") + site.step), site.site,
-                             one_line(text)};
+    add_step(step);
+    const UnreachedCall call{step, site.site, one_line(text)};
     if (std::ranges::find(plan.may_also_run, call) == plan.may_also_run.end()) {
       plan.may_also_run.push_back(call);
     }

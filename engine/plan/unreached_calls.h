@@ -6,7 +6,7 @@
 
 namespace runbook {
 
-/// Fills `plan.may_also_run`, or adds a note if the source cannot be analysed.
+/// Fills `may_also_run` and `remaining_steps`, or adds a note if the source cannot be analysed.
 void add_unreached_calls(const PlanRequest& request, const Redactor& redactor, Plan& plan);
 
 }  // namespace runbook

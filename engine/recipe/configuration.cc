@@ -20,11 +20,11 @@
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/text_file.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/url.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/recipe/project_store.h"
 #include "engine/recipe/setting.h"
-#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {
@@ -263,7 +263,8 @@ std::string syntax_problem(const Error& error) {
 
 /// Another tool's edition, such as "enterprise", is not a number.
 bool has_numeric_edition(const Json& data) {
-  return data.contains("edition") && Json::parse(value_text(data.at("edition")), nullptr, false).is_number();
+  return data.contains("edition") &&
+         Json::parse(value_text(data.at("edition")), nullptr, false).is_number();
 }
 
 bool is_lone_edition(const Json& data) {
@@ -352,7 +353,10 @@ std::string ignored_configuration_reason(const std::filesystem::path& root) {
   if (data.is_null() ? has_version_line(text) : is_own_configuration(data)) {
     return {};
   }
-  return missing_version_reason(text) + (has_numeric_edition(data) ? ". Add that line to use edition " + value_text(data.at("edition")) : "");
+  return missing_version_reason(text) +
+         (has_numeric_edition(data)
+              ? ". Add that line to use edition " + value_text(data.at("edition"))
+              : "");
 }
 
 Configuration read_configuration(const std::filesystem::path& root) {

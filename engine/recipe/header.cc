@@ -58,7 +58,7 @@ std::string parameter_name(const Declaration& need, const std::string& field, co
 Need read_need(const std::string& tool, const Json& declared,
                const std::vector<Parameter>& parameters) {
   const Json table = declared.is_object() ? declared : Json{{"version", declared}};
-  const Declaration need("recipe.needs." + tool, table, {"version", "unless", "with"});
+  const Declaration need("recipe.needs." + tool, table, {"version", "unless", "when", "with"});
   const bool is_range = need.has("version") && need.at("version").is_string() &&
                         VersionRange::parse(need.at("version").get_ref<const std::string&>());
   if (!is_range) {
@@ -68,6 +68,14 @@ Need read_need(const std::string& tool, const Json& declared,
   Need read{tool, need.text("version")};
   if (need.has("unless")) {
     read.unless = parameter_name(need, "unless", need.at("unless"), parameters);
+  }
+  if (need.has("when")) {
+    if (!need.at("when").is_object()) {
+      need.refuse("when", "must be a table: when = { node = \"docker\" }");
+    }
+    for (const auto& [name, value] : need.at("when").items()) {
+      read.when[parameter_name(need, "when." + name, name, parameters)] = value_text(value);
+    }
   }
   if (need.has("with")) {
     if (!need.at("with").is_object()) {

@@ -20,6 +20,8 @@ struct Need {
   std::string unless{};  ///< a parameter: where it has a value, the tool is not needed
   /// What the tool's checks ask about ("context") → the parameter that says it.
   std::map<std::string, std::string> with{};
+  /// The values of parameters with which the tool is needed. Only `doctor` checks such a need.
+  std::map<std::string, std::string> when{};
 };
 
 /// What `allow` lists. Without Header::allow everything is allowed; with it, a list that is absent

@@ -148,7 +148,9 @@ std::vector<Need> needs_with(
     const std::function<std::optional<std::string>(const std::string& parameter)>& value_of) {
   std::vector<Need> applying;
   for (Need need : needs) {
-    if (!need.unless.empty() && value_of(need.unless)) {
+    const auto is_met = [&](const auto& entry) { return value_of(entry.first) == entry.second; };
+    if ((!need.unless.empty() && value_of(need.unless)) ||
+        !std::ranges::all_of(need.when, is_met)) {
       continue;
     }
     const auto parameters = std::exchange(need.with, {});
@@ -163,7 +165,9 @@ std::vector<Need> needs_with(
 }
 
 std::vector<Need> needs_with(const std::vector<Need>& needs, const Json& parameters) {
-  return needs_with(needs, [&](const std::string& name) -> std::optional<std::string> {
+  std::vector<Need> checked = needs;
+  std::erase_if(checked, [](const Need& need) { return !need.when.empty(); });
+  return needs_with(checked, [&](const std::string& name) -> std::optional<std::string> {
     const auto found = parameters.find(name);
     if (found == parameters.end() || found->is_null()) {
       return std::nullopt;

@@ -36,7 +36,7 @@ std::map<std::string, ToolProgram, std::less<>> known_tools(const std::vector<Mo
 std::vector<Need> needs_with(
     const std::vector<Need>& needs,
     const std::function<std::optional<std::string>(const std::string& parameter)>& value_of);
-/// Does the same with the checked parameters of a run.
+/// Does the same with the checked parameters of a run, which skips the needs that have `when`.
 std::vector<Need> needs_with(const std::vector<Need>& needs, const Json& parameters);
 
 /// Looks for all `needs`, of needs_with(), at once, 30 s at most, and returns them in their order:

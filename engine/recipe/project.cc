@@ -12,8 +12,8 @@
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/recipe/catalogue.h"
-#include "engine/recipe/project_store.h"
 #include "engine/recipe/project_root.h"
+#include "engine/recipe/project_store.h"
 
 namespace runbook {
 namespace {
@@ -49,12 +49,23 @@ std::set<std::string> known_recipes(const Project& project, const fs::path& dire
   return names;
 }
 
+/// Adds the extension, and the directory if that was left out: "examples/deploy.lua" for "deploy".
+std::string likely_recipe_file(const Project& project, const std::string& name) {
+  std::string file = name.ends_with(".lua") ? name : name + ".lua";
+  for (const auto& paths : {recipe_files(project), installed_recipe_files(project)}) {
+    for (const fs::path& path : paths) {
+      if (path.filename() == file) {
+        return recipe_name(project, path);
+      }
+    }
+  }
+  return file;
+}
+
 [[noreturn]] void refuse_recipe(const Project& project, const fs::path& directory,
                                 const std::string& name, const std::vector<fs::path>& tried) {
   const std::set<std::string> known = known_recipes(project, directory);
-  const std::string wanted = name.ends_with(".lua") ? name : name + ".lua";
-  const std::string elsewhere = recipe_elsewhere(project, name);
-  const std::string& word = elsewhere.empty() ? wanted : elsewhere;
+  const std::string word = likely_recipe_file(project, name);
   const std::vector<std::string_view> candidates(known.begin(), known.end());
   std::string_view suggestion = closest_match(word, candidates);
   if (suggestion.empty()) {
@@ -181,13 +192,11 @@ std::optional<fs::path> find_folder(const Project& project, const fs::path& dire
   return std::nullopt;
 }
 
-std::string recipe_elsewhere(const Project& project, const std::string& name) {
-  for (const fs::path& path : recipe_files(project)) {
-    if (path.stem() == name || path.filename() == name) {
-      return recipe_name(project, path);
-    }
-  }
-  return {};
+std::string recipe_suggestion(const Project& project, const fs::path& directory,
+                              const std::string& name) {
+  const std::set<std::string> known = known_recipes(project, directory);
+  return did_you_mean(likely_recipe_file(project, name),
+                      std::vector<std::string_view>(known.begin(), known.end()));
 }
 
 std::string recipe_name(const Project& project, const fs::path& recipe) {

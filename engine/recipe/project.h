@@ -50,9 +50,9 @@ std::filesystem::path find_recipe(const Project& project, const std::filesystem:
 std::optional<std::filesystem::path> find_folder(const Project& project,
                                                  const std::filesystem::path& directory,
                                                  const std::string& name);
-/// Returns the first recipe that is meant where its folder was left out: "examples/deploy.lua" for
-/// "deploy". Empty if there is none.
-std::string recipe_elsewhere(const Project& project, const std::string& name);
+/// Returns did_you_mean() for a name that find_recipe() does not find.
+std::string recipe_suggestion(const Project& project, const std::filesystem::path& directory,
+                              const std::string& name);
 /// Returns a recipe's name in the journal, "recipes/deploy.lua": relative to the root, or to where
 /// runbook's own are if the project has none there; else absolute. REQUIRES: a canonical `recipe`.
 std::string recipe_name(const Project& project, const std::filesystem::path& recipe);

@@ -8,6 +8,7 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/journal/load.h"
+#include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/permitted_actors.h"
@@ -88,9 +89,14 @@ void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
 }
 
 /// Every output format shows a warning. Options are only notices, because the user just chose them.
-void print_differences(const std::vector<ContextDifference>& differences, RunReporter& reporter) {
-  for (const ContextDifference& difference : differences) {
+void print_differences(const std::vector<ContextDifference>& differences, const RunState& state,
+                       RunReporter& reporter) {
+  for (ContextDifference difference : differences) {
     if (difference.kind == ContextDifference::Kind::option) {
+      if (difference.name == "--until") {
+        difference.before = shown_step(state, difference.before);
+        difference.after = shown_step(state, difference.after);
+      }
       reporter.notice(difference.sentence());
     } else {
       reporter.observer.warning(reporter.observer.redactor->redact(difference.sentence()), {});
@@ -130,7 +136,7 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     reject_answer_obstacles(
         state, {.differences = differences, .is_elsewhere = is_other_directory(options, state)});
   }
-  print_differences(differences, context.reporter);
+  print_differences(differences, state, context.reporter);
   for (const std::string& warning : change.warnings) {
     parts.session.warn("warning: " + warning);
   }

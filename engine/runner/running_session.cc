@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <string_view>
 #include <utility>
 
+#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/file_recorder.h"
@@ -29,7 +31,6 @@
 #include "engine/step/examination.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/stored_trace.h"
-#include "engine/journal/records/replay_warning.h"
 
 namespace runbook {
 namespace {
@@ -269,7 +270,12 @@ void RunningSession::begin() {
   record_start(parts_, run_->opened, options_, run_->inputs, run_->session_context);
   change_.record();
   if (!options_.root_warning.empty()) {
-    record_replay_warning(parts_.journal, {.step = {}, .kind = "project_root", .call = {}, .text = parts_.vault.conceal(options_.root_warning)}, 0);
+    record_replay_warning(parts_.journal,
+                          {.step = {},
+                           .kind = "project_root",
+                           .call = {},
+                           .text = parts_.vault.conceal(std::string_view(options_.root_warning))},
+                          0);
   }
   close_calls_of_probed_steps(parts_.session);
   result_.has_begun = true;

@@ -39,7 +39,7 @@ struct RunOptions {
   std::vector<std::string> parameters;     ///< -p name=value, as typed
   std::vector<GivenFile> parameter_files;  ///< -P
   std::filesystem::path directory;  ///< where -p was typed; empty: relative paths start at base()
-  std::string root_warning{};  ///< recorded with a new run; the command has printed it
+  std::string root_warning{};       ///< recorded with a new run; the command has printed it
   std::string paths;                ///< --paths: "old", "new", "parameters" or empty
   /// --may-change NAME: parameters and secrets that may have another value than the run began with.
   std::vector<std::string> may_change;

@@ -26,6 +26,11 @@ local p = recipe {
     },
     redeploy = param.boolean { default = false, help = 'deploy all contracts again, on the same chain' },
   }),
+  needs = {
+    docker = { version = '*', when = { node = 'docker' } },
+    geth = { version = '*', when = { node = 'geth' } },
+    anvil = { version = '*', when = { node = 'anvil' } },
+  },
   lock = 'coophive',
 }
 

@@ -724,7 +724,8 @@ G.recipe = host.recipe
 --- @field params? table<string, any> the parameters by name, such as { host = param.string {} }
 --- @field needs? table<string, string|table>|string[] required tools, such as { kubectl = ">=1.27" } or { "docker" };
 ---   checked before the run starts, and by `runbook doctor`. In { version = "*", unless = "PARAM" }, the tool is not
----   needed if that parameter is set; with = { context = "PARAM" } passes a parameter to the tool's checks
+---   needed if that parameter is set; with = { context = "PARAM" } passes a parameter to the tool's checks. With
+---   when = { PARAM = "VALUE" }, only `runbook doctor` checks the tool, and only for that value
 --- @field target? fun(p: table): any identifies the system that the run acts on; recorded, and compared on resume
 --- @field lock? string|fun(p: table): string lock name; only one run at a time can hold the lock
 --- @field on_replay? 'reuse'|'repeat'|'ask' the default of the step option on_replay

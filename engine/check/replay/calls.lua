@@ -127,7 +127,9 @@ end
 --- @return TracedValue result
 local function trace_call(trace, call, callee, arguments)
   local type = declared.called(call)
-  if not type then
+  if type and trace.observer then
+    trace.observer.declared(trace, call, type.name, arguments)
+  elseif not type then
     note_contract_send(trace, call, callee, arguments)
     return trace:enter(call.entered and #call.entered == 1 and call.entered[1] or callee.routine, arguments)
   end

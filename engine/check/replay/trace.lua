@@ -5,6 +5,10 @@ local trace_call = require 'check.replay.calls'
 local values = require 'check.replay.values'
 local variables = require 'check.replay.variables'
 
+--- @class TraceObserver
+--- @field declared fun(trace: Trace, call: table, name: string?, arguments: TracedValue[]) before a declared function
+--- @field unfollowed fun(trace: Trace) at a function that is unknown or recursive
+
 --- @class Trace
 --- @field program Program
 --- @field steps TracedStep[]
@@ -18,6 +22,7 @@ local variables = require 'check.replay.variables'
 --- @field path string[] the names of the enclosing steps and groups
 --- @field frames table[] the calls that lead here from the innermost step or group
 --- @field on_effect? fun(trace: Trace, name: string, arguments: TracedValue[])
+--- @field observer? TraceObserver
 --- @field earlier table<TracedCall, true> the calls that may have been made since the outermost step began
 --- @field conditions table<table, Dependence> what decides whether this line is reached
 --- @field has_left boolean the present block has returned or raised an error
@@ -78,6 +83,9 @@ end
 --- @return TracedValue result
 function Trace:enter(routine, arguments)
   if not routine or self.active[routine.tree] or self.entered >= MOST_FUNCTIONS then
+    if self.observer then
+      self.observer.unfollowed(self)
+    end
     return values.derived(arguments)
   end
   local caller, conditions, returns = self.routine, self.conditions, self.returns
@@ -266,11 +274,12 @@ end
 
 --- @param program Program
 --- @param on_effect? function receives each call outside the handlers that may have a side effect
+--- @param observer? TraceObserver
 --- @return TracedStep[]
-return function(program, on_effect)
+return function(program, on_effect, observer)
   local trace = setmetatable({
     program = program, steps = {}, handlers = {}, variables = {}, earlier = {}, conditions = {}, has_left = false,
-    active = {}, entered = 0, path = {}, frames = {}, on_effect = on_effect,
+    active = {}, entered = 0, path = {}, frames = {}, on_effect = on_effect, observer = observer,
   }, Trace)
   trace.sites, trace.guarded = sites_of(program)
   trace:enter(program.recipe, {})

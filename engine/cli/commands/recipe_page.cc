@@ -6,6 +6,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/fs/installed.h"
+#include "engine/base/path.h"
 #include "engine/cli/shared/columns.h"
 #include "engine/view/run_page.h"
 #include "engine/view/wording.h"
@@ -87,10 +88,28 @@ std::string header_lines(const Header& header, std::size_t columns) {
     rows.emplace_back(need.tool, need.unless.empty() ? need.version
                                                      : fmt::format("{}, unless {} is set",
                                                                    need.version, need.unless));
+    for (const auto& [parameter, value] : need.when) {
+      rows.back().second += fmt::format(", if {} is {}", parameter, value);
+    }
   }
   page += rows.empty() ? "" : "\nNeeds\n" + wrapped_table(rows, columns);
   if (header.lock || header.has_lock) {
     page += fmt::format("\nLock  {}\n", header.lock.value_or("(name depends on the parameters)"));
+  }
+  return page;
+}
+
+std::string outline_lines(const RecipeOutline& outline, std::size_t columns) {
+  std::string page = outline.steps.empty()
+                         ? "\nNo steps were found in the source.\n"
+                         : "\nSteps in the source; conditions and loops decide which of them run\n";
+  for (const RecipeOutline::Step& step : outline.steps) {
+    page += fmt::format("  {}{}{}\n", one_line(step.title, 1000),
+                        step.function == "step" ? "" : "  (" + step.function + ")",
+                        last_segment(step.path) == "…" ? "  named at " + one_line(step.site) : "");
+  }
+  if (!outline.gap.empty()) {
+    page += beside("", "This list may be incomplete: " + one_line(outline.gap, 1000), columns);
   }
   return page;
 }
@@ -129,7 +148,7 @@ std::string recipe_page(const ShownRecipe& recipe, const StateOption& state_opti
                         recipe.last->id, ago(recipe.last->state.updated, now));
     page += step_outline(recipe.last->state);
   } else {
-    page += "\nThe steps are listed here after the first run has finished.\n";
+    page += outline_lines(recipe.outline, columns);
   }
   return page + fmt::format("\nNext\n  {}\n", state_option.put_into(command_to_run(recipe)));
 }
@@ -157,6 +176,11 @@ OrderedJson recipe_json(const ShownRecipe& recipe) {
     for (const StepState& step : recipe.last->state.steps) {
       json["steps"].push_back({{"path", step.path}, {"kind", kind_name(step.kind)}});
     }
+  }
+  json["outline"] = {{"complete", recipe.outline.gap.empty()}, {"steps", OrderedJson::array()}};
+  for (const RecipeOutline::Step& step : recipe.outline.steps) {
+    json["outline"]["steps"].push_back(
+        {{"path", step.path}, {"function", step.function}, {"site", step.site}});
   }
   return json;
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "engine/cli/commands/recipe_outline.h"
 #include "engine/cli/shared/command.h"
 #include "engine/journal/run_state.h"
 #include "engine/recipe/header_reader.h"
@@ -22,13 +23,15 @@ struct ShownRecipe {
   std::filesystem::path path;  ///< of its file
   RecipeFile file;
   std::optional<FinishedRun> last;
+  RecipeOutline outline{};
 };
 
 /// Returns the page for people; `columns` is 0 if it is not for a terminal.
 std::string recipe_page(const ShownRecipe& recipe, const StateOption& state_option, Timestamp now,
                         std::size_t columns);
-/// Returns {v, recipe, name, version, summary, description, params, needs, steps, steps_from}. What
-/// is not known is empty, but `steps_from`, the id of the run that had these steps, is null.
+/// Returns {v, recipe, name, version, summary, description, params, needs, steps, steps_from,
+/// outline}. What is not known is empty, but `steps_from`, the id of the run that had these steps,
+/// is null.
 OrderedJson recipe_json(const ShownRecipe& recipe);
 
 }  // namespace runbook

@@ -18,6 +18,7 @@
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
+#include "engine/cli/shared/root_choice.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
@@ -35,7 +36,6 @@
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
 #include "engine/view/wording.h"
-#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 

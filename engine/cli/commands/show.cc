@@ -18,7 +18,6 @@
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
 #include "engine/module/module.h"
-#include "engine/recipe/catalogue.h"
 #include "engine/session/run_search.h"
 
 namespace runbook {
@@ -80,7 +79,11 @@ int show_recipe(Context& context, const Project& project, Store* store,
   ShownRecipe shown{recipe_name(project, path), path,
                     read_recipe_file(project.root, path, context.modules), std::nullopt};
   shown.last = last_finished(project, store, shown.name);
-  if (output_format(context.arguments, false) == OutputFormat::json) {
+  const bool is_json = output_format(context.arguments, false) == OutputFormat::json;
+  if (is_json || !shown.last) {
+    shown.outline = outline_recipe(project, path, context.modules);
+  }
+  if (is_json) {
     context.out.write(json_line(recipe_json(shown)));
   } else {
     context.out.write(
@@ -95,21 +98,15 @@ int show_recipe(Context& context, const Project& project, Store* store,
     const std::vector<std::string> ids = recent_run_ids(*store);
     known.insert(known.end(), ids.begin(), ids.end());
   }
-  for (const std::filesystem::path& path : recipe_files(project)) {
-    known.push_back(recipe_name(project, path));
-    if (path.parent_path().filename() == "recipes") {
-      known.push_back(path.stem().string());
-    }
-  }
   if (store != nullptr) {
     for (const StepState& step : read_run_state(*store, choose_run(*store, "").id).steps) {
       known.push_back(step.path);
     }
   }
-  const std::string elsewhere = recipe_elsewhere(project, name);
+  const std::string recipe = recipe_suggestion(project, std::filesystem::current_path(), name);
   throw Error(Code::run_not_found,
               fmt::format("\"{}\" is not a run, a recipe, or a step of the latest run{}", name,
-                          did_you_mean(elsewhere.empty() ? name : elsewhere, known)),
+                          recipe.empty() ? did_you_mean(name, known) : recipe),
               "to list the runs, use: runbook runs\nto list the recipes, use: runbook list");
 }
 

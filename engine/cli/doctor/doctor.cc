@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 #include <filesystem>
+#include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -14,10 +14,10 @@
 #include "engine/cli/doctor/doctor_job.h"
 #include "engine/cli/doctor/doctor_keys.h"
 #include "engine/cli/shared/columns.h"
+#include "engine/cli/shared/root_choice.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/check_job.h"
 #include "engine/module/module.h"
-#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 
@@ -74,7 +74,8 @@ std::vector<Finding> check_installation(Context& context, const Project& project
     look_at_tools(modules, project, findings);
   }
   if (const auto here = std::filesystem::current_path(); project.root != here) {
-    findings.push_back({Finding::State::remark, "root", "the project root is " + project.root.string(),
+    findings.push_back({Finding::State::remark, "root",
+                        "the project root is " + project.root.string(),
                         root_warning(context.arguments, project.root, here)});
   }
   return findings;

@@ -6,6 +6,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/cli/shared/profile.h"
+#include "engine/cli/shared/root_choice.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
@@ -21,7 +22,6 @@
 #include "engine/store/memory_store.h"
 #include "engine/testing/served_mocks.h"
 #include "engine/view/errors/failure_card.h"
-#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 namespace {

@@ -2,13 +2,14 @@
 
 #include <fmt/core.h>
 
-#include <optional>
-#include <vector>
 #include <cstdlib>
+#include <optional>
 #include <string_view>
+#include <vector>
 
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
@@ -16,7 +17,6 @@
 #include "engine/recipe/project_root.h"
 #include "engine/session/run_options.h"
 #include "engine/session/run_search.h"
-#include "engine/cli/shared/chosen_run.h"
 
 namespace runbook {
 namespace {
@@ -71,12 +71,12 @@ bool choose_root(Context& context) {
   if (!inner) {
     return true;
   }
-  context.err.write(plain_text(
-      fmt::format("Which directory is the project root? Commands and relative paths start there.\n"
-                  "  [1] {}\n      the current root{}\n"
-                  "  [2] {}\n      a new root, which starts without the existing runs and "
-                  "deployments\n",
-                  project.root.string(), unfinished_run_remark(project, *recipe), inner->string())));
+  context.err.write(plain_text(fmt::format(
+      "Which directory is the project root? Commands and relative paths start there.\n"
+      "  [1] {}\n      the current root{}\n"
+      "  [2] {}\n      a new root, which starts without the existing runs and "
+      "deployments\n",
+      project.root.string(), unfinished_run_remark(project, *recipe), inner->string())));
   for (;;) {
     const std::string answer =
         ask_line(context, "Your answer is saved. 1, 2 or [q]uit: ").value_or("q");
@@ -130,9 +130,10 @@ void suggest_outer_store(const Arguments& arguments, Error& error) {
     return;
   }
   if (const std::optional<fs::path> outer = outer_state_folder(project_of(arguments).root)) {
-    error.hint = fmt::format("{}\nfor the runs of the enclosing project, add --state {}",
-                             error.hint.empty() ? code_info(error.code).hint : std::string_view(error.hint),
-                             shell_word(outer->string()));
+    error.hint =
+        fmt::format("{}\nfor the runs of the enclosing project, add --state {}",
+                    error.hint.empty() ? code_info(error.code).hint : std::string_view(error.hint),
+                    shell_word(outer->string()));
   }
 }
 

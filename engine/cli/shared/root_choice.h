@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <string>
 
-#include "engine/cli/shared/command.h"
 #include "engine/base/error.h"
+#include "engine/cli/shared/command.h"
 
 namespace runbook {
 

@@ -15,6 +15,7 @@
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
+#include "engine/cli/shared/root_choice.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/journal/load.h"
@@ -32,7 +33,6 @@
 #include "engine/view/formats/quiet.h"
 #include "engine/view/formats/tree.h"
 #include "engine/view/github_command.h"
-#include "engine/cli/shared/root_choice.h"
 
 namespace runbook {
 

@@ -34,6 +34,9 @@ Plan titled_plan(Plan plan) {
   for (std::string& path : plan.not_reached) {
     path = titles.shown(path);
   }
+  for (std::string& path : plan.remaining_steps) {
+    path = titles.shown(path);
+  }
   for (UnreachedCall& call : plan.may_also_run) {
     call.step = titles.shown(call.step);
   }

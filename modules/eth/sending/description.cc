@@ -4,6 +4,8 @@
 
 #include "engine/base/text/shown_text.h"
 #include "modules/eth/abi/decode.h"
+#include "modules/eth/contracts/artifact_files.h"
+#include "modules/eth/contracts/contract_call.h"
 #include "modules/eth/values/quantity.h"
 
 namespace runbook::eth {
@@ -65,7 +67,22 @@ std::string handle_suffix(const Call& call) {
   return name == "chain" ? "" : fmt::format(" on \"{}\"", name);
 }
 
-std::string called_function_text(const Call& call) {
+/// Returns "NAME, " if the call's ABI has the function that its raw data selects.
+std::string selected_function_prefix(Call& call) {
+  try {
+    const ContractCall called = contract_call(call.options(), artifact_files(call));
+    for (const AbiEntry& entry : called.abi) {
+      if (entry.kind == AbiEntry::Kind::function && called.data.starts_with(selector(entry))) {
+        return entry.name + ", ";
+      }
+    }
+  } catch (const Error&) {
+    return {};  // the data contains a secret, or the call itself reports the error
+  }
+  return {};
+}
+
+std::string called_function_text(Call& call) {
   if (call.has("signature")) {
     const std::string signature = call.text("signature");
     return fmt::format("{}({})", signature.substr(0, signature.find('(')),
@@ -73,10 +90,10 @@ std::string called_function_text(const Call& call) {
   }
   const std::string data = call.text_or("data", "0x");
   if (data.starts_with("0x") && data.size() > kSelectorDigits) {
-    return fmt::format("data {}... ({} bytes)", data.substr(0, kSelectorDigits),
-                       data.size() / 2 - 1);
+    return fmt::format("{}data {}... ({} bytes)", selected_function_prefix(call),
+                       data.substr(0, kSelectorDigits), data.size() / 2 - 1);
   }
-  return "data " + argument_text(data);
+  return selected_function_prefix(call) + "data " + argument_text(data);
 }
 
 }  // namespace

@@ -135,7 +135,8 @@ TEST_CASE("show RECIPE prints parameters with types, defaults and help, before a
         "  replicas  integer 1..9, default: 2\n"
         "  rpc       url, required, or $RPC_URL: JSON-RPC endpoint\n"
         "\n"
-        "The steps are listed here after the first run has finished.\n"
+        "Steps in the source; conditions and loops decide which of them run\n"
+        "  prepare\n"
         "\n"
         "Next\n"
         "  runbook run recipes/deploy.lua -p region=...\n");

@@ -3,3 +3,4 @@ runbook_test(test_recipe
   LINK runbook_runner module_state module_fs)
 
 runbook_extended_test("recipe: project root" node ${CMAKE_CURRENT_SOURCE_DIR}/project_root_test.mjs)
+runbook_extended_test("recipe: outline" node ${CMAKE_CURRENT_SOURCE_DIR}/outline_test.mjs)

@@ -48,7 +48,8 @@ TEST_CASE("A project behind a link has the names of its recipes", "[recipe]") {
   const Project project = find_project(folder.path, "link/.runbook", "");
   CHECK(project.root == folder.path / "real");
   CHECK_FALSE(shares_state(project));
-  CHECK(recipe_elsewhere(project, "deploy") == "team/deploy.lua");
+  CHECK(recipe_suggestion(project, project.root, "deploy").find("team/deploy.lua") !=
+        std::string::npos);
 }
 
 TEST_CASE("A recipe is found as typed, without its ending, and by its name in recipes",

@@ -1,0 +1,106 @@
+#include "engine/cli/commands/recipe_outline.h"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/path.h"
+#include "engine/check/checker.h"
+#include "engine/cli/reference/definitions.h"
+#include "engine/recipe/header_reader.h"
+#include "engine/recipe/titles_file.h"
+
+namespace runbook {
+namespace {
+
+class RecipeOutliner {
+ public:
+  RecipeOutliner(const Project& project, const ModuleList& modules, RecipeOutline& outline)
+      : project_(project),
+        modules_(modules),
+        outline_(outline),
+        checker_(project.root, modules.all(), checker_definitions) {}
+
+  void add_recipe(const std::filesystem::path& recipe, const RecipeOutline::Step& parent) {
+    if (!callers_.insert(recipe).second) {
+      note_gap("a recipe calls itself at " + parent.site);
+      return;
+    }
+    try {
+      const TitleTable titles = read_titles_file(project_.root, recipe_name(project_, recipe))
+                                    .titles.value_or(TitleTable());
+      for (const EffectSite& site : checker_.effect_sites(recipe)) {
+        if (site.primitive == EffectSite::kUnfollowed) {
+          note_gap("only a run can follow the code at " + site.site);
+        } else if (site.primitive == "run_recipe") {
+          add_called_recipe(recipe, site, parent, titles);
+        } else if (!site.is_effect()) {
+          add_step(step_at(site, parent, titles));
+        }
+      }
+    } catch (const Error& error) {
+      note_gap(error.message);
+    }
+    callers_.erase(recipe);
+  }
+
+ private:
+  static RecipeOutline::Step step_at(const EffectSite& site, const RecipeOutline::Step& parent,
+                                     const TitleTable& titles) {
+    std::string title = parent.title;
+    for (const std::string_view name : path_segments(site.arguments)) {
+      const auto found = titles.find(std::string(name));
+      title = join_path(title, found == titles.end() ? name : std::string_view(found->second));
+    }
+    return {join_path(parent.path, site.arguments), title, site.primitive, site.site};
+  }
+
+  void add_step(RecipeOutline::Step step) {
+    const bool is_unnamed = last_segment(step.path) == "…";
+    if (listed_.emplace(step.path, is_unnamed ? step.site : step.function).second) {
+      outline_.steps.push_back(std::move(step));
+    }
+  }
+
+  void add_called_recipe(const std::filesystem::path& caller, EffectSite site,
+                         const RecipeOutline::Step& parent, const TitleTable& titles) {
+    try {
+      const auto child = find_recipe(project_, caller.parent_path(), site.recipe, modules_);
+      if (site.arguments.empty() || site.arguments.ends_with('/')) {
+        std::string name =
+            read_recipe_file(project_.root, child, modules_).header.value_or(Header()).name;
+        std::ranges::replace(name, '/', ':');
+        site.arguments += name.empty() ? child.stem().string() : name;
+      }
+      add_recipe(child, step_at(site, parent, titles));
+    } catch (const Error& error) {
+      note_gap(site.site + ": " + error.message);
+    }
+  }
+
+  void note_gap(const std::string& why) {
+    if (outline_.gap.empty()) {
+      outline_.gap = why;
+    }
+  }
+
+  const Project& project_;
+  const ModuleList& modules_;
+  RecipeOutline& outline_;
+  Checker checker_;
+  std::set<std::filesystem::path> callers_;
+  std::set<std::pair<std::string, std::string>> listed_;
+};
+
+}  // namespace
+
+RecipeOutline outline_recipe(const Project& project, const std::filesystem::path& recipe,
+                             const ModuleList& modules) {
+  RecipeOutline outline;
+  RecipeOutliner(project, modules, outline).add_recipe(recipe, {});
+  return outline;
+}
+
+}  // namespace runbook
