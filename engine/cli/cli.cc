@@ -15,6 +15,7 @@
 #include "engine/base/text/suggestion.h"
 #include "engine/cli/completion/complete.h"
 #include "engine/cli/front_page.h"
+#include "engine/cli/guesses.h"
 #include "engine/cli/parse.h"
 #include "engine/cli/recipe_help.h"
 #include "engine/cli/shared/commands.h"
@@ -39,9 +40,11 @@ bool looks_like_recipe(const std::string& word) {
 }
 
 [[noreturn]] void refuse_command(const std::string& word) {
+  const std::string guessed(guessed_command_hint(word));
   if (word.starts_with('-')) {
-    throw Error(Code::unknown_option, fmt::format("unexpected option {} before the command", word),
-                "options come after the command: runbook COMMAND " + word);
+    throw Error(
+        Code::unknown_option, fmt::format("unexpected option {} before the command", word),
+        guessed.empty() ? "options come after the command: runbook COMMAND " + word : guessed);
   }
   std::vector<std::string_view> names;
   for (const Command& command : all_commands()) {
@@ -49,11 +52,15 @@ bool looks_like_recipe(const std::string& word) {
       names.push_back(command.name);
     }
   }
-  throw Error(Code::usage,
-              fmt::format("unknown command \"{}\"{}", word, did_you_mean(word, names)));
+  const std::string meant = guessed.empty() ? did_you_mean(word, names) : "";
+  throw Error(Code::usage, fmt::format("unknown command \"{}\"{}", word, meant),
+              guessed.empty() && meant.empty()
+                  ? "to run a recipe: runbook run RECIPE\nto list the commands: runbook --help"
+                  : guessed);
 }
 
-/// `help`, `help COMMAND` and --version as the commands they mean; nullptr: none of them.
+/// `help`, `help COMMAND`, `help TOPIC` and --version as the commands they mean; nullptr: none of
+/// them.
 const Command* translated(std::vector<std::string>& arguments) {
   const std::string first = arguments.front();
   if (first == "--version") {
@@ -62,7 +69,7 @@ const Command* translated(std::vector<std::string>& arguments) {
   if (first == "help" && arguments.size() > 1) {
     const Command* command = find_command(arguments[1]);
     if (command == nullptr) {
-      refuse_command(arguments[1]);
+      return find_command("explain");
     }
     arguments = {first, "--help"};
     return command;

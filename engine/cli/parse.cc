@@ -5,13 +5,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <deque>
 
 #include <CLI/CLI.hpp>
 
 #include "engine/base/error.h"
 #include "engine/base/text/suggestion.h"
+#include "engine/cli/guesses.h"
 #include "engine/cli/shared/command_help.h"
 #include "engine/lua/syntax_hints.h"
 
@@ -73,39 +73,47 @@ std::string parameter_hint(const Command& command) {
   const bool has_parameters = std::ranges::any_of(
       command.parameters,
       [](const CommandParameter& parameter) { return parameter.long_name() == "--param"; });
-  return has_parameters ? "to set a parameter of the recipe, use -p NAME=VALUE; " : "";
+  return has_parameters ? "to set a parameter of the recipe, use -p NAME=VALUE\n" : "";
+}
+
+std::string command_usage_hint(const Command& command) {
+  const std::string usage = fmt::format("{}", fmt::join(usage_lines(command), "\nusage: "));
+  return fmt::format("usage: {}\n{}details: runbook {} --help", usage,
+                     usage.find(" RUN") == std::string::npos ? "" : "to find RUN: runbook runs\n",
+                     command.name);
 }
 
 [[noreturn]] void refuse_argument(const Command& command, const std::string& word) {
   throw Error(Code::usage, fmt::format("{}: unexpected argument \"{}\"", command.name, word),
-              fmt::format("{}runbook {} --help",
-                          word.find('=') == std::string::npos ? "" : parameter_hint(command),
-                          command.name));
+              parameter_hint(command) + command_usage_hint(command));
 }
-
-/// Other programs only look with these. Whatever begins with the same letters here acts.
-constexpr std::array<std::string_view, 6> kOnlyLooks{"--dry-run", "--dryrun", "--dry",
-                                                     "--plan",    "--check",  "--simulate"};
 
 [[noreturn]] void refuse_option(const Command& command, const std::string& word) {
   const std::string name = word.substr(0, word.find('='));
-  if (std::find(kOnlyLooks.begin(), kOnlyLooks.end(), name) != kOnlyLooks.end()) {
-    throw Error(Code::unknown_option, fmt::format("{} has no option {}", command.name, name),
-                "a dry run exists only for run, resume, undo and prune: runbook plan RECIPE, or "
-                "runbook resume --dry-run");
+  const std::string message = fmt::format("{} has no option {}", command.name, name);
+  // Before typos: a similar option may act where the guessed one would only look.
+  if (const std::string_view hint = guessed_option_hint(command, name); !hint.empty()) {
+    throw Error(Code::unknown_option, message, std::string(hint));
   }
-  std::vector<std::string> known;
+  // Names are compared without their dashes, which would make all short ones look similar.
+  std::vector<std::string_view> known;
   for (const CommandParameter& parameter : command.parameters) {
     if (parameter.is_option() && !parameter.is_hidden) {
-      known.emplace_back(parameter.long_name());
+      known.push_back(parameter.long_name().substr(kMark.size()));
     }
   }
-  const std::string suggestion = did_you_mean(name, known);
-  throw Error(
-      Code::unknown_option, fmt::format("{} has no option {}{}", command.name, name, suggestion),
-      fmt::format(
-          "{}runbook {} --help{}", suggestion.empty() ? parameter_hint(command) : "", command.name,
-          has_arguments(command) ? "; put -- before arguments that start with a dash" : ""));
+  const std::string bare = name.starts_with(kMark) ? name.substr(kMark.size()) : "";
+  std::string_view meant = closest_match(bare, known);
+  meant = meant.empty() ? only_match(bare, known) : meant;
+  if (!meant.empty()) {
+    throw Error(Code::unknown_option, fmt::format("{}; did you mean --{}?", message, meant),
+                fmt::format("runbook {} --help", command.name));
+  }
+  const bool may_be_argument = bare.empty() && has_arguments(command);
+  throw Error(Code::unknown_option, message,
+              commands_with_option(name) + parameter_hint(command) +
+                  (may_be_argument ? "put -- before arguments that start with a dash\n" : "") +
+                  command_usage_hint(command));
 }
 
 /// What no parameter took. CLI11 leaves the mark "--" there as well.
@@ -180,7 +188,7 @@ Parsed parse(const Command& command, const std::vector<std::string>& arguments) 
     return parsed;
   } catch (const CLI::ParseError& error) {
     throw Error(Code::usage, fmt::format("{}: {}", command.name, error.what()),
-                fmt::format("runbook {} --help", command.name));
+                command_usage_hint(command));
   }
   try {
     refuse_extra(command, app.remaining());

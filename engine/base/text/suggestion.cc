@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/text/shown_text.h"
+#include "engine/base/text/synonyms.h"
 
 namespace runbook {
 
@@ -83,6 +84,9 @@ std::string did_you_mean(std::string_view word, const std::vector<std::string>& 
 
 std::string did_you_mean_or_all(std::string_view word,
                                 const std::vector<std::string_view>& candidates) {
+  if (const std::string_view name = equivalent_name(word, candidates); !name.empty()) {
+    return fmt::format("; did you mean {}?", name);
+  }
   const std::string meant = did_you_mean(word, candidates);
   return !meant.empty() || candidates.empty()
              ? meant

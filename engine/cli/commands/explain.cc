@@ -13,6 +13,8 @@
 #include "engine/cli/reference/language.h"
 #include "engine/cli/reference/primitives.h"
 #include "engine/cli/shared/command.h"
+#include "engine/cli/shared/command_help.h"
+#include "engine/cli/shared/commands.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/journal/stops/stop_table.h"
 #include "engine/recipe/libraries.h"
@@ -189,6 +191,14 @@ std::string explanation(const std::string& topic, const std::vector<Module>& mod
   }
   for (const CodeInfo& info : all_codes()) {
     names.push_back(code_text(info.code));
+  }
+  for (const Command& command : all_commands()) {
+    if (topic == command.name) {
+      return command_help(command);
+    }
+    if (!command.is_hidden()) {
+      names.emplace_back(command.name);
+    }
   }
   throw Error(Code::usage, fmt::format("unknown topic \"{}\"{}", topic, did_you_mean(topic, names)),
               "to list all topics, run: runbook explain");
