@@ -1,9 +1,10 @@
 # Lua itself: what needs neither steps nor the loop, and is tested without them.
 runbook_library(runbook_sandbox HOT
   SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc environment.cc error_value.cc lazy.cc lexer.cc library_search.cc
-          loader.cc markers.cc missing_function.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
+          loader.cc markers.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
           sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
           globals/global_names.cc
+  COLD_SOURCES call_hints.cc failed_frame.cc habits.cc local_slots.cc signatures.cc value_hints.cc
   LINK runbook_module runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)

@@ -142,8 +142,12 @@ Loader::Loader(State& state, std::filesystem::path root, const std::filesystem::
   define_global(state_, host_.environment, "recipe_file");
   push_slot(L, kModules);
   for (const std::string& name : host_.modules.names()) {
-    lua_pushboolean(L, 1);
-    lua_setfield(L, -2, name.c_str());
+    lua_getfield(L, -1, name.c_str());
+    if (lua_isnil(L, -1)) {  // the calling recipe may have loaded it
+      lua_pushboolean(L, 1);
+      lua_setfield(L, -3, name.c_str());
+    }
+    lua_pop(L, 1);
   }
   lua_pop(L, 1);
 }
@@ -210,6 +214,10 @@ const Module* Loader::find_builtin(std::string_view name) const {
 /// Pushes three tables: the module's functions in C++, the options of all its primitives, and those
 /// whose body is Lua, with the names of its parameters.
 int Loader::push_functions(lua_State* L, const Module& module) {
+  push_slot(L, kModules);
+  lua_pushlightuserdata(L, const_cast<Module*>(&module));
+  lua_setfield(L, -2, std::string(module.name).c_str());
+  lua_pop(L, 1);
   lua_newtable(L);
   lua_newtable(L);
   lua_newtable(L);
@@ -307,14 +315,14 @@ void Loader::report(const std::string& path, const std::string& content) {
 
 int Loader::refuse_module(lua_State* L, const std::string& name) {
   const std::set<std::string> known = known_modules(root_, recipe_, host_.modules.names());
-  const std::string suggestion =
-      did_you_mean(name, std::vector<std::string>(known.begin(), known.end()));
+  const std::string suggestion = did_you_mean_or_all(name, {known.begin(), known.end()});
   const std::string file = (library_folders(recipe_).front() / library_file(name)).generic_string();
   refuse(Code::module_not_found,
          located(L, fmt::format("there is no module \"{}\"{}", name,
-                                suggestion.empty() ? " and no file " + file : suggestion)),
-         "require() can load built-in modules, the standard library, and lib/NAME.lua next to the "
-         "recipe or in a parent directory");
+                                suggestion.ends_with('?') ? suggestion : " and no file " + file)),
+         fmt::format("require() loads lib/NAME.lua next to the recipe or in a parent directory, or "
+                     "a built-in module: {}",
+                     fmt::join(host_.modules.names(), ", ")));
 }
 
 std::optional<std::string_view> stdlib_source(std::string_view name) {

@@ -16,7 +16,7 @@ enum RegistrySlot : int {
   kOutputMetatable,   ///< of what a command printed, see output_text.cc
   kNullFields,        ///< table → its fields that are null, see nulls.h
   kNullsMetatable,    ///< of tables that have such fields
-  kModules,           ///< name → true: the built-in modules, by Loader
+  kModules,           ///< name → true for a built-in module, or its Module* once it is loaded
   kUnknownMetatable,  ///< in a dry run, see unknown.h
   kRegistrySlots = kUnknownMetatable
 };

@@ -12,6 +12,7 @@
 #include "engine/lua/base_functions.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/error_value.h"
+#include "engine/lua/habits.h"
 #include "engine/lua/loader.h"
 #include "engine/lua/order.h"
 #include "engine/lua/registry.h"
@@ -37,8 +38,12 @@ constexpr std::array kTableFunctions = {"concat", "insert", "maxn", "remove", "s
 // What people look for and do not find, and where it is instead.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 19> kAbsent = {{
     {"null", "use nil; for JSON null, use require \"data\".null"},
-    {"io", "use require \"fs\" to access files"},
-    {"os", "use now(), env(\"NAME\"), or require \"process\" and \"fs\""},
+    {"io",
+     "use require \"fs\" for fs.read(path) and fs.write(path, text), require \"process\" for "
+     "process.sh(script).text, log(text) to print, and ask() for input"},
+    {"os",
+     "use now(), env(\"NAME\") and fail(message), or require the module for process.sh(script), "
+     "time.format(now(), \"%Y-%m-%d\") or fs.remove(path)"},
     {"debug", "errors already include a traceback; to see it, run: runbook logs"},
     {"ffi", "recipes cannot call foreign functions"},
     {"jit", "recipes run without the JIT, so that they can be stopped"},
@@ -55,7 +60,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 19> kAbsent 
     {"gcinfo", "memory is managed automatically; set the limit in recipe{ limits }"},
     {"utf8", "recipes are Lua 5.1; for details, run: runbook explain lua"},
     {"_G", "recipes have no global variables"},
-    {"arg", "parameters come from recipe{ params }"},
+    {"arg", "parameters come from local p = recipe { params = { name = param.string {} } }"},
 }};
 
 int open_library(lua_State* L, lua_CFunction open, const char* name) {
@@ -109,8 +114,10 @@ int refuse_read(lua_State* L) {
     refuse(Code::unknown_global, located(L, fmt::format("undefined variable \"{}\"", name)),
            fmt::format("local {0} = require \"{0}\"", name));
   }
-  refuse(Code::unknown_global, located(L, fmt::format("undefined variable \"{}\"{}", name,
-                                                      did_you_mean(name, global_names(L)))));
+  const std::string habit(habit_hint(Habit::global, name));
+  const std::string meant = habit.empty() ? did_you_mean(name, global_names(L)) : "";
+  refuse(Code::unknown_global, located(L, fmt::format("undefined variable \"{}\"{}", name, meant)),
+         habit);
 }
 
 int refuse_write(lua_State* L) {

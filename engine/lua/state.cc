@@ -12,16 +12,17 @@
 #include "engine/base/duration.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/block_pool.h"
+#include "engine/lua/call_hints.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/luajit_allocator.h"
-#include "engine/lua/missing_function.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/sandbox.h"
 #include "engine/lua/source.h"
 #include "engine/lua/syntax_hints.h"
+#include "engine/lua/value_hints.h"
 #include "engine/lua/values.h"
 #include "engine/lua/watchdog.h"
 
@@ -213,7 +214,7 @@ void State::compile(lua_State* L, std::string_view source, const std::string& ch
     std::string hint = conversion_hint(chunk_name, whole_file);
     if (place.line > 0) {
       detail = {{"file", sources_->full_name(place.file)}, {"line", place.line}};
-      hint = hint.empty() ? std::string(newer_syntax_hint(source, place.line)) : hint;
+      hint = hint.empty() ? std::string(foreign_syntax_hint(source, place.line)) : hint;
     }
     throw Error(Code::recipe_syntax, full_text(text), std::move(hint), std::move(detail))
         .with_effect(EffectDone::none);
@@ -256,6 +257,7 @@ Error State::failure(lua_State* thread, int status) {
   if (!is_text) {
     Error error = to_error(thread, -1);
     error.set_position(where(thread));  // an error that a Lua module raises itself has none
+    explain_call(thread, error, false);
     return error;
   }
   const LuaPlace place = place_in(text);
@@ -271,13 +273,10 @@ Error State::failure(lua_State* thread, int status) {
                           : where(thread),
                       Code::cannot_wait_here, "cannot wait inside a C function");
   }
-  const std::string meant =
-      missing_function(thread, std::string_view(text).substr(place.length),
-                       sources_->line(sources_->full_name(place.file), place.line));
-  Error error(Code::lua_error,
-              full_text(meant.empty() ? text : text.substr(0, place.length) + meant), {},
-              std::move(detail));
+  Error error(Code::lua_error, full_text(text), {}, std::move(detail));
   error.set_position(where(thread));
+  explain_value(thread, error, std::string_view(text).substr(place.length));
+  explain_call(thread, error, true);
   return error.with_effect(EffectDone::none);
 }
 

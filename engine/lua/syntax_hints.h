@@ -1,6 +1,6 @@
 #pragma once
-// Explains syntax errors that come from writing Lua 5.3 or 5.4 in a recipe, or from a file that is
-// not Lua at all.
+// Explains syntax errors that come from writing another language in a recipe, or from a file that
+// is not Lua at all.
 
 #include <string>
 #include <string_view>
@@ -9,7 +9,7 @@ namespace runbook::lua {
 
 /// Returns what to write instead if this line of `source` (from 1) uses syntax that Lua 5.1 lacks;
 /// otherwise an empty string.
-std::string_view newer_syntax_hint(std::string_view source, int line);
+std::string_view foreign_syntax_hint(std::string_view source, int line);
 
 /// Returns where to learn how to convert the file, if its name or its `#!` line shows that it is a
 /// shell script or Markdown; otherwise an empty string.

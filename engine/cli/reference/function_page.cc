@@ -7,51 +7,18 @@
 
 #include "engine/cli/reference/lua_functions.h"
 #include "engine/cli/reference/primitives.h"
+#include "engine/lua/signatures.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
 
 namespace {
 
-/// Returns whether a lone table is the first argument, rather than a table of all arguments.
-bool starts_with_table_argument(const Function& function) {
-  const auto first = std::ranges::find(function.options, true, &Option::positional);
-  const auto required = std::ranges::count_if(function.options, [](const Option& option) {
-    return option.positional && option.required == Required::yes;
-  });
-  return first != function.options.end() && required < 2 &&
-         (first->type == Type::data || first->type == Type::table || first->type == Type::list ||
-          first->type == Type::strings);
-}
-
-/// Prefers the form with one table, which the methods of handles also accept.
-std::string primitive_call_form(const Primitive& primitive) {
-  std::vector<std::string> parts;
-  bool has_list = false;
-  bool has_named = false;
-  for (const Option& option : primitive.function->options) {
-    if (option.rest) {
-      parts.push_back(fmt::format("{}...", option.name));
-      has_list = true;
-    } else if (option.positional) {
-      parts.push_back(fmt::format("{}{}", option.name, option.required == Required::no ? "?" : ""));
-    } else {
-      has_named = true;
-    }
-  }
-  const bool is_table = has_list || (has_named && !starts_with_table_argument(*primitive.function));
-  if (has_named) {
-    parts.emplace_back(is_table ? "OPTION = VALUE" : "options?");
-  }
-  return is_table ? fmt::format("{} {{ {} }}", primitive.name(), fmt::join(parts, ", "))
-                  : fmt::format("{}({})", primitive.name(), fmt::join(parts, ", "));
-}
-
 FunctionPage primitive_page(const Primitive& primitive) {
   const Function& function = *primitive.function;
   FunctionPage page{.name = primitive.name(),
                     .description = std::string(function.summary),
-                    .call = primitive_call_form(primitive),
+                    .call = primitive.name() + lua::call_form(function),
                     .primitive = &function,
                     .returns = result_text(function.returns),
                     .errors = function.errors,

@@ -16,6 +16,7 @@
 #include "engine/lua/comments.h"
 #include "engine/lua/globals/global_names.h"
 #include "engine/lua/loader.h"
+#include "engine/lua/signatures.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -138,18 +139,9 @@ std::string errors_of(std::string_view errors) {
   return text;
 }
 
-std::string call_of(const LanguageEntry& word) {
-  std::string arguments;
-  for (const Annotation& parameter : word.parameters) {
-    arguments += (arguments.empty() ? "" : ", ") + parameter.name;
-    arguments += parameter.is_optional ? "?" : "";
-  }
-  return fmt::format("{}({})", word.name, arguments);
-}
-
 std::string facts_of(const LanguageEntry& word) {
   if (word.is_function) {
-    return fmt::format("\ncall     {}\nreturns  {}\n", call_of(word),
+    return fmt::format("\ncall     {}\nreturns  {}\n", word.name + lua::call_form(word),
                        word.result.empty() ? "nothing" : shown_type(word.result));
   }
   if (const LanguageEntry* constructor = find_type(word.type + ".make")) {

@@ -9,6 +9,7 @@
 
 #include "engine/cli/reference/primitives.h"
 #include "engine/lua/comments.h"
+#include "engine/lua/signatures.h"
 #include "engine/module/module.h"
 
 namespace runbook {
@@ -141,16 +142,14 @@ class LuaPageReader {
                       .description = annotations.text,
                       .errors = annotated_codes(annotations.errors),
                       .example = annotations.example.substr(0, annotations.example.rfind('\n'))};
-    std::vector<std::string> parameters;
     for (const Annotation& parameter : annotations.parameters) {
-      parameters.push_back(parameter.name + (parameter.is_optional ? "?" : ""));
       const std::vector<PageRow> options = rows_of(class_in(parameter.type), true);
       page.options.insert(page.options.end(), options.begin(), options.end());
       if (options.empty() || !parameter.help.empty()) {
         page.arguments.push_back(row_of(parameter, true));
       }
     }
-    page.call = fmt::format("{}({})", callee, fmt::join(parameters, ", "));
+    page.call = callee + lua::call_form(annotations);
     describe_result(read_type(annotations.result), page);
     return page;
   }

@@ -22,24 +22,29 @@ const Option* find_option(const Function& function, std::string_view name) {
   return nullptr;
 }
 
-/// The hint of all that is wrong with what a function was given.
-std::string options_of(const std::string& name) {
-  return fmt::format("list the options with runbook explain {}", name);
-}
-
 /// process.run "ls -la": it takes a list.
 void refuse_line(const std::string& name, const Function& function, const Json& positional) {
   const auto list = std::ranges::find(function.options, true, &Option::rest);
-  if (list == function.options.end() || !positional.front().is_string()) {
+  if (list == function.options.end() ||
+      (positional.size() == 1 && !positional.front().is_string())) {
     return;
   }
+  if (positional.size() > 1) {
+    refuse(Code::option_invalid, name + " takes one table with all its arguments and options");
+  }
+  const std::string text = positional.front().get<std::string>();
+  if (text.find_first_of("|&;<>$`*?~'\"\\\n") != std::string::npos) {
+    refuse(
+        Code::option_invalid,
+        name + " takes a list of arguments, and uses no shell; for shell syntax, use process.sh");
+  }
   std::string words;
-  std::istringstream line(positional.front().get<std::string>());
+  std::istringstream line(text);
   for (std::string word; line >> word;) {
     words += (words.empty() ? "" : ", ") + dump_json(Json(word));
   }
   refuse(Code::option_invalid,
-         fmt::format("{} takes a list: {{ {} }}: {}", name, words, list->help), options_of(name));
+         fmt::format("{} takes a list: {{ {} }}: {}", name, words, list->help));
 }
 
 void refuse_unknown(const std::string& name, const Function& function, std::string_view given) {
@@ -48,8 +53,7 @@ void refuse_unknown(const std::string& name, const Function& function, std::stri
     known.push_back(option.name);
   }
   refuse(Code::option_unknown,
-         fmt::format("{} has no option \"{}\"{}", name, given, did_you_mean_or_all(given, known)),
-         options_of(name));
+         fmt::format("{} has no option \"{}\"{}", name, given, did_you_mean_or_all(given, known)));
 }
 
 bool all_strings(const Json& list) {
@@ -98,12 +102,28 @@ void numbers_to_text(Json& list) {
   }
 }
 
+void check_list_items(const std::string& name, const Option& option, const Json& list) {
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    if (list[i].is_string()) {
+      continue;
+    }
+    const bool is_table = list[i].is_structured();
+    refuse(Code::option_invalid,
+           fmt::format("{}: {} {} must be a string, not {}; {}", name,
+                       option.rest ? "argument" : fmt::format("option \"{}\": item", option.name),
+                       i + 1, is_table ? "a table" : dump_json(list[i]),
+                       list[i].is_object()
+                           ? "pass one of its fields, and put options in the outer table"
+                       : list[i].is_number() ? "convert it with tostring"
+                                             : "add optional or several items with table.insert"));
+  }
+}
+
 void check_word(const std::string& name, const Option& option, std::string_view word) {
   if (std::ranges::find(option.one_of, word) == option.one_of.end()) {
     refuse(Code::option_invalid,
            fmt::format("{}: option \"{}\" cannot be \"{}\"{}", name, option.name, word,
-                       did_you_mean_or_all(word, option.one_of)),
-           options_of(name));
+                       did_you_mean_or_all(word, option.one_of)));
   }
 }
 
@@ -133,12 +153,12 @@ Json check_value(const std::string& name, const Option& option, Json value,
                  const std::filesystem::path& root) {
   if (option.type == Type::strings && value.is_array()) {
     numbers_to_text(value);
+    check_list_items(name, option, value);
   }
   if (!fits(value, option.type)) {
     refuse(Code::option_invalid,
            fmt::format("{}: option \"{}\" must be {}, not {}", name, option.name,
-                       type_name(option.type), value.type_name()),
-           options_of(name));
+                       type_name(option.type), value.type_name()));
   }
   if (!option.one_of.empty()) {
     check_word(name, option, value.get<std::string>());
@@ -189,8 +209,7 @@ void place_positional(const std::string& name, const Function& function, const J
   if (next < positional.size()) {
     refuse_line(name, function, positional);
     refuse(Code::option_invalid,
-           fmt::format("{} takes {} positional arguments, not {}", name, next, positional.size()),
-           options_of(name));
+           fmt::format("{} takes {} positional arguments, not {}", name, next, positional.size()));
   }
 }
 
@@ -225,8 +244,7 @@ Json check_arguments(const std::string& qualified_name, const Function& function
     }
     if (option.required == Required::yes) {
       refuse(Code::option_missing,
-             fmt::format("{}: option \"{}\" is missing: {}", qualified_name, key, option.help),
-             options_of(qualified_name));
+             fmt::format("{}: option \"{}\" is missing: {}", qualified_name, key, option.help));
     }
     if (!option.fallback.is_null()) {
       checked[key] = option.fallback;

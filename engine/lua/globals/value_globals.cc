@@ -303,6 +303,11 @@ std::string declare_secret(Globals& globals, const Scope& scope, const std::stri
     Error missing(Code::secret_missing,
                   fmt::format("the secret \"{}\" has no value{}", given,
                               variable.empty() ? "" : fmt::format(": {} is not set", variable)));
+    if (variable.empty() && source_option(options, "file").empty() &&
+        !session.vault.declared(name) && !session.state().created.secrets.contains(given)) {
+      missing.hint = fmt::format(
+          "name its source: secret('{0}', {{ env = '{0}' }}), or {{ file = 'PATH' }}", given);
+    }
     missing.effect = EffectDone::none;
     if (session.settings.replay_only) {
       throw SessionStop(RunPhase::interrupted, std::move(missing));

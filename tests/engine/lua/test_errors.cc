@@ -145,7 +145,7 @@ TEST_CASE("A call of a function that is not there says what was meant", "[lua]")
   CHECK(error_of("local a = { b = { run = print } }\na.b.rum()").message ==
         "recipes/test.lua:2: a.b has no function \"rum\"; did you mean run?");
   CHECK(error_of("local m = { run = print }\nm.x()").message ==
-        "recipes/test.lua:2: attempt to call field 'x' (a nil value)");
+        "recipes/test.lua:2: m has no function \"x\"; available: run");
   CHECK(error_of("\nstring.fomat('x')").message ==
         "recipes/test.lua:2: string has no function \"fomat\"; did you mean format?");
   CHECK(error_of("local m = {}\nm.rum()").message ==
