@@ -568,7 +568,7 @@ G.finally = host.finally
 --- ```lua
 --- local process = require 'process'
 --- on_fail({ reverts = false }, function()
----   local failure = situation().failure
+---   local failure = assert(situation().failure)
 ---   local place = failure.path or 'the recipe'  -- path is nil for a failure outside any step
 ---   process.run { 'mail', '-s', place .. ': ' .. failure.message, 'team@example.org' }
 --- end)

@@ -54,5 +54,6 @@ fail() {
 check_lua 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' || fail 'Lua types'
 # One workspace for each project, because their libraries share names.
 for libraries in recipes/*/lib; do check_lua "$libraries/*.lua" || fail "Lua types of $libraries"; done
+node tests/docs/editor_types.mjs || fail 'Lua types of the definitions and the manual'
 check_cpp || fail 'C++ checks'
 exit "$status"

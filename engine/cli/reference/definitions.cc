@@ -4,8 +4,11 @@
 
 #include <algorithm>
 
+#include <boost/algorithm/string/replace.hpp>
+
 #include "engine/base/text/shown_text.h"
 #include "engine/check/checker.h"
+#include "engine/cli/reference/editor_forms.h"
 #include "engine/cli/reference/lua_definitions.h"
 #include "engine/cli/reference/lua_functions.h"
 #include "engine/cli/reference/primitives.h"
@@ -23,13 +26,15 @@ std::string comment_line(std::string_view text) {
   return line + "\n";
 }
 
-std::string option_class(const Primitive& primitive, const std::vector<Handle>& handles) {
+std::string option_class(const Primitive& primitive, const std::vector<Handle>& handles,
+                         bool for_editor) {
   std::string text = comment_line(fmt::format("@class {}.Options", primitive.name()));
   for (const Option& option : primitive.function->options) {
     const bool known = std::any_of(handles.begin(), handles.end(), [&](const Handle& handle) {
       return handle.options.contains(option.name);
     });
-    const bool optional = known || option.required == Required::no;
+    const bool optional =
+        known || option.required == Required::no || (for_editor && option.positional);
     text += comment_line(fmt::format("@field {}{} {} {}", option.rest ? "[integer]" : option.name,
                                      optional && !option.rest ? "?" : "",
                                      option.rest ? "any" : annotated_type(option), option.help));
@@ -64,30 +69,36 @@ std::string result_class(const Primitive& primitive) {
 
 /// The parameters of a function that is called with a table, or with values by position: the first
 /// of those may be the table.
-std::string parameters_of(const Primitive& primitive, std::vector<std::string>& names) {
+std::string parameters_of(const Primitive& primitive, const EditorForms* forms,
+                          std::vector<std::string>& names) {
+  const std::string table = forms == nullptr ? primitive.name() + ".Options" : forms->table;
+  const std::string or_options = forms == nullptr ? "" : "|" + forms->options;
   std::string text;
   bool needs_any = false;
   for (const Option& option : primitive.function->options) {
     needs_any = needs_any || option.required == Required::yes;
     if (option.positional) {
-      text += comment_line(
-          names.empty()
-              ? fmt::format("@param {}{} {}|{}.Options {}", option.name,
-                            option.required == Required::yes ? "" : "?", annotated_type(option),
-                            primitive.name(), option.help)
-              : fmt::format("@param {}? {} {}", option.name, annotated_type(option), option.help));
+      text += comment_line(names.empty()
+                               ? fmt::format("@param {}{} {}|{} {}", option.name,
+                                             option.required == Required::yes ? "" : "?",
+                                             annotated_type(option), table, option.help)
+                               : fmt::format("@param {}? {} {}", option.name,
+                                             annotated_type(option) + or_options, option.help));
       names.emplace_back(option.name);
     }
   }
   if (names.empty() && !primitive.function->options.empty()) {
     names.emplace_back("options");
-    text += comment_line(
-        fmt::format("@param options{} {}.Options", needs_any ? "" : "?", primitive.name()));
+    text += comment_line(fmt::format("@param options{} {}", needs_any ? "" : "?", table));
+  } else if (forms != nullptr && names.size() < primitive.function->options.size()) {
+    names.emplace_back("options");
+    text += comment_line("@param options? " + forms->options);
   }
   return text;
 }
 
-std::string definition(const Primitive& primitive) {
+/// `forms` is null for the checker.
+std::string definition(const Primitive& primitive, const EditorForms* forms) {
   const Function& function = *primitive.function;
   std::string text = comment_line(function.summary);
   text += comment_line(fmt::format("Effect class: {}; after an interruption: {}.",
@@ -99,9 +110,10 @@ std::string definition(const Primitive& primitive) {
   }
   text += errors.empty() ? "" : comment_line(errors);
   std::vector<std::string> names;
-  text += parameters_of(primitive, names);
-  text += comment_line(
-      fmt::format("@return {} result {}", result_type(primitive), function.returns.words));
+  text += parameters_of(primitive, forms, names);
+  text += comment_line(fmt::format("@return {} result {}",
+                                   forms == nullptr ? result_type(primitive) : forms->result,
+                                   function.returns.words));
   return text + fmt::format("function {}({}) end\n\n", primitive.name(), fmt::join(names, ", "));
 }
 
@@ -111,27 +123,36 @@ std::string global_definitions() {
   return source_definitions(lua::stdlib_source("core/globals").value_or(""), "G", "", nullptr) +
          source_definitions(lua::stdlib_source("param").value_or(""), "M", "param.", nullptr) +
          command_classes() +
-         "--- @type param\nparam = {}\n\n--- @type bigint.make\nbigint = nil\n\n--- @alias path "
+         "--- @class param\nparam = {}\n\n--- @type bigint.make\nbigint = nil\n\n--- @alias path "
          "string relative to the project root\n--- @alias duration string such as \"30s\"\n--- "
          "@alias url string\n--- @alias secret string returned by secret()\n";
 }
 
-std::string module_definitions(const Module& module) {
+std::string module_definitions(const Module& module, bool for_editor) {
   std::string text = comment_line(module.summary);
   text += fmt::format("--- @class {}\nlocal {} = {{}}\n\n", module.name, module.name);
   const std::vector<std::string> redefined = lua_function_names(module);
   const std::vector<Handle> handles = handles_of(module);
   for (const Function& function : module.functions) {
-    if (function.in_lua) {
-      continue;  // its own comment says it all
-    }
     const Primitive primitive{&module, &function};
-    text += function.options.empty() ? "" : option_class(primitive, handles);
-    text += result_class(primitive);
-    text +=
-        std::ranges::count(redefined, std::string(function.name)) > 0 ? "" : definition(primitive);
+    if (!function.in_lua) {
+      text += function.options.empty() ? "" : option_class(primitive, handles, for_editor);
+      text += result_class(primitive);
+    }
+    if (for_editor) {
+      const EditorForms forms = editor_forms(primitive);
+      text += forms.classes + definition(primitive, &forms);
+    } else if (!function.in_lua && std::ranges::count(redefined, std::string(function.name)) == 0) {
+      text += definition(primitive, nullptr);
+    }
   }
-  return text + source_definitions(module.lua, "M", fmt::format("{}.", module.name), &module);
+  text += source_definitions(module.lua, "M", fmt::format("{}.", module.name), &module, for_editor);
+  if (for_editor) {
+    // The language server would read these names of options as their visibility.
+    boost::replace_all(text, "@field public", "@field public public");
+    boost::replace_all(text, "@field private", "@field public private");
+  }
+  return text;
 }
 
 std::string data_definitions() {
@@ -162,7 +183,7 @@ std::string checker_definitions(std::string_view name, const Module* module) {
   if (module == nullptr) {
     return name.empty() ? global_definitions() : data_definitions();
   }
-  return module_definitions(name == "test" ? test_reference() : *module);
+  return module_definitions(name == "test" ? test_reference() : *module, false);
 }
 
 }  // namespace runbook

@@ -13,7 +13,7 @@ struct Module;
 /// Returns the definitions of what recipes have without `require`: step, param, bigint …
 std::string global_definitions();
 /// Returns `local NAME = {}`, the module's functions and the classes of their options; no `return`.
-std::string module_definitions(const Module& module);
+std::string module_definitions(const Module& module, bool for_editor = true);
 /// Returns the definitions of `require 'data'`, likewise without the `return`.
 std::string data_definitions();
 /// Returns one of the above, as Checker::Annotations.

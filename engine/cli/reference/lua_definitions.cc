@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/text/shown_text.h"
+#include "engine/cli/reference/editor_forms.h"
 #include "engine/cli/reference/primitives.h"
 #include "engine/lua/comments.h"
 #include "engine/module/module.h"
@@ -74,7 +75,7 @@ std::string comment_text(const LuaComment& comment) {
 
 /// The methods of a handle that its Lua makes in a loop.
 std::string handle_methods(const Module& module, const LuaComment& comment,
-                           const std::vector<Handle>& handles) {
+                           const std::vector<Handle>& handles, bool for_editor) {
   const std::string name = class_of(comment);
   const auto handle = std::find_if(handles.begin(), handles.end(),
                                    [&](const Handle& one) { return one.name == name; });
@@ -86,16 +87,29 @@ std::string handle_methods(const Module& module, const LuaComment& comment,
     const bool is_method =
         std::any_of(function.options.begin(), function.options.end(),
                     [&](const Option& option) { return option.name == handle->first; });
-    if (is_method) {
+    const std::string own =
+        fmt::format("\nfunction {}.{}(", defined_by(comment).name, function.name);
+    if (is_method && !(for_editor && module.lua.find(own) != std::string_view::npos)) {
+      const Primitive primitive{&module, &function};
+      const EditorForms forms =
+          for_editor ? editor_forms(primitive)
+                     : EditorForms{"", primitive.name() + ".Options", result_type(primitive), ""};
       const bool by_position = std::any_of(function.options.begin(), function.options.end(),
                                            [](const Option& option) { return option.positional; });
-      text += fmt::format("--- @field {} fun(self: {}, options?: {}{}.{}.Options{}): {} {}\n",
-                          function.name, handle->name, by_position ? "any|" : "", module.name,
-                          function.name, by_position ? ", ...: any" : "",
-                          result_type({&module, &function}), one_line(function.summary, 1000));
+      text += fmt::format("--- @field {} fun(self: {}, options?: {}{}{}): {} {}\n", function.name,
+                          handle->name, by_position ? "any|" : "", forms.table,
+                          by_position ? ", ...: any" : "", forms.result,
+                          one_line(function.summary, 1000));
     }
   }
   return text;
+}
+
+bool is_part_of_primitive(const Module& module, const Definition& defined) {
+  return defined.table == "M" &&
+         (defined.name.find('.') != std::string::npos ||
+          std::ranges::count(module.functions, std::string_view(defined.name), &Function::name) >
+              0);
 }
 
 }  // namespace
@@ -116,18 +130,19 @@ std::vector<Handle> handles_of(const Module& module) {
 }
 
 std::string source_definitions(std::string_view lua, std::string_view main,
-                               const std::string& prefix, const Module* module) {
+                               const std::string& prefix, const Module* module, bool for_editor) {
   std::string text;
   const std::vector<Handle> handles =
       module == nullptr ? std::vector<Handle>() : handles_of(*module);
   for (const LuaComment& comment : lua_comments(lua)) {
     const Definition defined = defined_by(comment);
     const bool is_module = module != nullptr && class_of(comment) == module->name;
-    if (defined.kind == Definition::Kind::nothing || is_module) {
+    if (defined.kind == Definition::Kind::nothing || is_module ||
+        (for_editor && module != nullptr && is_part_of_primitive(*module, defined))) {
       continue;
     }
     text += comment_text(comment);
-    text += module == nullptr ? "" : handle_methods(*module, comment, handles);
+    text += module == nullptr ? "" : handle_methods(*module, comment, handles, for_editor);
     const std::string owner = defined.table == main ? prefix : defined.table + ":";
     if (defined.kind == Definition::Kind::function) {
       text += fmt::format("function {}{}({}) end\n", owner, defined.name,

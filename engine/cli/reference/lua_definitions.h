@@ -24,8 +24,10 @@ std::vector<Handle> handles_of(const Module& module);
 
 /// Returns the definitions in the comments of a Lua source. Functions of its table `main` ("M",
 /// "G") get `prefix` ("eth.", "") before their names; any other table is a class with methods. The
-/// handles of `module`, which may be null, have its primitives as methods, too.
+/// handles of `module`, which may be null, have its primitives as methods, too. For an editor, it
+/// omits primitives, probes and previews.
 std::string source_definitions(std::string_view lua, std::string_view main,
-                               const std::string& prefix, const Module* module);
+                               const std::string& prefix, const Module* module,
+                               bool for_editor = false);
 
 }  // namespace runbook

@@ -1,6 +1,6 @@
 local vault = require "vault"
 local server = vault.server { address = env "VAULT_ADDR", token = secret("T", { env = "VAULT_TOKEN" }) }
 step("log in", function()
-  local login = server:get "secret/web" or fail "there is no login: vault kv put secret/web user=… password=…"
+  local login = assert(server:get "secret/web", "there is no login: vault kv put secret/web user=… password=…")
   return login.data.user
 end)

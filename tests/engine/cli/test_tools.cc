@@ -139,30 +139,31 @@ TEST_CASE("meta is Lua that defines all globals, modules and handles", "[cli][to
   const std::string meta = runbook_in(folder, {"meta"}).out;
   CHECK(not_lua(meta) == "");
   CHECK(meta.starts_with("--- @meta _\n"));
-  for (const char* defined : {"\nfunction step(name, options, fn) end\n",
-                              "\nfunction recipe(header) end\n",
-                              "\nfunction finally(fn) end\n",
-                              "\noutcome = {}\n",
-                              "\nparam = {}\n",
-                              "\nbigint = nil\n",
-                              "\nlocal eth = {}\n",
-                              "\n--- @class eth.send.Options\n",
-                              "\nfunction eth.chain(options) end\n",
-                              "\nlocal Chain = {}\n",
-                              "\nfunction Chain:block(which) end\n",
-                              "\n--- @param signature? string|eth.send.Options ",
-                              "\n--- @field [integer] any ",
-                              "\n--- @field send fun(self: eth.Chain, options?: "
-                              "any|eth.send.Options, ...: any): eth.send.Result ",
-                              "\n--- @class fs.stat.Result\n--- @field type string file, ",
-                              "\n--- @field target? string ",
-                              "\n--- @return fs.stat.Result? result ",
-                              "\n--- @return kubectl.apply.Result[] result\n",
-                              "\n--- @return table<string, state.list.Result> result ",
-                              "\nfunction data.array(list) end\n"}) {
+  for (const char* defined :
+       {"\nfunction step(name, options, fn) end\n",
+        "\nfunction recipe(header) end\n",
+        "\nfunction finally(fn) end\n",
+        "\noutcome = {}\n",
+        "\nparam = {}\n",
+        "\nbigint = nil\n",
+        "\nlocal eth = {}\n",
+        "\n--- @class eth.send.Options\n",
+        "\nfunction eth.chain(options) end\n",
+        "\nlocal Chain = {}\n",
+        "\nfunction Chain:block(which) end\n",
+        "\n--- @param signature? string|eth.send.ByPosition|eth.send.ByName ",
+        "\n--- @field [integer] any ",
+        "\n--- @field send fun(self: eth.Chain, options?: "
+        "any|eth.send.ByPosition|eth.send.ByName, ...: any): eth.send.Result ",
+        "\n--- @class fs.stat.Result\n--- @field type string file, ",
+        "\n--- @field target? string ",
+        "\n--- @return fs.stat.Result? result ",
+        "\n--- @return kubectl.apply.Result[] result\n",
+        "\n--- @return table<string, state.list.Result> result ",
+        "\nfunction data.array(list) end\n"}) {
     CHECK_THAT(meta, ContainsSubstring(defined));
   }
-  CHECK_THAT(meta, ContainsSubstring("|fs.read.Options "));  // by position, or as a table
+  CHECK_THAT(meta, ContainsSubstring("|fs.read.ByName "));  // by position, or as a table
 }
 
 TEST_CASE("meta writes a file for each module, by the name that require takes", "[cli][tools]") {
