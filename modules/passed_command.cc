@@ -5,22 +5,13 @@
 #include <algorithm>
 #include <numeric>
 
-#include "engine/base/formats/yaml_reader.h"
 #include "engine/base/unusable.h"
+#include "engine/module/decoded_output.h"
 #include "modules/declaration.h"
 #include "modules/interruption.h"
 
 namespace runbook::tool {
 namespace {
-
-std::vector<std::string> split_lines(std::string_view text) {
-  std::vector<std::string> lines;
-  while (!text.empty()) {
-    lines.emplace_back(text.substr(0, text.find('\n')));
-    text.remove_prefix(std::min(text.size(), lines.back().size() + 1));
-  }
-  return lines;
-}
 
 Json decoded(const Call& call, const Output& ran, const std::string& what) {
   const std::string format = call.text_or("decode", "");
@@ -31,7 +22,7 @@ Json decoded(const Call& call, const Output& ran, const std::string& what) {
   if (format.empty() || !is_expected_status(call.options(), ran.exit)) {
     return nullptr;
   }
-  return decode(format, ran.out, what);
+  return decode_output(format, ran.out, what);
 }
 
 }  // namespace
@@ -101,13 +92,6 @@ Task<Json> pass(Call& call, const Tool& tool, Command command) {
     throw error;
   }
   co_return output_of(call, ran, "what " + name + " printed");
-}
-
-Json decode(std::string_view format, const std::string& out, const std::string& what) {
-  if (format == "lines") {
-    return split_lines(out);
-  }
-  return format == "json" ? parse_json(out, what) : parse_yaml(out, what);
 }
 
 Json output_of(const Call& call, const Output& ran, const std::string& what) {

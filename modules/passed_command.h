@@ -22,9 +22,6 @@ bool has_argument(const Call& call, std::initializer_list<std::string_view> want
 /// `tool` outlives the task.
 Task<Json> pass(Call& call, const Tool& tool, Command command);
 
-/// Returns the value that the output is, read as `format` says: "json", "yaml" or "lines". Throws
-/// Error(Code::json_invalid) or Error(Code::yaml_invalid), in which `what` names the output.
-Json decode(std::string_view format, const std::string& out, const std::string& what);
 /// Returns the result of a command that the recipe chose; `value` is null without `decode`, or if
 /// the status is not 0. `what` names the output. Throws Unusable if it cannot be decoded or kept.
 Json output_of(const Call& call, const Output& ran, const std::string& what);

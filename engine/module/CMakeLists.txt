@@ -1,1 +1,1 @@
-runbook_library(runbook_module HOT SOURCES command_options.cc module.cc module_list.cc LINK runbook_base)
+runbook_library(runbook_module HOT SOURCES command_options.cc decoded_output.cc module.cc module_list.cc LINK runbook_base)

@@ -13,6 +13,7 @@
 #include "engine/base/unusable.h"
 #include "engine/io/process/last_lines.h"
 #include "engine/io/process/line_splitter.h"
+#include "engine/module/decoded_output.h"
 #include "modules/interruption.h"
 #include "modules/passed_command.h"
 #include "modules/process/channel_pool.h"
@@ -138,7 +139,7 @@ Json decoded(const Ended& ended) {
   if (format == "lines") {
     make_recordable(text);
   }
-  return tool::decode(format, text, "the output of " + ended.name());
+  return decode_output(format, text, "the output of " + ended.name());
 }
 
 Task<ProcessResult> run_process(Call& call, ProcessSpec spec) {

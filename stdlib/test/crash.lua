@@ -186,8 +186,17 @@ local function check(reference, looked, cut, ignored)
   local expected = without_cut_results(reference, looked)
   local path, wanted, is = compare.find(expected, without_cut_results(looked, reference), ignored)
   if path then
-    error(('%s: the resumed run gave a different result\n  %s: expected %s, found %s\n  %s'):format(cut_text(cut), path,
-      compare.shown(wanted), compare.shown(is), suspects.why(reference.calls, looked.calls)), 0)
+    local lines = { cut_text(cut) .. ': the resumed run gave a different result' }
+    local problem = found.status ~= expected.status and looked.error
+    if problem then
+      local step = (problem.path or '') ~= '' and (' in step %q'):format(problem.path) or ''
+      lines[2] = ('status: expected %q, found %q%s'):format(expected.status, found.status, step)
+      lines[3] = ('%s: %s'):format(tostring(problem.code), tostring(problem.message))
+    else
+      lines[2] = ('%s: expected %s, found %s'):format(path, compare.shown(wanted), compare.shown(is))
+    end
+    lines[#lines + 1] = suspects.why(reference.calls, looked.calls, problem and true)
+    error(table.concat(lines, '\n  '), 0)
   end
   return result_warnings(reference.ending, found, ignored)
 end

@@ -175,10 +175,16 @@ end
 
 --- @param expected table { of = the run that nobody killed, last = how many of its calls count }
 --- @param found table of the other
---- @return string sentences that name the call and what helps, or all that may be meant
-function M.why(expected, found)
-  local suspects = all_unequal(expected, found)
-  if #suspects == 0 then
+--- @param has_failed? boolean the other run ended with an error, which explains the calls that it did not make
+--- @return string? sentences that name the call and what helps, or all that may be meant
+function M.why(expected, found, has_failed)
+  local suspects = {}
+  for _, suspect in ipairs(all_unequal(expected, found)) do
+    suspects[#suspects + 1] = (not has_failed or suspect.made > suspect.wanted) and suspect or nil
+  end
+  if #suspects == 0 and has_failed then
+    return nil
+  elseif #suspects == 0 then
     return 'both runs made the same calls, so a step probably returns a value that is not restored after a crash'
   elseif #suspects == 1 then
     return why_of_one(suspects[1])

@@ -46,13 +46,6 @@ bool is_probed_in_lua(const std::vector<Json>& intents) {
   return intents.empty() || intents.front().value(kProbed, true);
 }
 
-void refuse_taken(const std::string& name, Primitives& primitives) {
-  const Primitive* other = primitives.find(name);
-  if (other != nullptr && !other->function->in_lua) {
-    refuse(Code::option_invalid, fmt::format("as = \"{}\" is the name of another primitive", name));
-  }
-}
-
 }  // namespace
 
 /// A call as the recipe asked for it.
@@ -157,7 +150,10 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     spec.traced.use_directory = [asked](const std::string& path) { asked->options["path"] = path; };
   }
   if (asked->is_named) {
-    refuse_taken(name, primitives_);
+    if (const Primitive* own = primitives_.find(name); own != nullptr && !own->function->in_lua) {
+      refuse(Code::option_invalid,
+             fmt::format("as = \"{}\" is the name of another primitive", name));
+    }
     co_await probes_.watch(scope, spec, known);
   }
   if (session_.dry_run != nullptr) {
@@ -168,6 +164,9 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   Task<Json> call = make_call(session_, scope, std::move(spec));
   Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
   throw_unusable(result);
+  if (!asked->is_answered && session_.dry_run == nullptr) {
+    probes_.decode(scope, asked->options, result);
+  }
   check_stdout_file(session_, scope, host_, function, asked->options, result);
   inspect_result(session_, host_, primitive, asked->options, result);
   co_return result;

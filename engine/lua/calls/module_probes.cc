@@ -13,6 +13,7 @@
 #include "engine/lua/loader.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
+#include "engine/module/decoded_output.h"
 
 namespace runbook::lua {
 
@@ -51,6 +52,18 @@ Task<void> ModuleProbes::watch(Scope& scope, CallSpec& spec, Json known) {
     }
     co_return intent;
   };
+}
+
+// The call has succeeded, and its caller may not need the value, so invalid output is no error.
+void ModuleProbes::decode(const Scope& scope, const Json& options, Json& result) {
+  try {
+    if (Json value = missing_decoded_value(options, result); !value.is_null()) {
+      result["value"] = escape_keys(std::move(value));
+    }
+  } catch (const Error& error) {
+    session_.record_warning(scope.attempt->path, "undecoded result",
+                            "the result has no value: " + error.message);
+  }
 }
 
 /// What the module's probe returns; of null only whether there is one.

@@ -1,0 +1,45 @@
+// The option `decode` for a command whose result comes from a module's probe.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project } from '../../support/project.mjs';
+
+function create(t, script, fields, use) {
+  const project = new Project(t);
+  project.write('lib/orders.lua', `local M = { probe = {} }
+    --- Creates an order.
+    --- Effect: once
+    --- @return any
+    function M.create()
+      return require('process').run { 'sh', '-c', [[${script}]], decode = 'json', as = 'orders.create' }.value
+    end
+    function M.probe.create()
+      return require('fs').exists 'made' and outcome.done { code = 0, stderr = '', ${fields} } or outcome.not_done()
+    end
+    return M`);
+  project.write('r.lua', `recipe { edition = 3 }\nlocal orders = require 'orders'
+    output { id = step('order', function() local value = orders.create() return ${use} end) }`);
+  return project;
+}
+
+for (const [name, fields, expected] of [
+  ['stdout is decoded', `stdout = '{"$id":1}'`, /^id: 1$/m],
+  ["the probe's own value is kept", `stdout = 'text', value = { ['$id'] = 2 }`, /^id: 2$/m],
+  ['invalid output is reported', "stdout = 'text'", /warning: order: the result has no value/],
+  ['truncated output is not decoded', "stdout = '12', truncated = true", /no value: the recovered output is truncated/],
+]) {
+  test(name, async (t) => {
+    const project = create(t, 'echo x >>made; exit 1', fields, "value and value['$id']");
+    assert.match(await project.exits(0, 'run', 'r.lua'), expected);
+    assert.equal(project.read('made'), 'x\n');
+  });
+}
+
+test('a crash test prints the error of the resumed run, and no guess', async (t) => {
+  const project = create(t, `touch made; echo '{"id":1}'`, "stdout = ''", 'value.id');
+  project.write('r_test.lua', `local test = require 'test'
+    test('orders', function() test.run('r.lua', { calls = { orders = test.real } }) end)`);
+  const output = await project.exits(1, 'test', 'r_test.lua', '--crash', '--cut', '1');
+  assert.match(output, /status: expected "ok", found "failed" in step "order"\s+RB\d+: .*attempt to index/);
+  assert.doesNotMatch(output, /not restored/);
+});
