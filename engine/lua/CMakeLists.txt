@@ -4,7 +4,7 @@ runbook_library(runbook_sandbox HOT
           loader.cc markers.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
           sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
           globals/global_names.cc
-  COLD_SOURCES call_hints.cc failed_frame.cc habits.cc local_slots.cc signatures.cc value_hints.cc
+  COLD_SOURCES call_hints.cc failed_frame.cc habits.cc local_slots.cc shown_value.cc signatures.cc value_hints.cc
   LINK runbook_module runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)

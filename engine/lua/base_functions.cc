@@ -8,6 +8,7 @@
 #include "engine/lua/lazy.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
+#include "engine/lua/shown_value.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 
@@ -76,11 +77,7 @@ int host_print(lua_State* L) {
   const int count = lua_gettop(L);
   std::string line;
   for (int index = 1; index <= count; ++index) {
-    push_text_of(L, index);
-    std::size_t length = 0;
-    const char* text = lua_tolstring(L, -1, &length);
-    line.append(index > 1 ? "\t" : "").append(text == nullptr ? "" : text, length);
-    lua_pop(L, 1);
+    line.append(index > 1 ? "\t" : "").append(shown_value(L, index));
   }
   const auto& print = State::of(L).hooks().print;
   if (print) {

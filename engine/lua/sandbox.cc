@@ -158,7 +158,7 @@ void publish_base(State& state) {
   lua_pushliteral(L, "LuaJIT");
   state.set_global("_VERSION");
   publish_function(state, "tostring", masked_tostring);
-  publish_function(state, "print", host_print);
+  publish_function(state, "print", guarded<host_print>);
   publish_function(state, "load", guarded<load_text>);
   publish_function(state, "bigint", guarded<make_bigint>);
   publish_function(state, "rawget", guarded<filled_rawget>);

@@ -479,11 +479,12 @@ G.note = host.note
 --- @field opens? string ID of a request that can take effect without the run; cancel and rewind then show the note
 --- @field closes? string ID of a request that can no longer take effect
 
---- Writes a line to stderr and to the step's log. The line is not repeated on resume.
+--- Writes a line to stderr and to the step's log. The line is not repeated on resume. Like `print`, it shows
+--- up to about 4 kB of a table, and masks the fields that look like credentials.
 --- ```lua
 --- log('three hosts are left')
 --- ```
---- @param text string|number|boolean
+--- @param text string|number|boolean|table
 G.log = host.log
 
 --- @class fail.Problem

@@ -13,6 +13,7 @@
 #include "engine/lua/globals/on_fail.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/lazy.h"
+#include "engine/lua/shown_value.h"
 #include "engine/lua/state.h"
 #include "engine/lua/unknown.h"
 #include "engine/lua/values.h"
@@ -259,7 +260,9 @@ int global_note(Globals& globals, lua_State* L) {
 
 // log(text): to stderr and the step's log; silent where it was said before.
 int global_log(Globals& globals, lua_State* L) {
-  const std::string text = told_argument(L, 1, "log");
+  const std::string text = lua_istable(L, 1) || lua_isuserdata(L, 1) != 0
+                               ? shown_value(L, 1)
+                               : told_argument(L, 1, "log");
   return globals.scheduler.at_once(L, [&](lua_State*) {
     if (!globals.session.is_replaying() && !globals.session.settings.replay_only) {
       Scope& scope = globals.scheduler.scope();

@@ -65,7 +65,7 @@ TEST_CASE("print goes to the host as one line", "[lua]") {
   std::string printed;
   ScriptDriver driver({}, {.print = [&](std::string_view line) { printed = line; }});
   REQUIRE_FALSE(driver.run("print('a', 1, nil, {}, true)").error);
-  CHECK(printed == "a\t1\tnil\ttable\ttrue");
+  CHECK(printed == "a\t1\tnil\t{}\ttrue");
 }
 
 TEST_CASE("Metatables of the engine are neither shown nor changed", "[lua]") {

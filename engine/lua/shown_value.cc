@@ -1,0 +1,155 @@
+#include "engine/lua/shown_value.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstddef>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include <lua.hpp>
+
+#include "engine/base/json.h"
+#include "engine/base/secrets/credential_masker.h"
+#include "engine/base/secrets/secret_name.h"
+#include "engine/base/session_masking.h"
+#include "engine/lua/base_functions.h"
+#include "engine/lua/lazy.h"
+#include "engine/lua/markers.h"
+#include "engine/lua/output_text.h"
+#include "engine/lua/values.h"
+
+namespace runbook::lua {
+namespace {
+
+std::string tostring_text(lua_State* L, int index) {
+  lua_pushcfunction(L, masked_tostring);
+  lua_pushvalue(L, index);
+  lua_call(L, 1, 1);
+  std::string text = text_at(L, -1);
+  lua_pop(L, 1);
+  return text;
+}
+
+bool shows_fields(lua_State* L, int index) {
+  if (luaL_getmetafield(L, index, "__tostring") != 0) {
+    lua_pop(L, 1);
+    return false;
+  }
+  return lua_istable(L, index);
+}
+
+class TablePrinter {
+ public:
+  explicit TablePrinter(lua_State* L) : L_(L) {}
+
+  std::string print(int index) {
+    add_table(index, false);
+    return text_;
+  }
+
+ private:
+  static constexpr std::size_t kMostBytes = 4000, kMostStringBytes = 1000, kMostLevels = 8;
+
+  struct Entry {
+    int type;  ///< of the key
+    double number;
+    std::string name;
+    int slot;  ///< of the value, in the list that push_entries() leaves
+  };
+
+  static bool is_identifier(std::string_view name) {
+    return !name.empty() && std::isdigit(static_cast<unsigned char>(name[0])) == 0 &&
+           std::ranges::all_of(name,
+                               [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; });
+  }
+
+  static std::string quoted_text(std::string_view value) {
+    const std::string text = mask_credentials(mask_session_secrets(value), "(redacted)");
+    return Json(text.substr(0, kMostStringBytes))
+               .dump(-1, ' ', false, Json::error_handler_t::replace) +
+           (text.size() > kMostStringBytes ? fmt::format("… ({} bytes)", value.size()) : "");
+  }
+
+  /// Pushes a list of the table's values, and returns its keys in order.
+  std::vector<Entry> push_entries(int index) {
+    parse_lazy(L_, index);
+    const bool was_watched = unwatch_output(L_, index);
+    std::vector<Entry> entries;
+    lua_newtable(L_);
+    for (lua_pushnil(L_); lua_next(L_, index) != 0;) {
+      const int slot = static_cast<int>(entries.size()) + 1;
+      lua_rawseti(L_, -3, slot);
+      const int type = lua_type(L_, -1);
+      entries.push_back({type, type == LUA_TNUMBER ? lua_tonumber(L_, -1) : 0,
+                         tostring_text(L_, lua_gettop(L_)), slot});
+    }
+    if (was_watched) {
+      watch_output(L_, index);
+    }
+    std::ranges::sort(entries, {}, [](const Entry& entry) {
+      return std::tie(entry.type, entry.number, entry.name);
+    });
+    return entries;
+  }
+
+  void add_value(int index, bool is_credential) {
+    if (shows_fields(L_, index)) {
+      add_table(index, is_credential);
+    } else if (lua_type(L_, index) != LUA_TSTRING) {
+      text_ += tostring_text(L_, index);
+    } else {
+      text_ += is_credential ? "(redacted)" : quoted_text(text_at(L_, index));
+    }
+  }
+
+  void add_table(int index, bool has_credentials) {
+    const void* table = lua_topointer(L_, index);
+    if (open_.size() == kMostLevels || std::ranges::count(open_, table) > 0) {
+      text_ += "{…}";
+      return;
+    }
+    luaL_checkstack(L_, 8, "table");
+    const int top = lua_gettop(L_);
+    open_.push_back(table);
+    const std::vector<Entry> entries = push_entries(push_viewed(L_, index) ? top + 1 : index);
+    std::size_t shown = 0;
+    int next_item = 1;
+    for (const Entry& entry : entries) {
+      text_ += shown == 0 ? "{ " : ", ";
+      if (text_.size() > kMostBytes) {
+        text_ += fmt::format("… ({} more)", entries.size() - shown);
+        break;
+      }
+      ++shown;
+      if (entry.number == next_item) {
+        ++next_item;
+      } else if (entry.type != LUA_TSTRING) {
+        text_ += "[" + entry.name + "] = ";
+      } else {
+        text_ +=
+            (is_identifier(entry.name) ? entry.name : "[" + quoted_text(entry.name) + "]") + " = ";
+      }
+      lua_rawgeti(L_, -1, entry.slot);
+      add_value(lua_gettop(L_), has_credentials || field_suggests_secret(entry.name));
+      lua_pop(L_, 1);
+    }
+    text_ += entries.empty() ? "{}" : " }";
+    open_.pop_back();
+    lua_settop(L_, top);
+  }
+
+  lua_State* L_;
+  std::string text_;
+  std::vector<const void*> open_;  ///< the enclosing tables
+};
+
+}  // namespace
+
+std::string shown_value(lua_State* L, int index) {
+  return shows_fields(L, index) ? TablePrinter(L).print(index) : tostring_text(L, index);
+}
+
+}  // namespace runbook::lua

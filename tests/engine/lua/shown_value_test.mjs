@@ -1,0 +1,33 @@
+// Tables in print() and log().
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project } from '../../support/project.mjs';
+
+test('tables are shown in order, with masks and size limits', async (t) => {
+  const project = new Project(t, { DB: 'correct-horse' });
+  project.write('r.lua', `local p = recipe { edition = 3, params = { db = param.secret { env = 'DB' } } }
+    local cycle, long = { 'a', 2, [5] = true, ['a b'] = bigint '7', f = print }, {}
+    cycle.self = cycle
+    for index = 1, 5000 do long[index] = index end
+    local result = step('a', function() return require('process').sh 'echo hi' end)
+    gate 'go'
+    step('b', function()
+      print('cycle', cycle)
+      log(p)
+      log { result = result }
+      log { password = 'hunter2hunter2', url = 'postgres://me:hunter2hunter2@db/shop' }
+      log(long)
+      log { ('x '):rep(495) .. 'correct-horse' .. (' y'):rep(500) }
+      log(setmetatable({}, { __tostring = function() return 'its own text' end }))
+    end)`);
+  assert.match(await project.exits(0, 'plan', 'r.lua'), /\{ result = /);
+  await project.exits(10, 'run', 'r.lua');
+  const output = (await project.exits(0, 'resume', '--approve', 'go')) + (await project.exits(0, 'logs', '@last'));
+  for (const text of ['{ "a", 2, [5] = true, ["a b"] = 7, f = function, self = {…} }', '{ db = "[secret db]" }',
+    'stdout = "hi\\n"', 'password = (redacted)', '"… (2003 bytes) }', 'its own text']) {
+    assert.ok(output.includes(text), `${text}\n${output}`);
+  }
+  assert.match(output, /\{ 1, 2, 3, .*, … \(4\d{3} more\) \}/);
+  assert.doesNotMatch(output, /hunter2|correct|rbsecret/);
+});
