@@ -273,7 +273,8 @@ std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {
                       parse_code(text_field(L_, "code")).value_or(Code::internal),
                       text_field(L_, "message"), text_field(L_, "suggestion")},
                      text_field(L_, "word"),
-                     text_field(L_, "advice")});
+                     text_field(L_, "advice"),
+                     flag_field(L_, "before_run")});
     lua_pop(L_, 1);
   }
   lua_pop(L_, 1);

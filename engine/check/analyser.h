@@ -56,8 +56,9 @@ struct WrittenCall {
 /// A mistake, or a name that is one if no other file of the project has it.
 struct Suspicion {
   Mistake mistake;
-  std::string word;    ///< empty: it is certain
-  std::string advice;  ///< not empty: it is only a warning
+  std::string word;         ///< empty: it is certain
+  std::string advice;       ///< not empty: it is only a warning
+  bool before_run = false;  ///< a run shows it too
 };
 
 /// Finds mistakes in programs, one after the other.

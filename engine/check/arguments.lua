@@ -235,12 +235,30 @@ end
 
 --- process.run "ls -l": it takes a list.
 local function report_line(program, call, tree, what)
+  if tree[1]:find '[|&;<>()$`\\"\'*?~\n]' or tree[1]:find '^%s*[%w_]+=' then -- splitting would change its meaning
+    program:report(call.file, tree, 'RB0306', ('%s takes a list of arguments, and uses no shell'):format(what),
+      what == 'process.run' and 'process.sh' or nil)
+    return
+  end
   local words = {}
   for word in tree[1]:gmatch '%S+' do
     words[#words + 1] = ('"%s"'):format(word)
   end
   program:report(call.file, tree, 'RB0306', ('%s takes a list of arguments'):format(what),
     ('{ %s }'):format(table.concat(words, ', ')))
+end
+
+--- Warns about more positional values than the function takes. One that is written in Lua declares its own.
+local function check_surplus(program, call, names, count, what)
+  local own = 0
+  for _, parameter in ipairs(declared.called(call).parameters) do
+    own = own + (parameter.name ~= 'self' and parameter.name ~= 'options' and parameter.name ~= '...' and 1 or 0)
+  end
+  if count > math.max(#names, own) then
+    local taken = #names == 0 and 'only named options' or ('only %s by position'):format(table.concat(names, ', '))
+    program:warn_before_run(call.file, call.tree, ('too many arguments: %s takes %s'):format(what, taken),
+      'For its options, run: runbook explain ' .. what)
+  end
 end
 
 --- A primitive takes a table of options, values by position, or both; a method a table or values.
@@ -283,6 +301,10 @@ local function check_primitive(program, call, class, what)
   end
   if is_whole then
     check_missing(program, call.file, call.tree, class, given, what)
+  end
+  if not class.entries and count > 0 then
+    local is_value = last.tag == 'String' or last.tag == 'Number' or shapes.is_text(call.arguments[#call.trees] or {})
+    check_surplus(program, call, names, count - (is_value and 0 or 1) + places, what)
   end
 end
 

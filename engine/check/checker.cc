@@ -12,6 +12,7 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/check/analyser.h"
+#include "engine/check/parameter_annotations.h"
 #include "engine/check/words.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/library_search.h"
@@ -25,40 +26,6 @@
 namespace runbook {
 
 namespace {
-
-/// The type of a parameter's value, as annotations write it.
-std::string annotated_type(ParameterType type, const Parameter& parameter) {
-  switch (type) {
-    case ParameterType::integer:
-    case ParameterType::number:
-    case ParameterType::bigint:
-    case ParameterType::boolean:
-      return std::string(parameter_type_name(type));
-    case ParameterType::enumeration:
-      return fmt::format("'{}'", fmt::join(parameter.values, "'|'"));
-    case ParameterType::list:
-      return annotated_type(parameter.of, parameter) + "[]";
-    case ParameterType::json:
-      return "any";
-    case ParameterType::string:
-    case ParameterType::url:
-    case ParameterType::path:
-    case ParameterType::duration:
-    case ParameterType::address:
-    case ParameterType::secret:
-      return "string";
-  }
-  return "any";
-}
-
-std::string annotations_of(const std::vector<Parameter>& parameters) {
-  std::string text = "--- @class recipe.parameters\n";
-  for (const Parameter& parameter : parameters) {
-    text += fmt::format("--- @field {} {} \n", parameter.name,
-                        annotated_type(parameter.type, parameter));
-  }
-  return text + "\n";
-}
 
 /// "recipes/a.lua:12: text" → 12; 0 if the error is of no line of a file.
 Mistake mistake_of(const Error& error, const std::string& recipe) {
@@ -251,17 +218,27 @@ struct Checker::Impl {
     }
   }
 
-  std::vector<Mistake> check(ProgramText program, const std::filesystem::path& recipe) {
-    std::optional<Error> unreadable;
-    std::map<std::string, std::string> loaded;
+  /// Adds the parameters and the edition. Returns the error if the header cannot be read.
+  std::optional<Error> read_header(ProgramText& program, const std::filesystem::path& recipe,
+                                   std::map<std::string, std::string>& loaded) {
     try {
       RecipeFile header = read_recipe_file(root, recipe, modules);
       loaded = std::move(header.sources);
       program.parameters = header.header ? annotations_of(header.header->parameters) : "";
-      program.edition = header.edition().value_or(read_project_edition(root).value_or(1));
+      const std::optional<int> of_project = read_project_edition(root);
+      program.edition = header.edition().value_or(of_project.value_or(1));
+      if (header.asks && !header.header && !of_project) {
+        without_header.insert(program.recipe);
+      }
+      return std::nullopt;
     } catch (const Error& error) {
-      unreadable = error;
+      return error;
     }
+  }
+
+  std::vector<Mistake> check(ProgramText program, const std::filesystem::path& recipe) {
+    std::map<std::string, std::string> loaded;
+    const std::optional<Error> unreadable = read_header(program, recipe, loaded);
     std::set<std::string> files;
     for (const auto& [path, text] : program.files) {
       files.insert(path);
@@ -289,7 +266,7 @@ struct Checker::Impl {
   Annotations annotations;
   std::map<std::string, std::string> annotated;
   lua::ReadSource source;
-  std::set<std::string> warnings;
+  std::set<std::string> warnings, without_header;
   std::set<StepWarning> step_warnings;
   NeighbourWords neighbours;
   Analyser analyser;
@@ -338,6 +315,31 @@ const std::set<std::string>& Checker::warnings() const {
 
 const std::set<StepWarning>& Checker::step_warnings() const {
   return impl_->step_warnings;
+}
+
+const std::set<std::string>& Checker::without_header() const {
+  return impl_->without_header;
+}
+
+std::string Mistake::sentence() const {
+  return suggestion.empty() ? message : fmt::format("{}; did you mean {}?", message, suggestion);
+}
+
+std::set<StepWarning> Checker::check_before_run(const std::filesystem::path& recipe) {
+  ProgramText program = impl_->program_of(recipe);
+  std::map<std::string, std::string> loaded;
+  const std::optional<Error> unreadable = impl_->read_header(program, recipe, loaded);
+  std::set<StepWarning> findings;
+  for (const Suspicion& found : impl_->analyser.analyse(program)) {
+    if (const Mistake& at = found.mistake; found.before_run) {
+      findings.insert({at.file, at.line, at.column, at.sentence(), found.advice});
+    }
+  }
+  if (unreadable && findings.empty()) {
+    const Mistake at = mistake_of(*unreadable, program.recipe);
+    findings.insert({at.file, at.line, at.column, at.message, ""});
+  }
+  return findings;
 }
 
 std::vector<EffectSite> Checker::effect_sites(const std::filesystem::path& recipe) {

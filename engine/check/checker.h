@@ -29,9 +29,12 @@ struct Mistake {
   Code code = Code::internal;
   std::string message;
   std::string suggestion;  ///< what was meant, as it is to be written; may be empty
+
+  /// Returns the message with the suggestion.
+  std::string sentence() const;
 };
 
-/// A step that runs correctly, but may end differently when it is resumed.
+/// A finding that does not fail the check, such as a step that may end differently in a resume.
 struct StepWarning {
   std::string file;
   int line = 0;
@@ -62,6 +65,11 @@ class Checker {
   /// Lua is one. Of a file in lib/ also those of a recipe that uses it, if there is one. Throws
   /// Error(file_not_found | file_unreadable | file_too_large). REQUIRES: `file` is absolute.
   std::vector<Mistake> check(const std::filesystem::path& file);
+  /// Returns the findings that a run shows as warnings. Executes no library that the header does
+  /// not need. Throws likewise.
+  std::set<StepWarning> check_before_run(const std::filesystem::path& recipe);
+  /// Returns the checked recipes that use edition 1 because they have no header.
+  const std::set<std::string>& without_header() const;
   /// Returns the side effects of the recipe's steps, without its handlers. Throws likewise.
   std::vector<EffectSite> effect_sites(const std::filesystem::path& recipe);
   /// Returns warnings about the files checked so far. They are not mistakes: the recipes can run.

@@ -57,6 +57,14 @@ local files = {}
 --- @field message string
 --- @field suggestion? string
 --- @field word? string it is right after all if another file of the project has this word
+--- @field before_run? boolean a run shows it too
+
+--- In a library, these are often in code for other versions of Lua, which never runs.
+local PORTABILITY_CODES = { RB0204 = true, RB0302 = true, RB0303 = true }
+
+local function is_ignored(file, tree)
+  return (file.comment_lines[tree.line] or ''):find 'runbook: ignore' ~= nil
+end
 
 function Program:report(file, tree, code, message, suggestion, word)
   local key = ('%s:%d'):format(file.path, tree.offset)
@@ -65,6 +73,7 @@ function Program:report(file, tree, code, message, suggestion, word)
     self.findings[#self.findings + 1] = {
       file = file.path, line = tree.line, column = file:column(tree), code = code, message = message,
       suggestion = suggestion, word = word,
+      before_run = not (word or is_ignored(file, tree) or PORTABILITY_CODES[code] and file.path ~= self.path),
     }
   end
 end
@@ -74,10 +83,21 @@ end
 --- @param tree table
 --- @param message string
 --- @param advice string
-function Program:warn(file, tree, message, advice)
-  self.findings[#self.findings + 1] = {
-    file = file.path, line = tree.line, column = file:column(tree), message = message, advice = advice,
-  }
+--- @param before_run? boolean
+function Program:warn(file, tree, message, advice, before_run)
+  if not is_ignored(file, tree) then
+    self.findings[#self.findings + 1] = {
+      file = file.path, line = tree.line, column = file:column(tree), message = message, advice = advice,
+      before_run = before_run,
+    }
+  end
+end
+
+--- Adds a warning that a run shows too, unless the location has an error.
+function Program:warn_before_run(file, tree, message, advice)
+  if not self.reported[('%s:%d'):format(file.path, tree.offset)] then
+    self:warn(file, tree, message, advice, true)
+  end
 end
 
 --- A variable that does not exist; the nearest one that does.

@@ -70,12 +70,12 @@ return {
       local base, field = shapes.root(read.base), read.tree[1]
       local name = sources[base]
       if name and read.use == 'field' and not methods[field] and not may_be_table(base, name) then
-        local advice = 'use the string itself; for a description, run: runbook explain ' .. name
+        local advice = 'Use the string itself; for a description, run: runbook explain ' .. name
         if name == 'ssh.write' then
-          advice = 'add the option details = true to get { path, size, changed }'
+          advice = 'Add the option details = true to get { path, size, changed }'
         end
-        program:warn(read.file, read.tree, ('%s returns a string, so its field "%s" is always nil'):format(name, field),
-          advice)
+        program:warn_before_run(read.file, read.tree,
+          ('%s returns a string, so its field "%s" is always nil'):format(name, field), advice)
       end
     end
   end,

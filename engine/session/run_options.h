@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,6 +27,11 @@ enum class Purpose {
   cancel,  ///< to end the run for good: runs what its record has registered as `finally`
   undo,    ///< to run the undo functions of its finished steps, backwards
   lock     ///< to ask a recipe for its lock before there is a run
+};
+
+struct RecipeCheck {
+  std::vector<std::string> warnings;
+  std::string note;  ///< for a person at a terminal; may be empty
 };
 
 struct RunOptions {
@@ -90,6 +96,9 @@ struct RunOptions {
   /// In a cluster job: the number of its submission. The job then holds the run's lock itself.
   std::uint32_t submission = 0;
   JobWorkspace workspace = JobWorkspace::none;
+
+  /// Called when a session starts to execute the recipe. May be empty.
+  std::function<RecipeCheck(const RunOptions&)> check_recipe;
 
   // Of tests
   std::filesystem::path files;  ///< relative paths of parameters and calls start here; empty: root

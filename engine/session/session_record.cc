@@ -16,6 +16,7 @@
 #include "engine/files/git/git_refs.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
@@ -49,6 +50,20 @@ event::ValueRecorded completed_inputs(event::RunCreated created, const Inputs& i
   return records::kCompletedInputs.event({{"parameters", created.parameters},
                                           {"sources", created.sources},
                                           {"secrets", created.secrets}});
+}
+
+/// Replaces the findings of earlier sessions, so that a warning ends with its repair.
+void record_findings(EngineParts& parts, const RunOptions& options) {
+  const RecipeCheck check = options.check_recipe ? options.check_recipe(options) : RecipeCheck();
+  if (!check.note.empty() && parts.session.settings.has_terminal()) {
+    parts.session.notice(check.note);
+  }
+  for (const std::string& warning : check.warnings) {
+    parts.session.warn("warning: " + warning);
+  }
+  if (check.warnings != recorded_findings(parts.journal.state())) {
+    parts.journal.append(kFindingsRecord.event(check.warnings));
+  }
 }
 
 }  // namespace
@@ -173,6 +188,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   for (const std::string& name : inputs.late) {
     journal.append(
         records::kParameter.event(parts.vault.to_references(inputs.values.at(name)), name));
+  }
+  if (options.purpose == Purpose::run) {
+    record_findings(parts, options);
   }
 }
 

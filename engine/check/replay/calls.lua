@@ -1,6 +1,8 @@
 -- Adds a call to a trace, as a step, a call of a primitive, or the calls of a function.
 
 local declared = require 'check.declared'
+local dropped = require 'check.replay.dropped_values'
+local kinds = require 'check.replay.kinds'
 local rollbacks = require 'check.replay.rollbacks'
 local shapes = require 'check.shapes'
 local values = require 'check.replay.values'
@@ -14,6 +16,7 @@ local variables = require 'check.replay.variables'
 --- @field decision? string on_replay, unless it is 'ask'; any other text if it is computed
 --- @field only_reads? boolean
 --- @field is_item? boolean of `each` or `parallel`
+--- @field is_wait? boolean
 --- @field result? TracedValue
 
 --- @class TracedCall
@@ -134,12 +137,17 @@ local function trace_call(trace, call, callee, arguments)
     return trace:enter(call.entered and #call.entered == 1 and call.entered[1] or callee.routine, arguments)
   end
   local name = declared.primitive(trace.program.vocabulary, type)
-  if globals[type.name] and arguments[1] then
-    return globals[type.name](trace, call, arguments, type.name) or values.new()
-  elseif trace.program.host.effects[name] then
-    return call_primitive(trace, call, name, arguments, type.is_method)
+  if name and call.trees[1] and arguments[1] then
+    kinds.check_use(trace, (name:gsub('%.functions%.', '.')), call.trees[1], arguments[1])
+    dropped.check_arguments(trace, call, name, arguments)
   end
-  return values.derived(arguments)
+  local kind = kinds.of_result(trace, type, arguments)
+  if globals[type.name] and arguments[1] then
+    return kinds.with(globals[type.name](trace, call, arguments, type.name) or values.new(), kind)
+  elseif trace.program.host.effects[name] then
+    return kinds.with(call_primitive(trace, call, name, arguments, type.is_method), kind)
+  end
+  return kinds.with(values.derived(arguments), kind)
 end
 
 --- @return Routine? body the last argument, if it can be only one function
@@ -181,6 +189,9 @@ local function trace_step(trace, step, options, body, item)
   trace:optionally(item and item.from or {}, function()
     step.result = enter_named(trace, step.names or {}, body, { item })
   end)
+  if not step.is_wait then
+    dropped.check_step(trace, step, body)
+  end
   trace.step, trace.caught, trace.earlier = parent, caught, parent and trace.earlier or {}
 end
 
@@ -194,20 +205,21 @@ local function title_of(name)
   return ('step "%s"'):format((name.text:gsub('\1%d+\2[%w_.]*', '…')))
 end
 
-function globals.step(trace, call, arguments)
+function globals.step(trace, call, arguments, name)
   local title, undo = title_of(arguments[1]), arguments[2] and (arguments[2].fields or {}).undo
-  local step = { title = title, names = { arguments[1].text } }
+  local step = { title = title, names = { arguments[1].text }, is_wait = name == 'wait_until' }
   trace_step(trace, step, arguments[3] and call.arguments[2], body_of(call, arguments))
   if undo then
     add_handler(trace, 'the undo function of ' .. title, undo.routine)
   end
+  return kinds.with(values.new(), step.result.kind)
 end
 globals.wait_until = globals.step
 
 function globals.each(trace, call, arguments)
   local step = { title = title_of(arguments[1]), names = { arguments[1].text, '*' }, is_item = true }
-  trace_step(trace, step, arguments[4] and call.arguments[3],
-    body_of(call, arguments), values.derived({ arguments[2] }, nil, 'item'))
+  trace_step(trace, step, arguments[4] and call.arguments[3], body_of(call, arguments),
+    variables.read_part(trace, arguments[2], values.derived({ arguments[2] }, nil, 'item')))
 end
 
 function globals.parallel(trace, call, arguments)
@@ -280,6 +292,11 @@ globals.xpcall = globals.pcall
 
 globals['table.functions.insert'] = function(trace, call, arguments)
   variables.assign(trace, call.trees[1], arguments[#arguments], true)
+end
+
+globals['table.functions.remove'] = function(trace, call, arguments)
+  variables.assign(trace, call.trees[1], arguments[1], true)
+  return values.derived(arguments)
 end
 
 globals['string.format'] = function(_, _, arguments)

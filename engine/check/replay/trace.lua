@@ -1,6 +1,8 @@
 -- Follows a recipe in the order of its execution, into the functions that it calls. Each branch and each loop body is
 -- visited once. calls.lua records the steps and calls on the way.
 
+local dropped = require 'check.replay.dropped_values'
+local kinds = require 'check.replay.kinds'
 local trace_call = require 'check.replay.calls'
 local values = require 'check.replay.values'
 local variables = require 'check.replay.variables'
@@ -14,6 +16,9 @@ local variables = require 'check.replay.variables'
 --- @field steps TracedStep[]
 --- @field handlers function[] each traces a function that runs after the recipe: `finally` or `undo`
 --- @field variables table<table, TracedVariable> by declaration
+--- @field assignments Assignment[]
+--- @field lost_reads table<Assignment, table> where each step first reads it
+--- @field statements table<table, true> the syntax trees that are statements
 --- @field routine Routine
 --- @field active table<table, true> the syntax trees of the functions that are being traced
 --- @field sites table see sites_of
@@ -26,7 +31,7 @@ local variables = require 'check.replay.variables'
 --- @field earlier table<TracedCall, true> the calls that may have been made since the outermost step began
 --- @field conditions table<table, Dependence> what decides whether this line is reached
 --- @field has_left boolean the present block has returned or raised an error
---- @field returns table[] { value, earlier } of the present function
+--- @field returns table[] { value, earlier, failure } of the present function
 --- @field caught? table stands for the result of the enclosing pcall
 --- @field last_caught? table the same for the latest pcall that has returned
 --- @field last_effect? TracedEffect
@@ -62,6 +67,7 @@ end
 function Trace:block(trees)
   for _, tree in ipairs(trees) do
     if statements[tree.tag] and not self.has_left then
+      self.statements[tree] = true
       statements[tree.tag](self, tree)
     end
   end
@@ -94,13 +100,13 @@ function Trace:enter(routine, arguments)
     variables.declare(self, parameter, arguments[index])
   end
   self:block(routine.tree[2])
-  local results = {}
+  local results, failure = {}, false
   for _, exit in ipairs(self.returns) do
     self.earlier, self.has_left = values.union(self.has_left and {} or self.earlier, exit.earlier), false
-    results[#results + 1] = exit.value
+    results[#results + 1], failure = exit.value, failure or exit.failure or false
   end
   self.routine, self.conditions, self.returns, self.active[routine.tree] = caller, conditions, returns, nil
-  return #results == 1 and results[1] or values.derived(results)
+  return values.union(#results == 1 and results[1] or values.derived(results), { failure = failure })
 end
 
 function expressions.String(_, tree)
@@ -132,15 +138,17 @@ function expressions.Table(trace, tree)
       items[#items + 1] = parts[index]
     end
   end
-  return values.union(values.derived(parts), { items = items, fields = fields })
+  return values.union(values.derived(parts), { items = items, fields = fields, kind = kinds.of_fields(fields) })
 end
 
 function expressions.Index(trace, tree)
   local field = tree[2].tag == 'String' and tree[2][1] or nil
   local base = tree[1].tag == 'Id' and variables.read(trace, tree[1], field) or trace:value(tree[1])
   local key = trace:value(tree[2])
-  return base.fields and base.fields[key.text]
+  local part = base.fields and base.fields[key.text]
     or values.new(base.text .. '.' .. key.text, values.union(values.derived { key }.from, base.from))
+  part = kinds.with(part, base.kind and base.kind.fields and base.kind.fields[key.text])
+  return variables.read_part(trace, base, part, tree[2])
 end
 
 function expressions.Op(trace, tree)
@@ -156,16 +164,19 @@ function expressions.Op(trace, tree)
       right = trace:value(tree[3])
     end)
     local from = operator == 'and' and values.union(left.from, right.from) or values.union(right.from, left.from)
-    return values.new(nil, from)
+    return kinds.with(values.new(nil, from), operator == 'or' and left.kind == kinds.SECRET and left.kind or nil)
   end
   right = tree[3] and trace:value(tree[3])
-  return values.derived({ left, right }, operator == 'concat' and left.text .. right.text or nil)
+  return kinds.with(values.derived({ left, right }, operator == 'concat' and left.text .. right.text or nil),
+    kinds.check_operation(trace, tree, left, right))
 end
 
 function expressions.Call(trace, tree)
   local call = trace.sites[trace.routine][tree]
   if not call then -- pairs or ipairs in a for loop
-    return trace:value(tree[2] or tree[1])
+    local list = trace:value(tree[2] or tree[1])
+    kinds.check_use(trace, tostring(tree[1][1]), tree[2] or tree[1], list)
+    return list
   end
   local callee = tree.tag == 'Call' and trace:value(tree[1]) or values.new()
   local arguments = trace:list(call.trees)
@@ -178,14 +189,16 @@ expressions.Invoke, statements.Call, statements.Invoke = expressions.Call, expre
 
 function statements.Local(trace, tree)
   local list = trace:list(tree[2] or {})
+  dropped.check_targets(trace, tree)
   for index, name in ipairs(tree[1]) do
-    variables.declare(trace, name, list[index] or values.derived { list[#list] })
+    variables.declare(trace, name, list[index] or values.derived { list[#list] }, tree[2] and tree[2][index])
   end
 end
 statements.Localrec = statements.Local
 
 function statements.Set(trace, tree)
   local list = trace:list(tree[2])
+  dropped.check_targets(trace, tree)
   for index, target in ipairs(tree[1]) do
     variables.assign(trace, target, list[index] or values.derived { list[#list] })
   end
@@ -215,9 +228,10 @@ function statements.If(trace, tree)
 end
 
 local function loop(trace, names, sources, block)
-  local from = values.derived(trace:list(sources), nil, 'item').from
-  for _, name in ipairs(names) do
-    variables.declare(trace, name, values.new(nil, from))
+  local lists = trace:list(sources)
+  local from = values.derived(lists, nil, 'item').from
+  for index, name in ipairs(names) do
+    variables.declare(trace, name, variables.read_part(trace, index == 2 and lists[1] or nil, values.new(nil, from)))
   end
   trace:optionally(from, function()
     trace:block(block)
@@ -246,7 +260,8 @@ statements.Do = Trace.block
 function statements.Return(trace, tree)
   local value = trace:list(tree)[1]
   if not trace.has_left then
-    table.insert(trace.returns, { value = value, earlier = trace.earlier })
+    local failure = dropped.returned_failure(trace, tree, value)
+    table.insert(trace.returns, { value = value, earlier = trace.earlier, failure = failure })
   end
   trace.has_left = true
 end
@@ -280,6 +295,7 @@ return function(program, on_effect, observer)
   local trace = setmetatable({
     program = program, steps = {}, handlers = {}, variables = {}, earlier = {}, conditions = {}, has_left = false,
     active = {}, entered = 0, path = {}, frames = {}, on_effect = on_effect, observer = observer,
+    assignments = {}, lost_reads = {}, statements = {},
   }, Trace)
   trace.sites, trace.guarded = sites_of(program)
   trace:enter(program.recipe, {})
@@ -288,5 +304,6 @@ return function(program, on_effect, observer)
     trace.has_left = false
     trace.handlers[index]()
   end
+  variables.report(trace)
   return trace.steps
 end

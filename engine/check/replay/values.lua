@@ -12,6 +12,9 @@ local values = {}
 --- @field items? TracedValue[] of a table constructor
 --- @field fields? table<string, TracedValue> of a table constructor
 --- @field routine? Routine of a function
+--- @field kind? Kind
+--- @field table? TracedTable
+--- @field failure? table of a function's result: see dropped_values.lua
 
 local MOST_BYTES = 4000
 local placeholders = 0

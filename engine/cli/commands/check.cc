@@ -14,6 +14,7 @@
 #include "engine/cli/reference/definitions.h"
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/profile.h"
+#include "engine/cli/shared/run_check.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/module/module.h"
@@ -68,22 +69,16 @@ OrderedJson mistake_json(const Mistake& mistake) {
   return json;
 }
 
-std::string sentence(const Mistake& mistake) {
-  return mistake.suggestion.empty()
-             ? mistake.message
-             : fmt::format("{}; did you mean {}?", mistake.message, mistake.suggestion);
-}
-
 std::string annotation(const Mistake& mistake) {
   const std::string place =
       fmt::format("file={},line={},col={},title={}", github_property(mistake.file), mistake.line,
                   mistake.column, code_text(mistake.code));
-  return github_command("error", place, sentence(mistake));
+  return github_command("error", place, mistake.sentence());
 }
 
 std::string mistake_line(const Mistake& mistake) {
   return fmt::format("{}:{}:{}: {} {}\n", plain_text(mistake.file), mistake.line, mistake.column,
-                     code_text(mistake.code), one_line(sentence(mistake), 1000));
+                     code_text(mistake.code), one_line(mistake.sentence(), 1000));
 }
 
 /// Warnings go to stderr, except as annotations: scripts take any other output for an error.
@@ -157,6 +152,7 @@ int check(Context& context) {
   const Project project = project_of(context.arguments);
   check_configuration(context, project);
   std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
+  const std::vector<fs::path> chosen = recipes;  // a called recipe has its caller's edition
   const std::vector<Mistake> in_calls = add_called_recipes(project, modules, recipes);
   std::vector<Module> modules_of_tests = modules;
   modules_of_tests.push_back(test_module());
@@ -186,6 +182,13 @@ int check(Context& context) {
   }
   for (const std::string& warning : warnings) {
     context.err.write(fmt::format("warning: {}\n", plain_text(warning)));
+  }
+  for (const fs::path& recipe : chosen) {
+    if (const std::string name = recipe_name(project, recipe);
+        recipe_checker.without_header().contains(name)) {
+      context.err.write(fmt::format("note: {} {}\n", plain_text(name), kMissingHeaderNote));
+      break;
+    }
   }
   print(context, mistakes, recipe_checker.step_warnings(), recipes.size());
   return mistakes.empty() ? 0 : code_info(Code::recipe_syntax).exit;

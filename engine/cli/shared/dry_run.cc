@@ -7,6 +7,7 @@
 #include "engine/cli/reference/definitions.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/root_choice.h"
+#include "engine/cli/shared/run_check.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
@@ -156,6 +157,9 @@ int report_plan(Context& context, Store& store, RunOptions options) {
   if (in_github()) {
     context.out.guard_commands();
     context.err.guard_commands();
+  }
+  if (!is_output(arguments, "quiet")) {
+    enable_run_check(options, context.modules);
   }
   PlanRequest request{context.clock, store, context.modules, std::move(options),
                       arguments.has("fork")};

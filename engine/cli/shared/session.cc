@@ -16,6 +16,7 @@
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/root_choice.h"
+#include "engine/cli/shared/run_check.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/journal/load.h"
@@ -255,6 +256,9 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   const StateOption state_option =
       context.state_option.for_run(options.run, continuation_of(options.purpose));
   const OutputFormat format = output_format(context.arguments, true);
+  if (format != OutputFormat::quiet) {
+    enable_run_check(options, context.modules);
+  }
   const auto add_details = [&](const std::string& run, std::vector<OpenConflict>& conflicts) {
     load_conflict_details(conflicts, run_folder(project, run),
                           placement.is_remote() ? store.shared() : nullptr);

@@ -11,6 +11,10 @@
 
 namespace runbook {
 
+std::vector<std::string> recorded_findings(const RunState& state) {
+  return kFindingsRecord.find(state).value_or(std::vector<std::string>());
+}
+
 std::string ReplayWarning::line() const {
   if (kind == stop_name(StopKind::rollback) || step.empty()) {
     return text;
@@ -38,6 +42,9 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
     const StepState* step = state.find_step(warning.step);
     return step == nullptr ? std::uint32_t{0} : step->index;
   });
+  for (const std::string& finding : recorded_findings(state)) {
+    warnings.push_back({.step = "", .kind = "check", .call = "", .text = finding});
+  }
   return warnings;
 }
 

@@ -5,11 +5,17 @@
 #include <string>
 #include <vector>
 
+#include "engine/journal/records/record.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
 
 class Journal;
+
+/// The checker's findings in the latest session. replay_warnings() ends with them.
+inline constexpr records::RunRecord<std::vector<std::string>> kFindingsRecord{"later sources",
+                                                                              "findings"};
+std::vector<std::string> recorded_findings(const RunState& state);
 
 struct ReplayWarning {
   std::string step, kind, call, text;

@@ -8,3 +8,5 @@ runbook_command_test("check: called recipes" node ${CMAKE_CURRENT_SOURCE_DIR}/ca
 runbook_command_test("check: resumed steps" node ${CMAKE_CURRENT_SOURCE_DIR}/replay_test.mjs)
 runbook_command_test("check: string results" node ${CMAKE_CURRENT_SOURCE_DIR}/string_results_test.mjs)
 runbook_command_test("check: shell scripts" node ${CMAKE_CURRENT_SOURCE_DIR}/shell_scripts_test.mjs)
+runbook_command_test("check: Lua habits" node ${CMAKE_CURRENT_SOURCE_DIR}/lua_habits_test.mjs)
+runbook_extended_test("check: before a run" node ${CMAKE_CURRENT_SOURCE_DIR}/before_run_test.mjs)

@@ -9,9 +9,9 @@ using namespace runbook::test;
 
 TEST_CASE("The check names what it has looked at", "[check]") {
   const Folder folder;
-  folder.write("recipes/a.lua", "step('a', function() end)\n");
-  folder.write("recipes/b.lua", "step('b', function() end)\n");
-  folder.write("c.lua", "step('c', function() logg 'x' end)\n");
+  folder.write("recipes/a.lua", "recipe {}\nstep('a', function() end)\n");
+  folder.write("recipes/b.lua", "recipe {}\nstep('b', function() end)\n");
+  folder.write("c.lua", "recipe {}\nstep('c', function() logg 'x' end)\n");
   const Ran one = run_runbook({"check", "a"}, folder.path());
   CHECK(one.exit == 0);
   CHECK(one.err == "1 recipe checked: no problems found\n");
@@ -19,7 +19,7 @@ TEST_CASE("The check names what it has looked at", "[check]") {
   CHECK(inside.err == "2 recipes checked: no problems found\n");
   const Ran all = run_runbook({"check"}, folder.path());
   CHECK(all.exit == 3);
-  CHECK(all.out == "c.lua:1:22: RB0302 undefined variable \"logg\"; did you mean log?\n");
+  CHECK(all.out == "c.lua:2:22: RB0302 undefined variable \"logg\"; did you mean log?\n");
   CHECK(all.err == "1 problem in 3 recipes\n");
   CHECK(run_runbook({"check", "d.lua"}, folder.path()).exit == 3);
   CHECK_FALSE(std::filesystem::exists(folder.path() / ".runbook"));

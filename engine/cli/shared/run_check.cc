@@ -1,0 +1,122 @@
+#include "engine/cli/shared/run_check.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
+#include "engine/base/json.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/check/checker.h"
+#include "engine/check/recipe_calls.h"
+#include "engine/cli/reference/definitions.h"
+#include "engine/session/reachable_sources.h"
+
+namespace runbook {
+namespace {
+
+/// Returns a hash of the sources and the build. The edition affects no finding that a run shows.
+std::string run_check_key(const RunOptions& options, const ModuleList& modules) {
+  std::error_code unknown;  // then the version alone identifies the build
+  const auto built = std::filesystem::last_write_time(options.program, unknown);
+  return to_hex(sha256(fmt::format("{} {} {}", RUNBOOK_VERSION, built.time_since_epoch().count(),
+                                   Json(reachable_sources(options, modules)).dump())));
+}
+
+/// Returns the findings in the recipe and in those that it calls, except in installed files.
+std::set<StepWarning> run_check_findings(const RunOptions& options, const ModuleList& modules,
+                                         Checker& checker) {
+  RecipeCalls calls(options.project(), modules.all());
+  calls.follow(options.recipe);
+  std::set<std::filesystem::path> recipes{options.recipe};
+  for (const FollowedCall& call : calls.calls()) {
+    recipes.insert(call.recipe);
+  }
+  std::set<StepWarning> findings;
+  for (const Mistake& mistake : calls.mistakes()) {
+    findings.insert({mistake.file, mistake.line, mistake.column, mistake.sentence(), ""});
+  }
+  for (const std::filesystem::path& recipe : recipes) {
+    if (!is_installed(recipe)) {
+      findings.merge(checker.check_before_run(recipe));
+    }
+  }
+  std::erase_if(findings, [&options](const StepWarning& finding) {
+    return is_installed(options.root / find_named_file(options.root, finding.file));
+  });
+  return findings;
+}
+
+std::vector<std::string> run_check_lines(const std::set<StepWarning>& findings,
+                                         const std::string& recipe) {
+  constexpr std::size_t kMostFindings = 3;
+  std::vector<std::string> lines;
+  for (const StepWarning& finding : findings) {
+    if (lines.size() == kMostFindings) {
+      lines.push_back(fmt::format("and {} more. To list them: {}", findings.size() - kMostFindings,
+                                  command_text("check", {recipe})));
+      break;
+    }
+    const std::string advice = finding.advice.substr(0, finding.advice.find(":\n"));
+    lines.push_back(one_line(fmt::format("{}:{}: {}{}{}", finding.file, finding.line,
+                                         finding.message, advice.empty() ? "" : ". ", advice),
+                             500));
+  }
+  return lines;
+}
+
+// Only a clean result is cached, because a finding quotes the source, which may contain a secret.
+RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules) {
+  if (is_installed(options.recipe)) {
+    return {};
+  }
+  const std::string recipe = options.recorded_recipe();
+  const std::string key = run_check_key(options, modules);
+  const std::filesystem::path cache = options.state_folder / "checked" / to_hex(sha256(recipe));
+  std::string cached;
+  try {
+    cached = read_file(cache);
+  } catch (const Error&) {  // the recipe is checked
+  }
+  if (cached == key) {
+    return {};
+  }
+  RecipeCheck result;
+  try {
+    Checker checker(options.root, modules.all(), checker_definitions);
+    result.warnings = run_check_lines(run_check_findings(options, modules, checker), recipe);
+    if (cached.empty() && options.run.empty() && checker.without_header().contains(recipe)) {
+      result.note = fmt::format("{} {}", recipe, kMissingHeaderNote);
+    }
+  } catch (const Error& error) {
+    result.warnings = {fmt::format("{} could not be checked: {}", recipe, one_line(error.message))};
+  }
+  const std::string outcome = result.warnings.empty() ? key : "warnings";
+  if (options.dry_run == nullptr && outcome != cached) {
+    try {
+      make_private_directory(cache.parent_path());
+      write_file_atomically(cache, outcome);
+    } catch (const Error&) {  // the next session checks again
+    }
+  }
+  return result;
+}
+
+}  // namespace
+
+void enable_run_check(RunOptions& options, const ModuleList& modules) {
+  options.check_recipe = [modules](const RunOptions& session) {
+    return check_for_run(session, modules);
+  };
+}
+
+}  // namespace runbook
