@@ -254,7 +254,8 @@ local function check_surplus(program, call, names, count, what)
   for _, parameter in ipairs(declared.called(call).parameters) do
     own = own + (parameter.name ~= 'self' and parameter.name ~= 'options' and parameter.name ~= '...' and 1 or 0)
   end
-  if count > math.max(#names, own) then
+  local handles = declared.called(call).is_method and not call.is_method and 1 or 0 -- pcall(web.run, web, …)
+  if count - handles > math.max(#names, own) then
     local taken = #names == 0 and 'only named options' or ('only %s by position'):format(table.concat(names, ', '))
     program:warn_before_run(call.file, call.tree, ('too many arguments: %s takes %s'):format(what, taken),
       'For its options, run: runbook explain ' .. what)

@@ -15,6 +15,7 @@ local variables = {}
 --- @class TracedTable
 --- @field name string the first variable that held it, or the table around it
 --- @field step? TracedStep where that variable is declared
+--- @field is_item? boolean
 --- @field parts table<string|true, TracedTable> by field; `true`: its items
 --- @field lost table<string|true, Assignment>
 
@@ -48,6 +49,7 @@ end
 
 local function part_of(whole, key)
   whole.parts[key] = whole.parts[key] or new_table(whole.name, whole.step)
+  whole.parts[key].is_item = key == true
   return whole.parts[key]
 end
 
@@ -82,8 +84,9 @@ end
 --- @param source? table the expression of that value
 function variables.declare(trace, tree, value, source)
   value = value or values.new()
+  local is_copy = source ~= nil and (source.tag == 'Id' or source.tag == 'Index')
   trace.variables[tree] = {
-    value = value.table and value or values.union(value, { table = new_table(tree[1], trace.step) }),
+    value = values.union(value, { table = value.table or new_table(tree[1], trace.step), is_saved = is_copy }),
     step = trace.step, lost = {}, is_literal = value.fields ~= nil, is_flag = source and source.tag == 'False',
   }
 end
@@ -176,14 +179,15 @@ function variables.assign(trace, target, value, is_insertion)
   -- `x = x or …` and `if not x then x = … end` may fill a cache, which the next session fills again.
   local is_cache = not is_insertion
     and (value.from[variable] == 'truthy' and not variable.is_flag or trace.conditions[variable] == 'falsy')
-  local lost = note_assignment(trace, variable, key, name, is_cache)
+  local is_restored = not is_insertion and value.from[variable] == 'truthy' and value.is_saved
+  local lost = not is_restored and note_assignment(trace, variable, key, name, is_cache) or nil
   if name == target and not is_insertion then
     variable.value, variable.lost = values.new(nil, value.from), {}
   else
     local whole = variable.value.table
     variable.value = values.derived({ variable.value, value }, variable.value.text)
     variable.value.table = whole
-    if whole and not is_cache and not (key == true and is_cache_miss(trace)) then
+    if whole and (not lost or whole.is_item) and not is_cache and not (key == true and is_cache_miss(trace)) then
       assign_in_table(trace, whole, target, name, is_insertion)
     end
   end

@@ -93,6 +93,8 @@ local function token(self) if self.token then return self.token end self.token =
 local function add(list) table.insert(list, 1) return list end
 local function work() return add { port(options), read(cache, 'a'), token(client) } end
 log(#step('a', work) + #step('b', work) .. options.name)
+step('swap', function() local old = options.name options.name = 'b' work() options.name = old end)
+log(options.name)
 step('c', function() count = count + 1 end) -- runbook: ignore
 log(count)`,
 };
