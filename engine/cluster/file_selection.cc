@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -16,7 +17,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/missing_inputs.h"
 #include "engine/files/git/tracked_files.h"
-#include "engine/io/loop.h"
+#include "engine/io/process/git_query.h"
 #include "engine/io/process/process.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
@@ -32,10 +33,6 @@ namespace runbook {
 namespace {
 
 namespace fs = std::filesystem;
-
-Task<void> await_git_listing(Processes& processes, ProcessSpec spec, ProcessResult& result) {
-  result = co_await processes.run(std::move(spec), nullptr);
-}
 
 class FileSelection {
  public:
@@ -123,12 +120,17 @@ class FileSelection {
  private:
   /// Returns the output of `git ls-files`, without excluded files.
   std::vector<std::string> list_with_git(std::vector<std::string> arguments) const {
-    arguments.insert(arguments.begin(), {"git", "ls-files", "-z"});
-    Loop loop(context_.clock);
-    Processes processes(loop, nullptr, {});
-    ProcessResult result;
-    loop.spawn(await_git_listing(processes, {.argv = arguments, .cwd = root_}, result));
-    loop.run();
+    arguments.insert(arguments.begin(), {"ls-files", "-z"});
+    const std::optional<ProcessResult> listed = run_git(root_, arguments);
+    if (!listed) {
+      refuse(Code::program_not_found, "git is not on PATH, and is needed to select the job's files",
+             "install Git");
+    }
+    const ProcessResult& result = *listed;
+    if (result.timed_out || result.truncated) {
+      refuse(Code::cluster_files, "git ls-files took too long, or listed too many files",
+             "add large untracked directories to .gitignore");
+    }
     if (result.exit != 0 && result.err.find("safe.directory") != std::string::npos) {
       refuse(Code::cluster_files,
              "Git does not list the files of a checkout that belongs to another user",

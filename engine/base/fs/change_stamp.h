@@ -15,7 +15,7 @@
 
 namespace runbook {
 
-using ChangeStamp = std::array<std::int64_t, 4>;
+using ChangeStamp = std::array<std::int64_t, 5>;
 
 /// Returns zeros for a missing file.
 inline struct stat link_status(const std::filesystem::path& root, const std::string& name) {
@@ -28,9 +28,13 @@ inline struct stat link_status(const std::filesystem::path& root, const std::str
 
 inline constexpr std::int64_t kNanosecondsPerMillisecond = 1'000'000;
 
+inline std::int64_t nanoseconds_since_epoch(const timespec& time) {
+  return time.tv_sec * 1'000'000'000 + time.tv_nsec;
+}
+
 /// Returns the status change time in nanoseconds.
 inline std::int64_t change_time(const struct stat& status) {
-  return status.st_ctim.tv_sec * 1'000'000'000 + status.st_ctim.tv_nsec;
+  return nanoseconds_since_epoch(status.st_ctim);
 }
 
 /// Returns nullopt if the file is so new that another change could leave its timestamps equal.
@@ -40,7 +44,8 @@ inline std::optional<ChangeStamp> change_stamp(const struct stat& status) {
   if (std::abs(SystemClock().now() - changed / kNanosecondsPerMillisecond) < granularity) {
     return std::nullopt;
   }
-  return {{static_cast<std::int64_t>(status.st_ino), status.st_size, status.st_mode, changed}};
+  return {{static_cast<std::int64_t>(status.st_ino), status.st_size, status.st_mode, changed,
+           nanoseconds_since_epoch(status.st_mtim)}};
 }
 
 /// Updates `known`, and returns whether the path may have changed since.

@@ -15,6 +15,7 @@
 #include "engine/base/text/utf8.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/outdated_run.h"
+#include "engine/files/git/git_refs.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/location/move_decision.h"
@@ -26,7 +27,7 @@ namespace {
 
 /// Returns an empty string if the checkout has no remote.
 std::string first_remote_url(const std::filesystem::path& checkout) {
-  std::ifstream config(checkout / ".git" / "config");
+  std::ifstream config(GitRefs(checkout).common_directory() / "config");
   for (std::string line; std::getline(config, line);) {
     if (trimmed(line).starts_with("url = ")) {
       return std::string(trimmed(line));

@@ -45,6 +45,9 @@ class GitRefs {
   /// finds the refs that were packed since they changed, and those in the reftable format.
   explicit GitRefs(const std::filesystem::path& directory, bool compares_packed = false);
 
+  /// The directory with HEAD and the index, and the one that all worktrees share.
+  const std::filesystem::path& own_directory() const { return own_; }
+  const std::filesystem::path& common_directory() const { return common_; }
   /// Returns the object ID of "HEAD" or of a full name; empty if there is none.
   std::string resolve(const std::string& name) const;
   /// Returns the full name of the checked-out branch; empty if HEAD is detached.

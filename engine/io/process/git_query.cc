@@ -1,6 +1,7 @@
 #include "engine/io/process/git_query.h"
 
 #include <chrono>
+#include <cstddef>
 #include <system_error>
 #include <utility>
 
@@ -17,8 +18,8 @@ Task<void> await_git(Processes& processes, ProcessSpec command, ProcessResult& r
 
 }  // namespace
 
-std::optional<ProcessResult> run_git(const std::filesystem::path& directory,
-                                     const std::vector<std::string>& arguments, int index) {
+ProcessSpec git_query_command(const std::filesystem::path& directory,
+                              const std::vector<std::string>& arguments, int index) {
   ProcessSpec command;
   command.argv = {"git", "-c", "core.fsmonitor="};
   command.argv.insert(command.argv.end(), arguments.begin(), arguments.end());
@@ -33,11 +34,17 @@ std::optional<ProcessResult> run_git(const std::filesystem::path& directory,
   }
   command.timeout = std::chrono::seconds(30);
   command.grace = std::chrono::milliseconds(20);
+  command.capture = std::size_t{256} << 20U;  // an index of about a million files
+  return command;
+}
+
+std::optional<ProcessResult> run_git(const std::filesystem::path& directory,
+                                     const std::vector<std::string>& arguments, int index) {
   SystemClock clock;
   Loop loop(clock);
   Processes processes(loop, nullptr, {});
   ProcessResult result;
-  loop.spawn(await_git(processes, std::move(command), result));
+  loop.spawn(await_git(processes, git_query_command(directory, arguments, index), result));
   try {
     loop.run();
   } catch (const Error& error) {

@@ -10,8 +10,12 @@
 
 namespace runbook {
 
-/// Runs a read-only command for at most 30 seconds. Returns nullopt if git is not installed.
-/// `index` is the descriptor of an index file to use instead of the repository's.
+/// Returns a read-only command that takes no lock, runs for at most 30 seconds, and ignores the
+/// variables that select another repository. `index` is the descriptor of an index file to use
+/// instead of the repository's.
+ProcessSpec git_query_command(const std::filesystem::path& directory,
+                              const std::vector<std::string>& arguments, int index = -1);
+/// Runs that command. Returns nullopt if git is not installed.
 std::optional<ProcessResult> run_git(const std::filesystem::path& directory,
                                      const std::vector<std::string>& arguments, int index = -1);
 /// Returns whether the command exits with status 0.

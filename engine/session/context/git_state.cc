@@ -9,6 +9,7 @@
 #include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
@@ -19,6 +20,7 @@
 #include "engine/files/git/git_refs.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/terraform_inputs.h"
+#include "engine/io/process/git_query.h"
 #include "engine/io/process/process.h"
 
 namespace runbook {
@@ -28,6 +30,7 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kMostModifiedNames = 5;
 constexpr std::size_t kMostModifiedBytes = std::size_t{64} << 20U;
+constexpr const char* kUntrackedMode = "untracked";
 
 struct GitStatus {
   std::string commit;
@@ -49,7 +52,7 @@ GitStatus parse_git_status(const std::string& output) {
     if (entry.starts_with(kCommitLine)) {
       status.commit = commit_or_empty(entry.substr(kCommitLine.size()));
     } else if (is_untracked_terraform_input(entry)) {
-      status.modes[entry.substr(2)] = "untracked";
+      status.modes[entry.substr(2)] = kUntrackedMode;
     } else if (is_unmerged || entry.starts_with("1 ")) {
       const auto from_field = [&entry](int field) {
         std::size_t start = 0;
@@ -72,7 +75,7 @@ class GitInspection {
         deadline_(std::chrono::steady_clock::now() + limit),
         cancel_(std::move(cancel)) {}
 
-  Task<GitState> inspect(fs::path tree) {
+  Task<GitState> inspect(fs::path tree, std::vector<std::string>* modified) {
     ProcessSpec command = status_command(tree);
     const ProcessResult result = co_await processes_.run(std::move(command), cancel_);
     if (result.exit != 0 || result.signalled || result.truncated) {
@@ -85,12 +88,15 @@ class GitInspection {
       const fs::path path = tree / entry.first;
       std::string content;
       if (entry.second == "160000" && git_work_tree(path) == path) {
-        const GitState submodule = co_await inspect(path);
+        const GitState submodule = co_await inspect(path, nullptr);
         content = submodule.commit + submodule.changes.value_or("");
       } else {
         content = content_of(path);
       }
       listing += fmt::format("{} {} {}\n", entry.second, to_hex(sha256(content)), entry.first);
+      if (modified != nullptr && entry.second != kUntrackedMode) {
+        modified->push_back(entry.first);
+      }
       if (git.files.size() <= kMostModifiedNames) {
         git.files.push_back(git.files.size() < kMostModifiedNames ? valid_text(entry.first) : "…");
       }
@@ -111,24 +117,10 @@ class GitInspection {
   }
 
   ProcessSpec status_command(const fs::path& tree) const {
-    ProcessSpec command;
-    command.argv = {"git",
-                    "--no-optional-locks",
-                    "-c",
-                    "core.fsmonitor=",
-                    "status",
-                    "--porcelain=v2",
-                    "--branch",
-                    "--no-ahead-behind",
-                    "-z",
-                    "--no-renames",
-                    "--untracked-files=normal",
-                    "--ignored=matching",
-                    "--ignore-submodules=untracked"};
-    command.cwd = tree;
-    command.unset = {"GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE"};
+    ProcessSpec command = git_query_command(
+        tree, {"status", "--porcelain=v2", "--branch", "--no-ahead-behind", "-z", "--no-renames",
+               "--untracked-files=normal", "--ignored=matching", "--ignore-submodules=untracked"});
     command.timeout = require_time();
-    command.grace = std::chrono::milliseconds(20);
     return command;
   }
 
@@ -149,9 +141,10 @@ class GitInspection {
   std::size_t bytes_left_ = kMostModifiedBytes;
 };
 
-Task<void> await_git_state(Loop& loop, fs::path root, GitState& git) {
+Task<void> await_git_state(Loop& loop, fs::path root, GitState& git,
+                           std::vector<std::string>* modified) {
   const CancelPtr never;
-  git = co_await inspect_git(loop, root, kGitTimeLimit, never);
+  git = co_await inspect_git(loop, root, kGitTimeLimit, never, modified);
 }
 
 }  // namespace
@@ -161,11 +154,11 @@ GitState read_git_head(const fs::path& root) {
 }
 
 Task<GitState> inspect_git(Loop& loop, fs::path root, std::chrono::milliseconds limit,
-                           CancelPtr cancel) {
+                           CancelPtr cancel, std::vector<std::string>* modified) {
   if (const fs::path tree = git_work_tree(root); !tree.empty()) {
     try {
       GitInspection inspection(loop, limit, std::move(cancel));
-      co_return co_await inspection.inspect(tree);
+      co_return co_await inspection.inspect(tree, modified);
     } catch (const Error& error) {
       log_debug(error.message);
     } catch (const Cancelled&) {
@@ -175,11 +168,11 @@ Task<GitState> inspect_git(Loop& loop, fs::path root, std::chrono::milliseconds 
   co_return read_git_head(root);
 }
 
-GitState inspect_git(const fs::path& root) {
+GitState inspect_git(const fs::path& root, std::vector<std::string>* modified) {
   SystemClock clock;
   Loop loop(clock);
   GitState git;
-  loop.spawn(await_git_state(loop, root, git));
+  loop.spawn(await_git_state(loop, root, git, modified));
   loop.run();
   return git;
 }

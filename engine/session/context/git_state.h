@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <filesystem>
+#include <string>
+#include <vector>
 
 #include "engine/io/loop.h"
 #include "engine/journal/records/session_context.h"
@@ -16,9 +18,11 @@ GitState read_git_head(const std::filesystem::path& root);
 
 /// Returns the commit and the modified tracked files, from `git status`, which takes no lock.
 /// Returns read_git_head() if that fails, exceeds `limit` or is cancelled.
+/// `modified` receives all those files, relative to the top of the checkout.
 Task<GitState> inspect_git(Loop& loop, std::filesystem::path root, std::chrono::milliseconds limit,
-                           CancelPtr cancel);
+                           CancelPtr cancel, std::vector<std::string>* modified = nullptr);
 /// Does the same outside an event loop.
-GitState inspect_git(const std::filesystem::path& root);
+GitState inspect_git(const std::filesystem::path& root,
+                     std::vector<std::string>* modified = nullptr);
 
 }  // namespace runbook

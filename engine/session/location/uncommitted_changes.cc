@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <sstream>
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -22,16 +21,6 @@ namespace runbook {
 namespace {
 
 using GitPaths = std::vector<std::string>;
-
-GitPaths modified_paths(const std::filesystem::path& top) {
-  GitPaths paths;
-  std::istringstream status(git_output(top, {"status", "-z", "--no-renames", "--untracked-files=no",
-                                             "--ignore-submodules=untracked"}));
-  for (std::string entry; std::getline(status, entry, '\0');) {
-    paths.push_back(entry.substr(3));  // after the status "XY "
-  }
-  return paths;
-}
 
 // The command names the files to keep, because `git stash` rejects the path of a staged deletion.
 std::string stash_command_text(const std::filesystem::path& top, const GitPaths& stashed,
@@ -57,7 +46,8 @@ void reject_uncommitted_changes(const RunState& state, const RunOptions& options
                                 const std::vector<std::string>& run_files) {
   const GitState before =
       recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
-  const GitState here = inspect_git(options.root);
+  GitPaths modified;
+  const GitState here = inspect_git(options.root, &modified);
   if (!before.changes || !here.changes || here.commit.empty() || here.changes == before.changes) {
     return;
   }
@@ -82,7 +72,7 @@ void reject_uncommitted_changes(const RunState& state, const RunOptions& options
 
   GitPaths added;
   GitPaths shared;
-  for (const std::string& path : here.files.empty() ? GitPaths() : modified_paths(top)) {
+  for (const std::string& path : modified) {
     if (!is_run_file(path)) {
       (std::ranges::count(before.files, path) == 0 ? added : shared).push_back(path);
     }

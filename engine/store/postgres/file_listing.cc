@@ -6,15 +6,14 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <ctime>
 #include <memory>
 #include <optional>
 #include <vector>
 
-#include "engine/base/clock.h"
 #include "engine/base/error.h"
+#include "engine/base/fs/change_stamp.h"
 #include "engine/base/fs/file.h"
 
 namespace runbook::postgres {
@@ -45,19 +44,6 @@ std::vector<std::string> required_names_in(const std::filesystem::path& folder) 
   return *std::move(names);
 }
 
-std::int64_t nanoseconds_of(const timespec& time) {
-  return time.tv_sec * 1'000'000'000 + time.tv_nsec;
-}
-
-FileStamp stamp_of(const struct stat& status) {
-  const std::int64_t changed = nanoseconds_of(status.st_ctim);
-  if (std::abs(SystemClock().now() - changed / 1'000'000) < kTimestampGranularityMs) {
-    return {};
-  }
-  return {static_cast<std::int64_t>(status.st_ino), status.st_size, nanoseconds_of(status.st_mtim),
-          changed};
-}
-
 /// One entry with everything below it.
 struct EntryListing {
   /// Returns false if the entry exceeds a limit or cannot be read.
@@ -75,9 +61,9 @@ bool EntryListing::add(const std::filesystem::path& folder, const std::string& n
   }
   const int mode = static_cast<int>(status.st_mode & 0777);
   if (S_ISLNK(status.st_mode)) {
-    files[name] = {FileKind::link, 0, stamp_of(status)};
+    files[name] = {FileKind::link, 0, change_stamp(status)};
   } else if (S_ISREG(status.st_mode)) {
-    files[name] = {FileKind::regular, mode, stamp_of(status)};
+    files[name] = {FileKind::regular, mode, change_stamp(status)};
     bytes += static_cast<std::uint64_t>(status.st_size);
     if (access(path.c_str(), R_OK) != 0 && errno != ENOENT) {
       return false;

@@ -1,13 +1,15 @@
 #pragma once
 // Lists the entries of a run's directory that travel through the database.
 
-#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+
+#include "engine/base/fs/change_stamp.h"
 
 namespace runbook::postgres {
 
@@ -20,9 +22,8 @@ enum class FileKind : int {
   oversized = 4,  ///< an entry that exceeds the limits or cannot be read; its content is not stored
 };
 
-/// Changes whenever the file does. All zero if the file is too new for its timestamps to prove
-/// that.
-using FileStamp = std::array<std::int64_t, 4>;
+/// Not set if the file is too new for its timestamps to show a further change.
+using FileStamp = std::optional<ChangeStamp>;
 
 struct ListedFile {
   FileKind kind = FileKind::regular;

@@ -201,8 +201,8 @@ std::vector<std::string> RunFiles::download(Connection& connection, std::uint64_
 void RunFiles::collect_file(Changes& changes, const std::string& name, const ListedFile& listed) {
   const Stored& stored = stored_[name];
   const bool is_same_kind = stored.kind == listed.kind && stored.mode == listed.mode;
-  if (is_same_kind && (!has_content(listed.kind) ||
-                       (listed.stamp != FileStamp{} && listed.stamp == stored.stamp))) {
+  if (is_same_kind &&
+      (!has_content(listed.kind) || (listed.stamp && listed.stamp == stored.stamp))) {
     return;
   }
   std::optional<std::string> content;

@@ -8,7 +8,6 @@
 #include <set>
 #include <system_error>
 
-#include "engine/base/clock.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/numbers/hash.h"
@@ -17,10 +16,6 @@ namespace runbook::replay {
 namespace {
 
 constexpr std::int64_t kLargestHashed = 64 << 10;
-
-std::int64_t in_nanoseconds(const timespec& time) {
-  return time.tv_sec * 1'000'000'000 + time.tv_nsec;
-}
 
 }  // namespace
 
@@ -58,11 +53,10 @@ bool FileStamps::add(const std::string& path, bool follows, std::size_t limit,
     return !follows;  // reading a device or a pipe would consume its data
   }
   if (status.st_size > kLargestHashed) {
-    summary.text += fmt::format("{} {}", status.st_size, in_nanoseconds(status.st_mtim));
+    summary.text += fmt::format("{} {}", status.st_size, nanoseconds_since_epoch(status.st_mtim));
     return true;
   }
-  const auto inode = static_cast<std::int64_t>(status.st_ino);
-  return add_content(path, {inode, status.st_size, in_nanoseconds(status.st_ctim)}, summary);
+  return add_content(path, status, summary);
 }
 
 bool FileStamps::add_entries(const std::string& directory, std::size_t limit,
@@ -87,11 +81,11 @@ bool FileStamps::add_entries(const std::string& directory, std::size_t limit,
   return !failure;
 }
 
-bool FileStamps::add_content(const std::string& path, const std::array<std::int64_t, 3>& version,
+bool FileStamps::add_content(const std::string& path, const struct stat& status,
                              FileSummary& summary) {
   Content& content = contents_[path];
-  if (content.version != version) {
-    const bool is_settled = SystemClock().now() - version[2] / 1'000'000 > kTimestampGranularityMs;
+  if (const std::optional<ChangeStamp> stamp = change_stamp(status);
+      !stamp || content.stamp != stamp) {
     std::string bytes;
     try {
       bytes = read_file(path, kLargestHashed);
@@ -100,8 +94,8 @@ bool FileStamps::add_content(const std::string& path, const std::array<std::int6
     }
     content = {.hash = to_hex(sha256(bytes))};
     // Files in /proc and /sys report a wrong size, and change without a new timestamp.
-    if (is_settled && static_cast<std::int64_t>(bytes.size()) == version[1]) {
-      content.version = version;
+    if (static_cast<std::int64_t>(bytes.size()) == status.st_size) {
+      content.stamp = stamp;
     }
   }
   summary.text += content.hash;

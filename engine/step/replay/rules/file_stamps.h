@@ -1,12 +1,13 @@
 #pragma once
 // Detects changes to files and directories.
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+
+#include "engine/base/fs/change_stamp.h"
 
 namespace runbook::replay {
 
@@ -25,13 +26,12 @@ class FileStamps {
 
  private:
   struct Content {
-    std::array<std::int64_t, 3> version{};  ///< inode, size and change time
+    std::optional<ChangeStamp> stamp{};
     std::string hash;
   };
   bool add(const std::string& path, bool follows, std::size_t limit, FileSummary& summary);
   bool add_entries(const std::string& directory, std::size_t limit, FileSummary& summary);
-  bool add_content(const std::string& path, const std::array<std::int64_t, 3>& version,
-                   FileSummary& summary);
+  bool add_content(const std::string& path, const struct stat& status, FileSummary& summary);
 
   std::map<std::string, Content> contents_;
 };
