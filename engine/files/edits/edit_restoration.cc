@@ -121,13 +121,18 @@ std::optional<MissingEdit::Reason> EditRestoration::compare(const EditHistory& h
   return MissingEdit::Reason::other_content;
 }
 
+/// The other files can still be restored.
+void EditRestoration::continue_without_index(const std::string& problem) {
+  tracked_.emplace();
+  warnings.push_back("cannot compare edited files with Git's index: " + problem);
+}
+
 const TrackedFiles& EditRestoration::tracked_files() {
   if (!tracked_) {
     try {
       tracked_ = is_job_ ? list_installed_files(root_) : list_tracked_files(root_);
-    } catch (const Error& error) {  // the other files can still be restored
-      tracked_.emplace();
-      warnings.push_back("cannot compare edited files with Git's index: " + error.message);
+    } catch (const Error& error) {
+      continue_without_index(error.message);
     }
   }
   return *tracked_;
@@ -154,9 +159,12 @@ bool EditRestoration::precedes(const FileVersion& here, const EditHistory& histo
   }
   // The origin's ID is from the index, and differs from the file's if Git converts line endings,
   // applies a filter or uses SHA-256.
-  const TrackedFiles& tracked = tracked_files();
-  const auto file = tracked.find(edit.name);
-  return file != tracked.end() && file->second == edit.origin.id;
+  try {
+    return tracked_files().unmodified_id(edit.name) == edit.origin.id;
+  } catch (const Error& error) {
+    continue_without_index(error.message);
+    return false;
+  }
 }
 
 bool EditRestoration::restores(const std::string& path) const {

@@ -53,6 +53,7 @@ class EditRestoration {
  private:
   std::optional<MissingEdit::Reason> compare(const EditHistory& history, const FileEdit& edit);
   bool precedes(const FileVersion& here, const EditHistory& history, const FileEdit& edit);
+  void continue_without_index(const std::string& problem);
   const TrackedFiles& tracked_files();
   bool is_tracked(const FileEdit& oldest);
 

@@ -63,24 +63,27 @@ struct OutputListing {
 EditScanner::EditScanner(fs::path root, const TrackedFiles& tracked, const SavedEdits& saved,
                          const std::set<std::uint32_t>& kept)
     : root_(std::move(root)), created_(SystemClock().now()) {
-  if (tracked.size() > kMostUnwatchedFiles) {
-    watch_.emplace(root_, directories_of(tracked));
+  if (tracked.files().size() > kMostUnwatchedFiles) {
+    watch_.emplace(root_, tracked.directories());
   }
-  for (const auto& [name, id] : tracked) {
-    add_tracked(name, id);
+  for (const auto& file : tracked.files()) {
+    add_tracked(tracked, file);
   }
   for (const auto& [name, history] : saved.histories()) {
     add_edited(name, history, kept);
   }
 }
 
-void EditScanner::add_tracked(const std::string& name, const std::string& id) {
+void EditScanner::add_tracked(const TrackedFiles& tracked,
+                              const GitIndex::Files::value_type& file) {
+  const std::string& name = file.first;
   const struct stat status = link_status(root_, name);
-  FileVersion version{SavedFile::Type::file, static_cast<int>(status.st_mode & 0777), id};
-  if (id.empty() || !S_ISREG(status.st_mode)) {
+  FileVersion version{SavedFile::Type::file, static_cast<int>(status.st_mode & 0777),
+                      file.second.id};
+  if (!S_ISREG(status.st_mode) || !tracked.is_unmodified(file, status)) {
     version = read_snapshot(root_ / name).version;
   }
-  files_.emplace_hint(files_.end(), name, Known{version, version, change_stamp(status)});
+  files_.emplace_hint(files_.end(), name, Known{version, std::move(version), change_stamp(status)});
 }
 
 void EditScanner::add_edited(const std::string& name, const EditHistory& history,
@@ -125,7 +128,7 @@ bool EditScanner::add_new_files(const std::vector<std::string>& names) {
       continue;
     }
     const struct stat status = link_status(root_, name);
-    const std::int64_t changed = status.st_ctim.tv_sec * 1'000 + status.st_ctim.tv_nsec / 1'000'000;
+    const std::int64_t changed = change_time(status) / kNanosecondsPerMillisecond;
     const bool is_file = S_ISREG(status.st_mode) || S_ISLNK(status.st_mode);
     if (is_file && changed + kTimestampGranularityMs >= created_) {
       added.push_back(name);

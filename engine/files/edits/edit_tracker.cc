@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <future>
 #include <iterator>
 #include <utility>
 
@@ -26,22 +27,27 @@ std::string EditTracker::start(Settings settings, const StoredEditSets& stored,
   const std::lock_guard lock(mutex_);
   settings_ = std::move(settings);
   const std::filesystem::path& root = settings_.root;
-  TrackedFiles tracked;
-  // Without the list, the files that calls name are still saved.
-  const std::string listing_problem = file_problem_of(
-      [&] { tracked = settings_.is_job ? list_installed_files(root) : list_tracked_files(root); });
-  const std::string problem = file_problem_of([&] {
+  const auto track = [&](const TrackedFiles& tracked) {
     can_add_files_ = !tracked.empty();
     if (settings_.saves) {
       saved_ = SavedEdits(settings_.run_folder, stored);
     }
     last_ = std::max(saved_.last(), recorded.last);
-    scanner_.emplace(root, tracked, saved_, recorded.kept);
+    std::future<NewPaths> entries;  // read concurrently, or in turn if no thread is available
     if (!tracked.empty() && !settings_.is_job) {
-      new_paths_.emplace(root, tracked);
+      entries = std::async([&] { return NewPaths(root, tracked.directories()); });
+    }
+    scanner_.emplace(root, tracked, saved_, recorded.kept);
+    if (entries.valid()) {
+      new_paths_ = entries.get();
     }
     is_active_ = settings_.saves || !tracked.empty();
-  });
+  };
+  const std::string listing_problem = file_problem_of(
+      [&] { track(settings_.is_job ? list_installed_files(root) : list_tracked_files(root)); });
+  // Without the list, the files that calls name are still saved.
+  const std::string problem =
+      listing_problem.empty() ? "" : file_problem_of([&] { track(TrackedFiles()); });
   return problem.empty() ? listing_problem : problem;
 }
 

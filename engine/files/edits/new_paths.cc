@@ -1,18 +1,38 @@
 #include "engine/files/edits/new_paths.h"
 
-#include <system_error>
+#include <dirent.h>
+
+#include <memory>
+#include <string_view>
 #include <utility>
 
 #include "engine/base/path.h"
 
 namespace runbook {
+namespace {
 
-NewPaths::NewPaths(std::filesystem::path root, const TrackedFiles& tracked)
-    : root_(std::move(root)) {
-  for (const std::string& directory : directories_of(tracked)) {
-    directories_.try_emplace(directory);
+/// Returns no entries for a removed directory.
+std::vector<std::string> project_entries_of(const std::filesystem::path& root,
+                                            const std::string& directory) {
+  std::vector<std::string> names;
+  const std::unique_ptr<DIR, int (*)(DIR*)> listing(
+      ::opendir((root.native() + "/" + directory).c_str()), ::closedir);
+  while (const dirent* entry = listing ? ::readdir(listing.get()) : nullptr) {
+    const std::string_view name = static_cast<const char*>(entry->d_name);
+    if (name != "." && name != ".." && name != ".runbook") {
+      names.emplace_back(name);
+    }
   }
-  read_changed_directories();
+  return names;
+}
+
+}  // namespace
+
+NewPaths::NewPaths(std::filesystem::path root, const std::set<std::string>& directories)
+    : root_(std::move(root)) {
+  for (const std::string& name : directories) {
+    directories_[name] = {change_stamp(link_status(root_, name)), project_entries_of(root_, name)};
+  }
 }
 
 std::vector<std::string> NewPaths::take() {
@@ -20,27 +40,20 @@ std::vector<std::string> NewPaths::take() {
   if (found_ >= kMostNewPaths) {
     return {};
   }
-  std::vector<std::string> paths = read_changed_directories();
-  found_ += paths.size();
-  return paths;
-}
-
-std::vector<std::string> NewPaths::read_changed_directories() {
   std::vector<std::string> paths;
-  for (auto& [directory, stamp] : directories_) {
-    if (!update_stamp(stamp, link_status(root_, directory))) {
+  for (auto& [name, directory] : directories_) {
+    if (!update_stamp(directory.stamp, link_status(root_, name))) {
       continue;
     }
-    std::error_code removed;
-    for (std::filesystem::directory_iterator next(root_ / directory, removed), end;
-         !removed && next != end; next.increment(removed)) {
-      const std::string entry = next->path().filename();
-      std::string name = join_path(directory, entry);
-      if (entry != ".runbook" && known_.insert(name).second) {
-        paths.push_back(std::move(name));
+    const std::set<std::string> known(directory.entries.begin(), directory.entries.end());
+    for (std::string& entry : project_entries_of(root_, name)) {
+      if (!known.contains(entry)) {
+        paths.push_back(join_path(name, entry));
+        directory.entries.push_back(std::move(entry));
       }
     }
   }
+  found_ += paths.size();
   return paths;
 }
 

@@ -10,23 +10,24 @@
 #include <vector>
 
 #include "engine/base/fs/change_stamp.h"
-#include "engine/files/git/tracked_files.h"
 
 namespace runbook {
 
 class NewPaths {
  public:
-  NewPaths(std::filesystem::path root, const TrackedFiles& tracked);
+  NewPaths(std::filesystem::path root, const std::set<std::string>& directories);
 
   /// Returns the paths that have appeared since the previous call. Stops looking after 2,000.
   std::vector<std::string> take();
 
  private:
-  std::vector<std::string> read_changed_directories();
+  struct Directory {
+    std::optional<ChangeStamp> stamp;
+    std::vector<std::string> entries;  ///< all that it has had
+  };
 
   std::filesystem::path root_;
-  std::map<std::string, std::optional<ChangeStamp>> directories_;
-  std::set<std::string> known_;
+  std::map<std::string, Directory> directories_;
   std::size_t found_ = 0;
 };
 

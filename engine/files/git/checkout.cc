@@ -2,14 +2,13 @@
 
 #include <sys/stat.h>
 
-#include <algorithm>
-#include <cstddef>
 #include <future>
-#include <sstream>
+#include <mutex>
+#include <optional>
+#include <string_view>
 #include <utility>
 
 #include "engine/base/error.h"
-#include "engine/base/fs/change_stamp.h"
 #include "engine/base/path.h"
 #include "engine/files/file_version.h"
 #include "engine/files/git/git_refs.h"
@@ -18,59 +17,58 @@
 namespace runbook {
 namespace {
 
-/// Lists the repository in `top / prefix`. An entry has the form "MODE TYPE ID\tNAME".
-bool add_commit_files(const std::filesystem::path& root, const std::filesystem::path& top,
-                      const std::string& prefix, const std::string& commit, SourceVersions& files) {
+struct CommitListing {
+  std::filesystem::path root{};
+  std::string commit{};
+  SourceVersions files{};
+  ListingStamps submodules{};
+};
+
+/// Lists the repository in `directory`, whose names start with `prefix`. An entry has the form
+/// "MODE TYPE ID\tNAME". The path of the top makes Git list all files, relative to the directory.
+bool add_commit_files(const std::filesystem::path& directory, const std::string& prefix,
+                      const std::string& commit, CommitListing& listing) {
   const std::optional<ProcessResult> result =
-      run_git(top / prefix, {"ls-tree", "-r", "-z", "--full-tree", commit_or_empty(commit)});
+      run_git(directory, {"ls-tree", "-r", "-z", commit_or_empty(commit), ":/"});
   if (!result || result->exit != 0 || result->truncated) {
     return false;
   }
-  std::istringstream listing(result->out);
-  for (std::string entry; std::getline(listing, entry, '\0');) {
-    const std::size_t tab = entry.find('\t');
-    const std::size_t start = entry.rfind(' ', tab) + 1;
-    const std::string id = entry.substr(start, tab - start);
-    std::string name = join_path(prefix, entry.substr(tab + 1));
-    if (!entry.starts_with("160000")) {
-      files.emplace_hint(files.end(), name_from_root(root, top, std::move(name)),
-                         entry.starts_with("100755") ? id + "x" : id);
-    } else if (git_work_tree(top / name) == top / name &&
-               !add_commit_files(root, top, name, id, files)) {
+  for (std::string_view output = result->out; !output.empty();) {
+    const std::string_view mode = take_git_field(output, ' ');
+    take_git_field(output, ' ');
+    std::string id(take_git_field(output, '\t'));
+    std::string name = join_path(prefix, take_git_field(output, '\0'));
+    if (mode != "160000") {
+      listing.files.emplace_hint(listing.files.end(), std::move(name),
+                                 mode == "100755" ? id + "x" : std::move(id));
+      continue;
+    }
+    const std::filesystem::path submodule = listing.root / name;
+    listing.submodules.add(submodule / ".git");
+    if (git_work_tree(submodule) == submodule && !add_commit_files(submodule, name, id, listing)) {
       return false;
     }
   }
   return true;
 }
 
-/// Marks the files that a sparse checkout omits as unmodified. Git lists them as "S NAME".
-void mark_omitted_files(const std::filesystem::path& root, const SourceVersions& committed,
-                        TrackedFiles& tracked) {
-  const auto is_absent = [&root](const TrackedFiles::value_type& file) {
-    return file.second.empty() && link_status(root, file.first).st_mode == 0;
-  };
-  if (std::ranges::none_of(tracked, is_absent)) {
-    return;
-  }
-  std::istringstream listing(git_output(root, {"ls-files", "-z", "-t", ":/"}));
-  for (std::string entry; std::getline(listing, entry, '\0');) {
-    const auto file = entry.starts_with("S ") ? tracked.find(entry.substr(2)) : tracked.end();
-    if (file != tracked.end() && is_absent(*file)) {
-      file->second = version_in(committed, file->first);
-    }
-  }
-}
-
 }  // namespace
 
-std::optional<SourceVersions> list_commit(const std::filesystem::path& root,
-                                          const std::string& commit) {
-  const std::filesystem::path top = git_work_tree(root);
-  SourceVersions files;
-  if (!commit.empty() && (top.empty() || !add_commit_files(root, top, "", commit, files))) {
-    return std::nullopt;
+std::shared_ptr<const SourceVersions> list_commit(const std::filesystem::path& root,
+                                                  const std::string& commit) {
+  static std::mutex mutex;
+  static std::shared_ptr<const CommitListing> latest;
+  const std::lock_guard lock(mutex);
+  if (!latest || latest->root != root || latest->commit != commit ||
+      !latest->submodules.is_current()) {
+    CommitListing listing{.root = root, .commit = commit};
+    if (!commit.empty() &&
+        (git_work_tree(root).empty() || !add_commit_files(root, "", commit, listing))) {
+      return nullptr;
+    }
+    latest = std::make_shared<const CommitListing>(std::move(listing));
   }
-  return files;
+  return {latest, &latest->files};
 }
 
 const std::string& version_in(const SourceVersions& versions, const std::string& name) {
@@ -90,20 +88,19 @@ Checkout::Checkout(std::filesystem::path root)
   // The two listings run concurrently, or in turn if no thread is available.
   auto listing = std::async([this] { return list_commit(root_, commit_); });
   tracked_ = list_tracked_files(root_);
-  std::optional<SourceVersions> files = listing.get();
-  if (!files) {
+  committed_ = listing.get();
+  if (!committed_) {
     throw Error(Code::file_unreadable, "git cannot list the commit " + commit_);
   }
-  committed_ = std::move(*files);
-  mark_omitted_files(root_, committed_, tracked_);
 }
 
 // Filters and line endings can give an unmodified file another content than its blob.
 std::string Checkout::version_of(const std::string& name) const {
-  const std::string& staged = version_in(tracked_, name);
-  const std::string& committed = version_in(committed_, name);
-  return !staged.empty() && committed.starts_with(staged) ? committed
-                                                          : read_source_version(root_ / name);
+  const std::string staged = tracked_.unmodified_id(name);
+  const std::string& committed = version_in(*committed_, name);
+  const bool is_committed =
+      staged.empty() ? tracked_.is_omitted(name) : committed.starts_with(staged);
+  return is_committed ? committed : read_source_version(root_ / name);
 }
 
 }  // namespace runbook

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 #include <map>
-#include <optional>
+#include <memory>
 #include <string>
 
 #include "engine/files/git/tracked_files.h"
@@ -14,10 +14,10 @@ namespace runbook {
 /// By path, as in TrackedFiles: the blob ID, followed by "x" for an executable file.
 using SourceVersions = std::map<std::string, std::string>;
 
-/// Lists a commit with its submodules. Returns nullopt if the repository lacks it, and no files for
-/// an empty commit ID.
-std::optional<SourceVersions> list_commit(const std::filesystem::path& root,
-                                          const std::string& commit);
+/// Lists a commit with its submodules. Returns null if the repository lacks it, and no files for
+/// an empty commit ID. The latest listing is shared.
+std::shared_ptr<const SourceVersions> list_commit(const std::filesystem::path& root,
+                                                  const std::string& commit);
 /// Returns the entry of `versions`, or an empty string.
 const std::string& version_in(const SourceVersions& versions, const std::string& name);
 /// Hashes a file. Returns an empty string if there is none.
@@ -29,7 +29,7 @@ class Checkout {
   explicit Checkout(std::filesystem::path root);
 
   const std::string& commit() const { return commit_; }
-  const SourceVersions& committed() const { return committed_; }
+  const SourceVersions& committed() const { return *committed_; }
   const TrackedFiles& tracked() const { return tracked_; }
   /// Returns the present version. Reads the file only if Git does not show it to be unmodified.
   std::string version_of(const std::string& name) const;
@@ -38,7 +38,7 @@ class Checkout {
   std::filesystem::path root_;
   std::string commit_;
   TrackedFiles tracked_;
-  SourceVersions committed_;
+  std::shared_ptr<const SourceVersions> committed_;
 };
 
 }  // namespace runbook

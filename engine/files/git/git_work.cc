@@ -84,8 +84,9 @@ GitWork submodule_edits(const std::filesystem::path& top,
   for (const std::string& submodule : submodules) {
     work[std::string(kSubmoduleCommitPrefix) + submodule] =
         GitRefs(top / submodule).resolve("HEAD");
-    for (const auto& [name, unmodified_id] : list_tracked_files(top / submodule)) {
-      if (unmodified_id.empty()) {
+    const TrackedFiles tracked = list_tracked_files(top / submodule);
+    for (const auto& [name, entry] : tracked.files()) {
+      if (tracked.unmodified_id(name).empty()) {
         const std::string path = join_path(submodule, name);
         work[std::string(kSubmoduleEditPrefix) + path] = read_source_version(top / path);
       }

@@ -1,50 +1,70 @@
 #include "engine/files/git/tracked_files.h"
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <sstream>
 #include <system_error>
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/base/fs/change_stamp.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/files/file_version.h"
 #include "engine/io/process/git_query.h"
 
 namespace runbook {
-namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns the output of `git ls-files` for the whole checkout. Each entry ends with NUL.
-std::string git_listing(const fs::path& directory, std::vector<std::string> options) {
-  options.insert(options.begin(), {"ls-files", "-z"});
-  options.emplace_back(":/");
-  return git_output(directory, options);
-}
-
-/// Calls `visit(name, id)` for each entry in the indexes of the checkout and its submodules.
-/// An entry has the form "TAG MODE ID STAGE\tNAME". The tag of a tracked file is H. With the option
-/// --modified, a modified file has a second entry with another tag, and its `id` is empty.
-template <typename Visit>
-void visit_index(const fs::path& root, const std::string& prefix,
-                 const std::vector<std::string>& options, const Visit& visit) {
-  constexpr std::size_t kIdStart = 9;
-  std::istringstream listing(git_listing(root / prefix, options));
-  for (std::string entry; std::getline(listing, entry, '\0');) {
-    const std::string name = prefix + entry.substr(entry.find('\t') + 1);
-    const bool is_first_entry = entry.starts_with("H ");
-    std::error_code absent;
-    if (entry.compare(2, 6, "160000") != 0) {
-      const std::size_t length = is_first_entry ? entry.find(' ', kIdStart) - kIdStart : 0;
-      visit(name, std::string_view(entry).substr(kIdStart, length));
-    } else if (is_first_entry && fs::exists(root / name / ".git", absent)) {
-      visit_index(root, name + "/", options, visit);
+bool TrackedFiles::is_unmodified(const GitIndex::Files::value_type& file,
+                                 const struct stat& status) const {
+  constexpr std::size_t kMostHashedBytes = std::size_t{4} << 20U;  // beyond this, git is faster
+  constexpr std::size_t kBytesPerOpen = 4096;
+  const auto& [name, entry] = file;
+  // Git sets the size to 0 if it cannot trust the rest of the status.
+  if (entry.id.empty() || status.st_mode == 0 ||
+      (entry.size != 0 && entry.size != static_cast<std::uint32_t>(status.st_size))) {
+    return false;
+  }
+  const std::uint32_t compared_bits = S_ISREG(status.st_mode) ? S_IFMT | S_IXUSR : S_IFMT;
+  if (((status.st_mode ^ entry.mode) & compared_bits) == 0) {
+    if (entry.size != 0 && entry.change_time != 0 && entry.change_time == change_time(status) &&
+        entry.inode == static_cast<std::uint32_t>(status.st_ino)) {
+      return true;
+    }
+    hashed_bytes_ += kBytesPerOpen + static_cast<std::size_t>(status.st_size);
+    if (!modified_ && hashed_bytes_ <= kMostHashedBytes &&
+        read_snapshot(index_->root / name).version.id == entry.id) {
+      return true;
     }
   }
+  if (!modified_) {  // only Git knows its filters and settings
+    modified_ = list_modified_files(index_->root);
+  }
+  return !modified_->contains(name);
 }
 
-}  // namespace
+std::string TrackedFiles::unmodified_id(const std::string& name) const {
+  const auto file = files().find(name);
+  return file != files().end() && is_unmodified(*file, link_status(index_->root, name))
+             ? file->second.id
+             : "";
+}
+
+bool TrackedFiles::is_omitted(const std::string& name) const {
+  const auto file = files().find(name);
+  return file != files().end() && file->second.may_be_omitted &&
+         link_status(index_->root, name).st_mode == 0;
+}
+
+std::string_view take_git_field(std::string_view& output, char separator) {
+  const std::string_view field = output.substr(0, output.find(separator));
+  output.remove_prefix(std::min(field.size() + 1, output.size()));
+  return field;
+}
 
 std::string git_output(const fs::path& directory, const std::vector<std::string>& arguments,
                        int index) {
@@ -92,29 +112,14 @@ bool is_cache_directory(std::string_view name) {
 }
 
 TrackedFiles list_tracked_files(const fs::path& root) {
-  TrackedFiles files;
-  if (!git_work_tree(root).empty()) {
-    visit_index(root, "", {"-v", "--stage", "--cached", "--modified"},
-                [&files](const std::string& name, std::string_view id) {
-                  files.insert_or_assign(files.end(), name, std::string(id));
-                });
-  }
-  return files;
-}
-
-std::set<std::string> list_tracked_directories(const fs::path& root) {
-  std::set<std::string> directories{""};
-  visit_index(root, "", {"-v", "--stage", "--cached"},
-              [&directories](const std::string& name, std::string_view /*id*/) {
-                add_with_parents(directories, parent_path(name));
-              });
-  return directories;
+  return TrackedFiles(shared_git_index(root));
 }
 
 std::vector<std::string> list_present_files(const fs::path& root, bool is_job) {
   std::vector<std::string> names;
   if (!is_job && !git_work_tree(root).empty()) {
-    std::istringstream listing(git_listing(root, {"--cached", "--others", "--exclude-standard"}));
+    std::istringstream listing(
+        git_output(root, {"ls-files", "-z", "--cached", "--others", "--exclude-standard", ":/"}));
     for (std::string name; std::getline(listing, name, '\0');) {
       names.push_back(name);
     }
@@ -132,21 +137,13 @@ std::vector<std::string> list_present_files(const fs::path& root, bool is_job) {
   return names;
 }
 
-std::set<std::string> directories_of(const TrackedFiles& files) {
-  std::set<std::string> directories{""};
-  for (const auto& file : files) {
-    add_with_parents(directories, parent_path(file.first));
-  }
-  return directories;
-}
-
 TrackedFiles list_installed_files(const fs::path& root) {
-  TrackedFiles files;
+  GitIndex index{.root = root};
   std::istringstream names(read_file(root / kInstalledNamesFile));
   for (std::string name; std::getline(names, name, '\0');) {
-    files.try_emplace(name);
+    index.add(name, {});
   }
-  return files;
+  return TrackedFiles(std::make_shared<const GitIndex>(std::move(index)));
 }
 
 }  // namespace runbook

@@ -90,7 +90,7 @@ bool InputTracker::is_committed(const std::string& file) {
     } catch (const Error& error) {  // then all fingerprints are slow ones
       log_debug(error.message);
     }
-    committed_ = std::move(committed_).value_or(SourceVersions());
+    committed_ = committed_ ? committed_ : std::make_shared<const SourceVersions>();
   }
   const std::string& version = version_in(*committed_, file);
   std::error_code absent;

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -84,7 +85,7 @@ class InputTracker {
   const SecretVault& vault_;
   ProjectPaths project_;
   SourceTracker sources_;
-  std::optional<SourceVersions> committed_;  ///< listed once a session has used many inputs
+  std::shared_ptr<const SourceVersions> committed_;     ///< listed once there are many inputs
   std::unordered_map<std::string, std::string> names_;  ///< the results of track()
   std::map<std::string, FileState> states_;             ///< of all inputs, as last read
   std::map<std::uint32_t, StepUsage> unfinished_;       ///< by the index of the step

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -67,7 +68,7 @@ class SourceTracker::Comparison {
   }
 
   void compare_sources() {
-    std::optional<SourceVersions> other;
+    std::shared_ptr<const SourceVersions> other;
     if (snapshot_.commit != checkout_.commit()) {
       other = list_commit(tracker_.root_, snapshot_.commit);
       if (!other) {
@@ -105,7 +106,7 @@ class SourceTracker::Comparison {
       const auto next = earlier.lower_bound(prefix);
       return directory.empty() || (next != earlier.end() && next->first.starts_with(prefix));
     };
-    for (const auto& file : checkout_.tracked()) {
+    for (const auto& file : checkout_.tracked().files()) {
       if (earlier.contains(file.first) || names.contains(file.first)) {
         continue;
       }

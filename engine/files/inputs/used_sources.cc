@@ -11,6 +11,26 @@
 #include "engine/journal/records/kinds.h"
 
 namespace runbook {
+namespace {
+
+template <typename Files>
+void add_used_keys(const CommandReads& reads, const Files& files, std::set<std::string>& names) {
+  for (const std::string& name : reads.files) {
+    if (files.contains(name)) {
+      names.insert(name);
+    }
+  }
+  if (reads.directories.empty() && reads.listings.empty()) {
+    return;
+  }
+  for (const auto& file : files) {
+    if (reads.has_listed(parent_path(file.first)) || reads.has_read(file.first)) {
+      names.insert(file.first);
+    }
+  }
+}
+
+}  // namespace
 
 UsedSources::UsedSources(const RunState& state, const SecretVault& vault,
                          const InputHistory& history, std::filesystem::path root)
@@ -27,7 +47,7 @@ bool UsedSources::is_compared(const std::string& name) const {
 
 std::set<std::string> UsedSources::find(const Checkout& checkout) const {
   std::set<std::string> names;
-  add_used(checkout.tracked(), names);
+  add_used_keys(reads_, checkout.tracked().files(), names);
   add_used(checkout.committed(), names);
   if (!checkout.tracked().empty()) {
     add_terraform_inputs(names);
@@ -36,11 +56,7 @@ std::set<std::string> UsedSources::find(const Checkout& checkout) const {
 }
 
 void UsedSources::add_used(const SourceVersions& files, std::set<std::string>& names) const {
-  for (const auto& file : files) {
-    if (reads_.has_read(file.first) || reads_.has_listed(parent_path(file.first))) {
-      names.insert(file.first);
-    }
-  }
+  add_used_keys(reads_, files, names);
 }
 
 void UsedSources::add_terraform_inputs(std::set<std::string>& names) const {
