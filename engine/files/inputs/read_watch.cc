@@ -5,14 +5,17 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <fstream>
 #include <set>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
+#include "engine/base/fs/change_stamp.h"
 #include "engine/base/path.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/files/git/git_work.h"
@@ -21,6 +24,30 @@
 #include "engine/files/inputs/source_directories.h"
 
 namespace runbook {
+namespace {
+
+/// Git changes to the top of its work tree. Processes of other users and containers are not seen.
+bool is_git_status_running(const std::filesystem::path& top) {
+  using namespace std::string_view_literals;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator next("/proc", failed), end; !failed && next != end;
+       next.increment(failed)) {
+    const std::string& process = next->path().native();
+    std::error_code hidden;
+    if (!is_under(std::filesystem::read_symlink(process + "/cwd", hidden).native(), top.native())) {
+      continue;
+    }
+    std::string command;
+    std::getline(std::ifstream(process + "/cmdline"), command);
+    if (last_segment(std::string_view(command).substr(0, command.find('\0'))) == "git" &&
+        command.find("\0status\0"sv) != std::string::npos) {
+      return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
 
 class ReadWatch::Watch {
  public:
@@ -50,6 +77,14 @@ class ReadWatch::Watch {
     }
     auto reads = std::make_shared<CommandReads>();
     reads->problem = problem_;
+    // Git opens the index first, so a scan that began earlier gives this command no other sign.
+    if (std::exchange(may_git_scan_, false)) {
+      may_git_scan_ = is_git_status_running(git_work_tree(root_));
+      drain();
+    }
+    if (may_git_scan_) {
+      reads->certain_listings.emplace();
+    }
     running_.push_back(reads);
     await_events();
     return reads;
@@ -65,17 +100,32 @@ class ReadWatch::Watch {
     }
   }
 
+  HeldGitFile hold_index(const GitRefs& refs) {
+    drain();
+    HeldGitFile index = refs.hold_index();
+    is_holding_index_ = true;
+    drain();
+    is_holding_index_ = false;
+    return index;
+  }
+
   bool has_store_read() const { return has_store_read_; }
 
  private:
+  /// Names the watch of each directory with an index. No directory of the project has this name.
+  static constexpr const char* kGitDirectory = ".";
+
   void watch_checkout() {
-    const SourceDirectories found = find_source_directories(root_);
+    constexpr std::size_t kQuicklyScannedDirectories = 100;
+    SourceDirectories found = find_source_directories(root_);
     problem_ = found.problem;
     absent_submodules_.clear();
     if (const std::filesystem::path top = git_work_tree(root_); !top.empty()) {
       for (const std::string& path : uninitialized_submodules(top)) {
         absent_submodules_.push_back(top / path);
+        found.names.push_back(name_from_root(root_, top, path));
       }
+      may_git_scan_ = may_git_scan_ || found.names.size() > kQuicklyScannedDirectories;
     }
     removed_.clear();
     inotify_.forget_directories();
@@ -84,6 +134,9 @@ class ReadWatch::Watch {
       if (failure == ENOSPC || failure == ENOMEM) {
         problem_ = "inotify has too few watches (see fs.inotify.max_user_watches)";
         break;
+      }
+      if (link_status(root_, join_path(directory, ".git")).st_mode != 0) {
+        inotify_.add(GitRefs(root_ / directory).own_directory(), kGitDirectory, IN_OPEN);
       }
     }
     if (!run_directory_.starts_with("..")) {
@@ -108,7 +161,22 @@ class ReadWatch::Watch {
     std::erase_if(removed_, [this](const std::string& name) { return add_watch(name) != ENOENT; });
   }
 
+  void note_opened_index() {
+    may_git_scan_ = true;
+    if (scans_ == 0) {
+      for (const std::weak_ptr<CommandReads>& reads : running_) {
+        reads.lock()->certain_listings.emplace();
+      }
+    }
+  }
+
   void receive(const Inotify::Event& event) {
+    if (event.directory == kGitDirectory) {
+      if (event.entry == "index" && !is_holding_index_) {
+        note_opened_index();
+      }
+      return;
+    }
     if ((event.mask & IN_IGNORED) != 0) {
       removed_.emplace(event.directory);
       return;
@@ -123,10 +191,12 @@ class ReadWatch::Watch {
     if (is_own || is_listing != event.entry.empty()) {  // the parent reports a listing too
       return;
     }
+    const bool is_git_setting = event.entry == ".gitignore" || event.entry == ".gitattributes" ||
+                                event.entry == ".gitmodules";
     for (const std::weak_ptr<CommandReads>& reads : running_) {
       if (is_listing) {
         reads.lock()->listings.emplace(event.directory);
-      } else {
+      } else if (!is_git_setting || !reads.lock()->certain_listings) {
         reads.lock()->files.insert(join_path(event.directory, event.entry));
       }
     }
@@ -154,6 +224,8 @@ class ReadWatch::Watch {
   Inotify inotify_;
   boost::asio::posix::stream_descriptor readable_;
   bool is_waiting_ = false;
+  bool is_holding_index_ = false;
+  bool may_git_scan_ = false;
   bool has_store_read_ = false;
   std::string problem_;
   std::set<std::string> removed_;
@@ -177,6 +249,10 @@ void ReadWatch::drain() {
   if (watch_) {
     watch_->drain();
   }
+}
+
+HeldGitFile ReadWatch::hold_index(const GitRefs& refs) {
+  return watch_ ? watch_->hold_index(refs) : refs.hold_index();
 }
 
 bool ReadWatch::take_store_read() {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "engine/files/git/git_refs.h"
 #include "engine/io/loop.h"
 #include "engine/journal/records/command_reads.h"
 
@@ -28,6 +29,8 @@ class ReadWatch {
   void drain();
   /// Returns true, once, after a command has read the run's directory inside the project.
   bool take_store_read();
+  /// Holds the index, which then does not look like a scan by Git.
+  HeldGitFile hold_index(const GitRefs& refs);
   /// Runs `work` on the blocking pool, and counts its listings for no command.
   Task<void> scan_checkout(Loop& loop, std::function<void()> work);
 

@@ -44,7 +44,17 @@ bool CommandReads::has_listed(std::string_view directory) const {
   return covers_directory(listings, directory);
 }
 
+bool CommandReads::has_certainly_listed(std::string_view directory) const {
+  return covers_directory(certain_listings ? *certain_listings : listings, directory);
+}
+
 void CommandReads::add(const CommandReads& other) {
+  if (other.certain_listings && !certain_listings && !other.listings.empty()) {
+    certain_listings = listings;
+  }
+  if (certain_listings) {
+    certain_listings->merge(other.certain_listings.value_or(other.listings));
+  }
   files.insert(other.files.begin(), other.files.end());
   directories.insert(other.directories.begin(), other.directories.end());
   listings.insert(other.listings.begin(), other.listings.end());
@@ -61,7 +71,8 @@ void CommandReads::summarize() {
     std::erase_if(
         files, [this](const std::string& file) { return directories.contains(parent_path(file)); });
   }
-  for (Names* names : {&directories, &listings}) {
+  for (Names* names :
+       {&directories, &listings, certain_listings ? &*certain_listings : &listings}) {
     if (names->size() > kMostDirectories) {
       *names = {std::string(kEverywhere)};
     }
@@ -73,6 +84,9 @@ void to_json(Json& json, const CommandReads& reads) {
           {"directories", reads.directories},
           {"listings", reads.listings},
           {"problem", reads.problem}};
+  if (reads.certain_listings) {
+    json["certain_listings"] = *reads.certain_listings;
+  }
 }
 
 void from_json(const Json& json, CommandReads& reads) {
@@ -80,6 +94,9 @@ void from_json(const Json& json, CommandReads& reads) {
   json.at("directories").get_to(reads.directories);
   json.at("listings").get_to(reads.listings);
   json.at("problem").get_to(reads.problem);
+  if (json.contains("certain_listings")) {
+    json.at("certain_listings").get_to(reads.certain_listings.emplace());
+  }
 }
 
 }  // namespace runbook

@@ -2,6 +2,7 @@
 // The files that the commands of a step have read. Names are relative to the project, may start
 // with "..", and are empty for its root.
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -19,9 +20,13 @@ struct CommandReads {
   Names directories{};  ///< all of their files count as read
   Names listings{};
   std::string problem{};  ///< why reads may be missing
+  /// Set if Git has scanned the checkout during a command, perhaps for an editor: the listings of
+  /// the other commands.
+  std::optional<Names> certain_listings{};
 
   bool has_read(std::string_view file) const;
   bool has_listed(std::string_view directory) const;
+  bool has_certainly_listed(std::string_view directory) const;
   /// Returns whether nothing was read or listed.
   bool empty() const { return files.empty() && directories.empty() && listings.empty(); }
   void add(const CommandReads& other);

@@ -71,7 +71,7 @@ Task<void> FileRecorder::begin_call(Session& session, Host& host, Editor& editor
     refs_->take_changes();  // a commit between commands is the operator's
   }
   if (editor.is_command && !work_tree_.empty()) {
-    editor.index = refs_->hold_index();
+    editor.index = host.of_session<ReadWatch>().hold_index(*refs_);
     editor.commit = refs_->known_head();
   }
   editor.first_set = tracker_.last() + 1;
