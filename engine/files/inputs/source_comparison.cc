@@ -14,6 +14,7 @@
 #include "engine/base/fs/change_stamp.h"
 #include "engine/base/path.h"
 #include "engine/files/inputs/change_doubts.h"
+#include "engine/files/inputs/source_sizes.h"
 #include "engine/files/inputs/source_tracker.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
@@ -85,6 +86,13 @@ class SourceTracker::Comparison {
     }
     used_.add_used(snapshot_.modified, names);
     add_files_of_new_directories(earlier, names);
+    if (!has_moved_) {
+      size_changes_ = find_size_changes(state_, tracker_.root_, snapshot_, earlier);
+    }
+    for (const auto& [name, change] : size_changes_) {
+      names.insert(name);
+      listed_ancestors_[name] = change.directory;
+    }
     for (const std::string& name : names) {
       compare_source(name, version_in(earlier, name));
     }
@@ -143,8 +151,20 @@ class SourceTracker::Comparison {
 
   void compare_source(const std::string& name, const std::string& committed) {
     const std::string present = checkout_.version_of(name);
-    if (snapshot_.own.contains(name) || !has_changed(name, committed, present) ||
-        !used_.is_compared(name)) {
+    if (snapshot_.own.contains(name)) {
+      return;
+    }
+    if (has_changed(name, committed, present)) {
+      add_source_change(name, committed, present);
+    } else if (size_changes_.contains(name) && !snapshot_.modified.contains(name)) {
+      const SizeChange& size = size_changes_.at(name);
+      add_source_change(name, committed + " " + size.before, present + " " + size.present);
+    }
+  }
+
+  void add_source_change(const std::string& name, const std::string& committed,
+                         const std::string& present) {
+    if (!used_.is_compared(name)) {
       return;
     }
     ObservedChange change;
@@ -226,7 +246,8 @@ class SourceTracker::Comparison {
     for (const std::string& name : list_present_files(tracker_.root_, false)) {
       const std::string_view directory = parent_path(name);
       if (used_.reads().has_listed(directory) && !sources_.contains(name) &&
-          !used_.reads().has_read(name) && time_of(name) > since && used_.is_compared(name)) {
+          !used_.reads().has_read(name) && time_of(name) > since && used_.is_compared(name) &&
+          !checkout_.tracked().directories().contains(name)) {
         keep(readers_.find(name, {.listed_in = std::string(directory)}), kUntracked);
       }
     }
@@ -271,6 +292,7 @@ class SourceTracker::Comparison {
   std::string doubt_when_idle_, doubt_otherwise_;
   std::set<std::string> sources_;
   std::map<std::string, std::string_view> listed_ancestors_;
+  std::map<std::string, SizeChange> size_changes_;
   std::size_t count_ = 0;
   std::set<const StepState*> outdated_;
   std::map<std::string, std::vector<InputChange>> kept_;  ///< by reason
@@ -290,7 +312,7 @@ SourceTracker::Notes SourceTracker::compare(Timestamp idle_since) {
     const UsedSources used(journal_.state(), vault_, history, root_);
     std::ranges::move(Comparison(*this, history, used, checkout, idle_since).record_changes(),
                       std::back_inserter(notes));
-    journal_.append(records::kSourceSnapshot.event(take_snapshot(checkout, used, false)));
+    record_source_snapshot(journal_, root_, take_snapshot(checkout, used, false), checkout, used);
     has_begun_ = true;
   } catch (const Error& error) {
     notes.push_back("cannot check the files that commands have read: " + error.message);

@@ -11,6 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/base/fs/change_stamp.h"
 #include "engine/files/git/git_refs.h"
+#include "engine/files/inputs/source_sizes.h"
 
 namespace runbook {
 namespace {
@@ -124,8 +125,8 @@ SourceTracker::Notes SourceTracker::record() {
   try {
     const Checkout checkout(root_);
     const std::set<std::string> known = records::kSourceSnapshot.find(state).value().own;
-    const SourceSnapshot snapshot =
-        take_snapshot(checkout, UsedSources(state, vault_, history, root_), true);
+    const UsedSources used(state, vault_, history, root_);
+    const SourceSnapshot snapshot = take_snapshot(checkout, used, true);
     const FileReaders readers(history);
     for (const std::string& name : snapshot.own) {
       const bool is_noted = !known.contains(name) && checkout.tracked().contains(name);
@@ -135,7 +136,7 @@ SourceTracker::Notes SourceTracker::record() {
         break;  // a formatter or generator can change many
       }
     }
-    journal_.append(records::kSourceSnapshot.event(snapshot));
+    record_source_snapshot(journal_, root_, snapshot, checkout, used);
   } catch (const Error& error) {
     notes.push_back("a resume may not notice corrected files: " + error.message);
   }
