@@ -133,6 +133,10 @@ int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, 
   if (takes_state(command) && command.name != "store") {  // its hints can refer to two stores
     state_option = state_option_for(parsed.arguments);
   }
+  if (parsed.arguments.has("verbose") && command.name != "plan" &&
+      !parsed.arguments.has("dry-run")) {
+    state_option.keep_verbose();
+  }
   const bool is_data = parsed.arguments.has("output") && parsed.arguments.text("output") == "json";
   if (in_github() && !is_data) {
     out.guard_commands();  // what programs printed may be a command to GitHub's runner

@@ -12,9 +12,10 @@ Command plan_command() {
        {"-o,--output", "FORMAT", "output format: plain, json, markdown or quiet", optional,
         "auto plain json markdown quiet"}});
   return {"Everyday", "plan", "list the changes that a run would make, without making them",
-          with_session_parameters(std::move(own), {"-p,--param", "-P,--params-file", "--state",
-                                                   "--color", "--no-input", "--approve", "--answer",
-                                                   "--timeout", "--mocks", "--profile", "--limit"}),
+          with_session_parameters(
+              std::move(own),
+              {"-p,--param", "-P,--params-file", "--state", "--color", "--no-input", "--approve",
+               "--answer", "--timeout", "--mocks", "--profile", "--limit", "-v,--verbose"}),
           plan_new_run};
 }
 

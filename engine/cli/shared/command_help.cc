@@ -26,7 +26,7 @@ std::vector<OptionTopic> option_topics() {
           {"Cron and CI",
            {"--continue", "--once-for", "--no-input", "--timeout", "--grace", "--cancel-on-failure",
             "--add-mask"}},
-          {"Dry runs", {"--exit-code", "--fork", "--verbose"}},
+          {"Dry runs", {"--exit-code", "--fork"}},
           {"Clusters",
            {"--on", "--detach", "--here", "--update", "--schedule", "--schedule-name",
             "--schedule-wait", "--time-zone", "--print"}},

@@ -77,10 +77,6 @@ std::vector<CommandParameter> with_plan_parameters(std::vector<CommandParameter>
        "only unknowns",
        optional},
       {"--fork", "", "in a dry run, execute transactions on a local anvil fork of each chain",
-       optional},
-      {"--verbose", "",
-       "in a dry run, also show the content of new and deleted objects, repeated calls, log lines "
-       "and the commands that were executed",
        optional}};
   own.insert(own.end(), of_plans);
   return own;
@@ -96,7 +92,7 @@ void check_dry_run_options(const Arguments& arguments) {
     }
     return;
   }
-  for (const char* name : {"exit-code", "fork", "verbose"}) {
+  for (const char* name : {"exit-code", "fork"}) {
     if (arguments.has(name)) {
       refuse(Code::usage, fmt::format("--{} applies only to a dry run", name), "add --dry-run");
     }

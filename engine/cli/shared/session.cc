@@ -114,6 +114,10 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
        "read parameters from a JSON, YAML, TOML or env file (- for standard input)", many},
       {"--profile", "PROFILE",
        "use the parameters, secrets and notifications of this profile in runbook.yaml", optional},
+      {"-v,--verbose", "",
+       "show every line that commands print; in a dry run, show the content of new and deleted "
+       "objects, repeated calls, log lines and the commands that were executed",
+       optional},
       kStateParameter,
       {"-o,--output", "FORMAT",
        "output format: auto, tree, plain, github, json (one event per line) or quiet", optional,
@@ -150,9 +154,10 @@ std::vector<CommandParameter> with_session_parameters(std::vector<CommandParamet
 
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
   own = with_session_parameters(
-      std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
-                       "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks",
-                       "--accept-files", "--restore-files", "--host-gone", "--reuse", "--repeat"});
+      std::move(own),
+      {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output", "--color",
+       "--no-input", "--timeout", "--paths", "--add-mask", "--mocks", "--accept-files",
+       "--restore-files", "--host-gone", "--reuse", "--repeat", "-v,--verbose"});
   own.insert(own.end(), {kMayChangeParameter, kOnParameter, kHereParameter, kDetachParameter});
   return own;
 }
@@ -263,11 +268,12 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
     load_conflict_details(conflicts, run_folder(project, run),
                           placement.is_remote() ? store.shared() : nullptr);
   };
-  const std::unique_ptr<View> view =
-      make_view(format, {context.out, context.err, log_files(project),
-                         screen_style(context.arguments, format), state_option,
-                         github_summary_file(), &context.clock, can_ask(context.arguments),
-                         add_details, options.profile ? options.profile->web_url : ""});
+  const std::unique_ptr<View> view = make_view(
+      format,
+      {context.out, context.err, log_files(project), screen_style(context.arguments, format),
+       state_option, github_summary_file(), &context.clock, can_ask(context.arguments), add_details,
+       options.profile ? options.profile->web_url : "", context.arguments.has("verbose"),
+       in_ci() || format == OutputFormat::github, project.state.string()});
   context.out.redact_with(view->redactor, format == OutputFormat::json
                                               ? TextStream::Reader::program
                                               : TextStream::Reader::person);
@@ -286,6 +292,9 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   if (context.arguments.has("here") && !rejected.run.empty() && report.error &&
       report.phase == RunPhase::running) {
     report.error->hint = render_suggestions(report.error->hint, rejected);
+  }
+  if (report.exit >= 128) {  // stopped by a signal
+    context.err.drop_backlog();
   }
   if (!hides || !hides(report)) {
     view->end(placement.is_detached(report) ? RunReport() : report);
