@@ -46,8 +46,7 @@ constexpr const char* kScript =
 // --- what is applied -----------------------------------------------------------------------------
 
 [[noreturn]] void reject_other_workspace(const SavedPlan& plan) {
-  const std::string call = plan.about.at("call");
-  const std::string step = shell_word(call.substr(std::min(call.find(' ') + 1, call.size())));
+  const std::string step = shell_word(plan.step());
   refuse(
       Code::option_invalid,
       fmt::format("the plan {} was created for a different directory, backend or workspace",
@@ -106,6 +105,7 @@ Intent intent_of(Call& call, const SavedPlan& asked, const SavedPlan* applied) {
            {"plan", asked.id()},
            {"applied", is_empty ? Json() : Json(applied->id())},
            {"begun", false},
+           {"rereads_inputs_of", asked.step()},
            {"add", shown.at("add")},
            {"change", shown.at("change")},
            {"destroy", shown.at("destroy")}},
@@ -127,10 +127,14 @@ Task<Intent> prepare_rest(Call& call, const SavedPlan& asked) {
   };
   if (others.empty() || !call.has("approved")) {
     auto lost = rest.shown().at("lost").get<std::vector<std::string>>();
-    std::erase_if(lost, [&](const std::string& address) {
-      return !is_other(address) || replaces_unfinished(asked.shown(), rest.shown(), address);
-    });
+    std::erase_if(lost, [&](const std::string& address) { return !is_other(address); });
     refuse_losses(call, rest, std::move(lost));
+    if (!others.empty()) {
+      call.warn("planned again",
+                fmt::format("the rest of the partly applied plan was planned from the current "
+                            "files, and differs from the saved plan in {}",
+                            fmt::join(others, ", ")));
+    }
     co_return intent_of(call, asked, &rest);
   }
   Intent intent = intent_of(call, asked, nullptr);

@@ -10,6 +10,7 @@
 #include "engine/step/masked_diff.h"
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/preview.h"
+#include "modules/terraform/state_file.h"
 
 namespace runbook::terraform {
 
@@ -31,11 +32,43 @@ std::string losses_text(const Json& shown, const std::vector<std::string>& lost)
   return text;
 }
 
+/// Returns a field of the plan's change of this resource; empty if there is none.
+std::string change_field(const SavedPlan& plan, const std::string& address, const char* field) {
+  for (const Json& change : plan.shown().at("changes")) {
+    if (change.at("address") == address) {
+      return string_field(change, field);
+    }
+  }
+  return {};
+}
+
+/// Returns whether the plan replaces the resource because this run's latest apply that created it
+/// did not finish.
+bool replaces_unfinished(Call& call, const SavedPlan& plan, const std::string& address) {
+  if (change_field(plan, address, "reason") != "tainted") {
+    return false;
+  }
+  std::optional<SavedPlan> creator;
+  for (SavedPlan& other : saved_plans(call)) {
+    const std::string action = change_field(other, address, "action");
+    if ((action == "create" || action == "replace") && !other.end().empty() &&
+        other.about.at("workspace") == plan.about.at("workspace") &&
+        (!creator || creator->shown().at("at") < other.shown().at("at"))) {
+      creator = std::move(other);
+    }
+  }
+  // The option `env` can select another state for the same workspace key.
+  return creator && creator->end() != "0" &&
+         is_at_least(plan.about.at("before"), creator->about.at("before"));
+}
+
 }  // namespace
 
-void refuse_losses(const Call& call, const SavedPlan& plan, std::vector<std::string> lost) {
+void refuse_losses(Call& call, const SavedPlan& plan, std::vector<std::string> lost) {
   const auto named = call.options().value("may_lose", std::vector<std::string>());
-  std::erase_if(lost, [&](const std::string& address) { return is_named(named, address); });
+  std::erase_if(lost, [&](const std::string& address) {
+    return is_named(named, address) || replaces_unfinished(call, plan, address);
+  });
   if (lost.empty()) {
     return;
   }
@@ -62,13 +95,12 @@ void refuse_losses(const Call& call, const SavedPlan& plan, std::vector<std::str
   }
 }
 
-void refuse_losses(const Call& call, const SavedPlan& plan) {
+void refuse_losses(Call& call, const SavedPlan& plan) {
   refuse_losses(call, plan, plan.shown().at("lost").get<std::vector<std::string>>());
 }
 
 Error needs_new_plan(Error error, const SavedPlan& plan) {
-  const std::string call = plan.about.at("call");
-  const std::string step = call.substr(std::min(call.find(' ') + 1, call.size()));
+  const std::string step = plan.step();
   error.hint = fmt::format("plan again: {}, then runbook resume",
                            command_text("rewind", {"@last"}, "--to " + shell_word(step)));
   return error.with_repair({.step = step, .rewinds = true, .meaning = "lets the run plan again"});

@@ -7,9 +7,10 @@ namespace runbook::terraform {
 
 /// Throws Error(Code::terraform_unapproved) if the plan loses something that `may_lose` does not
 /// name, unless the option `approved` is the approval of this very plan, and not older than it.
-void refuse_losses(const Call& call, const SavedPlan& plan);
+/// Replacing a resource that this run left tainted is not a loss.
+void refuse_losses(Call& call, const SavedPlan& plan);
 /// Does the same for these losses alone.
-void refuse_losses(const Call& call, const SavedPlan& plan, std::vector<std::string> lost);
+void refuse_losses(Call& call, const SavedPlan& plan, std::vector<std::string> lost);
 
 /// Returns the error with the advice to repeat the step that made the plan, and all later ones.
 Error needs_new_plan(Error error, const SavedPlan& plan);

@@ -263,16 +263,6 @@ std::vector<std::string> unapproved(const Json& approved, const Json& rest) {
   return others;
 }
 
-bool replaces_unfinished(const Json& first, const Json& rest, const std::string& address) {
-  const auto has_change = [&address](const Json& summary, const char* field,
-                                     std::string_view value) {
-    return std::ranges::any_of(summary.at("changes"), [&](const Json& change) {
-      return change.at("address") == address && string_field(change, field) == value;
-    });
-  };
-  return has_change(first, "action", "create") && has_change(rest, "reason", "tainted");
-}
-
 bool is_named(const std::vector<std::string>& patterns, const std::string& address) {
   return std::ranges::any_of(patterns, [&](const std::string& pattern) {
     std::string escaped;

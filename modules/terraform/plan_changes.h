@@ -17,10 +17,6 @@ Json summary_of(const Json& plan);
 /// show_plan(). A resource that an approved change left tainted may be replaced.
 std::vector<std::string> unapproved(const Json& approved, const Json& rest);
 
-/// Returns whether the plan `first` creates the resource, and `rest` replaces it because that
-/// creation did not finish. Both are results of summary_of().
-bool replaces_unfinished(const Json& first, const Json& rest, const std::string& address);
-
 /// Returns whether one of the patterns is the address. * stands for any text, everything else for
 /// itself.
 bool is_named(const std::vector<std::string>& patterns, const std::string& address);

@@ -74,6 +74,11 @@ std::vector<fs::path> readable_plans_folders(Call& call) {
   return folders;
 }
 
+std::string SavedPlan::step() const {
+  const std::string call = about.at("call");
+  return call.substr(std::min(call.find(' ') + 1, call.size()));
+}
+
 fs::path SavedPlan::file() const {
   const fs::path run = folder.parent_path().parent_path().parent_path();
   return run / kUntilEnd / (kPrefix + id());

@@ -21,6 +21,8 @@ struct SavedPlan {
   Json about;
 
   std::string id() const { return folder.filename(); }
+  /// Returns the path of the step that made the plan.
+  std::string step() const;
   /// Returns the file that terraform has written.
   std::filesystem::path file() const;
   /// Returns the file with the output of `show -json`, if make_plan() has recorded it.

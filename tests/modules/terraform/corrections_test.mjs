@@ -89,3 +89,41 @@ test('edition 2 only warns of a correction', async (t) => {
   await correct(project, 'infra/main.tf');
   assert.match(await project.exits(0, 'runbook resume'), /warning: .*infra\/main.tf has changed/);
 });
+
+const UNAPPROVED_PLAN = `local planned = step('plan', function() return infra:plan() end)
+  step('apply', function() infra:apply(planned) end)`;
+
+/** Fails an apply in a provisioner, which leaves its resource tainted, and corrects the file. */
+async function correctPartialApply(t, steps) {
+  const project = await checkout(t, steps);
+  project.write('infra/vm.tf', `resource "terraform_data" "vm" {
+      input = "old"
+      provisioner "local-exec" { command = "test \${self.input} = new && echo made >>../ledger" }
+    }`);
+  await project.sh(`git add -A; ${COMMIT}`);
+  assert.match(await project.run(1), /RB3508/);
+  await correct(project, 'infra/vm.tf');
+  return project;
+}
+
+test('a corrected file finishes a partial apply of a saved plan', async (t) => {
+  const project = await correctPartialApply(t, UNAPPROVED_PLAN);
+  await project.exits(11, 'runbook resume');
+  await project.follow(0, '--rerun plan');
+  assert.deepEqual(project.lines('ledger'), ['made']);
+});
+
+test('a corrected file finishes a partial apply without a saved plan', async (t) => {
+  const project = await correctPartialApply(t, APPLY);
+  await project.exits(0, 'runbook resume');
+  assert.deepEqual(project.lines('ledger'), ['made']);
+
+  await project.sh('terraform -chdir=infra taint terraform_data.vm');
+  assert.match(await project.exits(1, 'runbook resume @last --rerun apply'), /RB3505/, 'a finished resource stays protected');
+});
+
+test('--reuse after a partial apply warns that the correction is applied', async (t) => {
+  const project = await correctPartialApply(t, UNAPPROVED_PLAN);
+  await project.exits(11, 'runbook resume');
+  assert.match(await project.exits(0, 'runbook resume --reuse plan'), /differs from the saved plan in terraform_data\.vm/);
+});
