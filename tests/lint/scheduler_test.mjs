@@ -156,6 +156,11 @@ test('a part that hangs once is flaky, and its retry has the same seed', async (
   assert.match((await shell('cat cases')).stdout, /^(\d+\n)\1$/);
 });
 
+test('a part that fails is retried only if its set-up has failed', async (t) => {
+  const shell = await repository(t, { git: firstTimeOnly('return 1'), ssh: 'test -e up || { touch up; echo SET-UP FAILED: no port; return 1; }' });
+  assertEnding(await shell('sh tests/real/run.sh git ssh'), 1, '1 passed, 1 failed, 0 skipped, 1 flaky', /FLAKY: ssh/);
+});
+
 test('a failed check is not forgiven by a retry, even if the part then hangs', async (t) => {
   for (const ending of ['return 1', HANG]) {
     const shell = await repository(t, { helm: firstTimeOnly(`echo AssertionError: paid twice; ${ending}`) });

@@ -36,14 +36,40 @@ test('a failed test is reported with the end of its output', async (t) => {
   assert.match(report, /\n1 passed, 2 failed, 0 skipped\n$/);
 });
 
-test('a test that passes on its retry is counted as flaky', async (t) => {
-  assert.deepEqual(await runSuite(t, { good: 'true', server: firstTimeOnly('printf "port in use"; exit 1') }), {
+test('a test whose set-up fails once is counted as flaky', async (t) => {
+  assert.deepEqual(await runSuite(t, { good: 'true', server: firstTimeOnly('printf "SET-UP FAILED: port in use"; exit 1') }), {
     code: 0,
-    report: '!! FLAKY: server\n    port in use\n2 passed, 0 failed, 0 skipped, 1 flaky\n',
+    report: '!! FLAKY: server\n    SET-UP FAILED: port in use\n2 passed, 0 failed, 0 skipped, 1 flaky\n',
   });
 });
 
+const nodeTest = (...bodies) => `import test from 'node:test'; import { Project } from '${top}/tests/support/project.mjs';
+  ${bodies.map((body) => `test(async (t) => { ${body} });`).join('\n')}`;
+const DEAD_SERVER = "await new Project(t).serve(['false'], () => false)";
+const FILES = {
+  'wrong_test.lua': "require 'test'('pays once', function() assert(2 == 1) end)",
+  'server.mjs': nodeTest(DEAD_SERVER),
+  'leak.mjs': nodeTest("await new Project(t).sh('echo hunter2 >log; ! grep hunter2 log')"),
+  'both.mjs': nodeTest(DEAD_SERVER, "JSON.parse('not JSON')"),
+};
+
+test('a test whose server does not start is retried', async (t) => {
+  const { report } = await runSuite(t, { server: firstTimeOnly('node server.mjs') }, { files: FILES });
+  assert.match(report, /\n1 passed, 0 failed, 0 skipped, 1 flaky\n$/);
+});
+
+test('a test that hangs is retried', async (t) => {
+  const properties = 'set(mark "$ENV{PWD}/mark")\nif(NOT EXISTS "${mark}")\nfile(TOUCH "${mark}")\n' +
+    'add_test("a <hang>" sleep 600)\nset_tests_properties("a <hang>" PROPERTIES TIMEOUT 0.1)\n' +
+    'else()\nadd_test("a <hang>" true)\nendif()';
+  const { report } = await runSuite(t, { pay: 'test -e paid || { touch paid; exit 1; }' }, { properties });
+  assert.match(report, /FLAKY: a <hang>\n[^]*1 passed, 1 failed, 0 skipped, 1 flaky\n$/);
+});
+
 const WRONG_RESULTS = {
+  'a silent script': 'exit 1',
+  'a shell command of the harness': 'node leak.mjs',
+  'a Node.js file whose server also fails': 'node both.mjs',
   'Node.js': 'node -e "assert.equal(2, 1)"',
   'runbook test': '"$RUNBOOK" test wrong_test.lua',
   Catch2: 'printf "pay_test.cc:9: FAILED:\\n  CHECK( payments == 1 )\\n"; exit 1',
@@ -52,8 +78,7 @@ const WRONG_RESULTS = {
 };
 for (const [framework, command] of Object.entries(WRONG_RESULTS)) {
   test(`a failed check of ${framework} is not forgiven by a retry`, async (t) => {
-    const files = { 'wrong_test.lua': "require 'test'('pays once', function() assert(2 == 1) end)" };
-    const { code, report } = await runSuite(t, { pay: firstTimeOnly(command) }, { files });
+    const { code, report } = await runSuite(t, { pay: firstTimeOnly(command) }, { files: FILES });
     assert.equal(code, 1);
     assert.match(report, /\n0 passed, 1 failed, 0 skipped\n$/);
   });

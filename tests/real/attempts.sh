@@ -128,11 +128,11 @@ run_part() {
   if [ "$outcome" = passed ]; then
     result=passed
     record_pass
-  elif has_failed_check "$scratch/output"; then
-    fail_part 'a check failed' "$scratch/output"
-  elif [ "$outcome" = unavailable ]; then
+  elif [ "$outcome" = unavailable ] && ! has_failed_check "$scratch/output"; then
     skip_part
-  else
+  elif may_retry "$outcome" "$scratch/output"; then
     retry_part
+  else
+    fail_part 'a check failed' "$scratch/output"
   fi
 }

@@ -50,7 +50,7 @@ until_true() {
     tries=$((tries - 1))
     for pid in $pids; do
       if [ "$tries" = 0 ] || ! kill -0 "$pid"; then
-        printf 'the control plane did not start:\n' >&2
+        printf 'SET-UP FAILED: the control plane did not start:\n' >&2
         tail -n 5 "$folder"/*.log >&2
         exit 1
       fi

@@ -41,7 +41,7 @@ ready_when() {
   until "$@" >/dev/null 2>&1; do
     tries=$((tries - 1))
     if [ "$tries" = 0 ] || ! kill -0 "$server" 2>/dev/null; then
-      printf 'the server did not start (sh tests/real/setup.sh installs what it needs):\n' >&2
+      printf 'SET-UP FAILED: the server did not start (sh tests/real/setup.sh installs what it needs):\n' >&2
       tail -n 5 log >&2
       exit 1
     fi

@@ -97,7 +97,7 @@ export class Project {
   /** Runs a shell command that must succeed, and returns its standard output. */
   async sh(command) {
     const { code, stdout, output } = await this.start('sh', '-ec', command).ended;
-    if (code !== 0) throw new Error(`${command}\nexited with ${code}:\n${output}`);
+    if (code !== 0) assert.fail(`${command}\nexited with ${code}:\n${output}`);
     return stdout.trim();
   }
 

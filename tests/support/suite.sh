@@ -59,11 +59,21 @@ record_skipped_cases() {
   while IFS= read -r reason; do record_skip "$reason"; done <"$scratch/cases"
 }
 
-# has_failed_check FILE: whether a test's output shows a wrong result. Such a test is not retried: the result may be a
-# doubled or lost side effect, and the race that caused it may not occur again.
+# has_failed_check FILE: whether a test's output shows a wrong result, or a Node.js case that failed outside its set-up.
 has_failed_check() {
   grep -qE -e ': FAILED:$' -e '^!! FAILED' -e 'AssertionError|ERR_ASSERTION|ENOENT: no such file' -e '^ *FAIL(ED)?[ :]' \
-    -e '(ERROR|WARNING|SUMMARY): ([A-Za-z]+Sanitizer|libFuzzer)' -e ': runtime error: ' "$1"
+    -e '(ERROR|WARNING|SUMMARY): ([A-Za-z]+Sanitizer|libFuzzer)' -e ': runtime error: ' "$1" ||
+    awk '
+      /failureType: .(testCodeFailure|hookFailed|uncaughtException|unhandledRejection)/ { unexplained = 1 }
+      /SET-UP FAILED: / { unexplained = 0 }
+      unexplained && /^ *\.\.\.$/ { exit }
+      END { exit !unexplained }' "$1"
+}
+
+# may_retry OUTCOME FILE: whether a test has only hung, or failed in its set-up. Any other failure may be a leaked secret or a
+# doubled side effect, and the race that caused it may not occur again.
+may_retry() {
+  { [ "$1" = hung ] || grep -q 'SET-UP FAILED: ' "$2"; } && ! has_failed_check "$2"
 }
 
 print_report() {
@@ -99,7 +109,9 @@ retry_failures() {
   while IFS= read -r line <&3; do
     output_of "${line#*:}" "$scratch/first.log" >"$scratch/first"
     printf '%s\n' "$line" >"$logs/LastTestsFailed.log"
-    if [ "$(wc -l <"$scratch/failures")" -le 5 ] && ! has_failed_check "$scratch/first" &&
+    outcome=failed
+    if grep -qF "${line%%:*} - ${line#*:} (Timeout)" "$scratch/ctest.log"; then outcome=hung; fi
+    if [ "$(wc -l <"$scratch/failures")" -le 5 ] && may_retry "$outcome" "$scratch/first" &&
       ctest --test-dir "$folder" --output-on-failure --no-tests=error "$@" --rerun-failed; then
       passed=$((passed + 1))
       record_flaky "${line#*:}" <"$scratch/first"
@@ -117,8 +129,11 @@ run_suite() {
   logs=$folder/Testing/Temporary
   failed_before=$failed
   rm -f "$folder/junit.xml" "$logs/LastTestsFailed.log" "$logs/LastTestsDisabled.log"
-  ctest --test-dir "$folder" --output-on-failure --no-tests=error --output-junit junit.xml "$@"
-  code=$?
+  {
+    ctest --test-dir "$folder" --output-on-failure --no-tests=error --output-junit junit.xml "$@"
+    printf '%s' "$?" >"$scratch/status"
+  } | tee "$scratch/ctest.log"
+  code=$(cat "$scratch/status")
   if [ -f "$folder/junit.xml" ]; then
     passed=$((passed + $(grep -c '<testcase .* status="run"' "$folder/junit.xml")))
     record_skipped_cases "$logs/LastTest.log"

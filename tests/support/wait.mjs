@@ -49,5 +49,5 @@ export async function waitForServer(server, isReady, options = {}) {
   } catch (error) {
     if (!(error instanceof assert.AssertionError)) throw error;
   }
-  throw new Error(`the server did not start:\n${server}`);
+  throw new Error(`SET-UP FAILED: the server did not start:\n${server}`);
 }

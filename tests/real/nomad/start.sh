@@ -22,7 +22,7 @@ wait_for() {
   deadline=$(($(date +%s) + 240))
   until "$@" >wait.log 2>&1; do
     if [ "$(date +%s)" -gt "$deadline" ]; then
-      printf 'the cluster did not start: %s\n' "$*" >&2
+      printf 'SET-UP FAILED: the cluster did not start: %s\n' "$*" >&2
       tail -n 5 ./*.log >&2
       exit 1
     fi
