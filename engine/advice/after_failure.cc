@@ -110,10 +110,7 @@ Suggestion first_after_failure(const RunState& state, const std::string& run,
   }
   if (failed != nullptr && !is_ending(failed->path) &&
       partly_done_call(state, *failed) != nullptr) {
-    return continuation(
-        state, run,
-        fmt::format("if it is safe to repeat: runs the failed command in {} again from its start",
-                    shown_step(state, failed->path)));
+    return continuation(state, run, kRepeatsCommand);
   }
   return way_on(state, run, failed);
 }
@@ -221,8 +218,7 @@ bool offers_call_done(const RunState& state, const StepState& failed) {
 Suggestions steps_for_unconfirmed(const RunState& state, const std::string& run,
                                   const StepState& failed) {
   const bool looks_done = Error::from_json(state.error).detail.value("looks_done", false);
-  const Suggestion repeat = continuation(
-      state, run, "if it is safe to repeat: runs the failed command again from its start");
+  const Suggestion repeat = continuation(state, run, kRepeatsCommand);
   Suggestions steps{looks_done ? repeat.with("--repeat", failed.path) : repeat,
                     call_done_suggestion(run, failed),
                     {"cancel", run, "ends the run without repeating anything"}};

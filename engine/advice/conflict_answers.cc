@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <set>
 #include <span>
 #include <utility>
 
@@ -217,20 +216,10 @@ std::vector<Suggestion::Option> answer_options(const RunState& state, const Open
   if (answer.command == "resume") {
     return answer.options;
   }
-  // `rewind` rejects an open call, but --rerun would abandon it.
   if (!conflict.row().is_about_finished_work || !state.open_calls.empty() || !answer.has("--to")) {
     return {};
   }
-  const std::string& to = answer.options.front().step;
-  std::vector<Suggestion::Option> reruns{{"--rerun", to}};
-  std::set<std::string_view> covered{to};
-  for (const std::string& path : restarted_steps(state, answer)) {
-    if (!is_under_any(path, covered)) {
-      reruns.push_back({"--rerun", path});
-      covered.insert(path);
-    }
-  }
-  return reruns;
+  return {{"--from", answer.options.front().step}};
 }
 
 Suggestions answer_commands(const RunState& state, const std::vector<OpenConflict>& conflicts,

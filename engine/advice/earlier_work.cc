@@ -213,8 +213,8 @@ void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
       answer.options = resume.with(answer.options).options;
       answer = with_repeated_work(state, answer);
     }
-    answer.meaning += fmt::format(" ({})", change.text());
   }
+  answers.front().meaning += fmt::format(" ({})", change.text());
   // Nor would it stop for a renamed item, so nothing is called recommended.
   bool is_first = std::exchange(answers.front().is_recommended, false);
   if (is_first && !work.later().empty() && change.cause != InputChange::Cause::declared) {

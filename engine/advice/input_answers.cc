@@ -1,20 +1,22 @@
 #include "engine/advice/input_answers.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
 
+#include "engine/advice/conflict_answers.h"
 #include "engine/advice/earlier_work.h"
 #include "engine/advice/outdated_work.h"
 #include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/stops/edition.h"
+#include "engine/journal/stops/repeated_steps.h"
 
 namespace runbook {
 namespace {
@@ -46,7 +48,7 @@ class InputAdvisor {
     const auto is_certain = [](const InputChange& change) {
       return change.evidence == ChangeEvidence::certain;
     };
-    return work_.doubt().empty() ||
+    return !work_.has_doubt() ||
            (work_.has_only_read() && std::ranges::all_of(work_.changes(), is_certain) &&
             repeatable(everything()).size() == everything().size());
   }
@@ -161,17 +163,15 @@ class InputAdvisor {
   }
 
   Suggestion recommendation(const std::string& run) const {
-    const bool repeats_all = !work_.doubt().empty();
+    const bool repeats_all = work_.has_doubt();
     const Steps steps = repeats_all ? everything() : work_.outdated();
-    Suggestion answer{.command = "resume",
-                      .run = run,
-                      .meaning = fmt::format("runs {} again", listed_steps(steps)),
-                      .options = rerun_options(steps, work_.later().empty() || repeats_all),
-                      .is_recommended = true};
-    if (!repeats_all && !work_.later().empty()) {
-      answer.meaning += "; keeps " + listed_steps(work_.later());
-    }
-    return answer;
+    const bool keeps_work = !repeats_all && !work_.later().empty();
+    return {.command = "resume",
+            .run = run,
+            .meaning = keeps_work ? "; keeps " + listed_steps(work_.later()) : "",
+            .options = rerun_options(steps, !keeps_work),
+            .is_recommended = true,
+            .name = "--rerun"};
   }
 
   void add_choice(Suggestions& found, const std::string& run, const char* name,
@@ -184,24 +184,12 @@ class InputAdvisor {
     const Steps steps = in_run_order(outdated, later);
     Suggestion answer{
         .command = "resume", .run = run, .options = rerun_options(steps), .name = name};
-    answer.meaning = later.empty()
-                         ? fmt::format("if the change affects only {}", listed_steps(outdated))
-                         : fmt::format("if it also affects {}", listed_steps(later));
-    Steps kept;
-    std::ranges::set_difference(everything(), steps, std::back_inserter(kept), {},
-                                &StepState::index, &StepState::index);
-    if (!kept.empty()) {
-      answer.meaning += ", but not " + listed_steps(kept);
-    }
-    if (!work_.has_only_read()) {
-      answer.meaning += "; unsafe if a repeated step needs the earlier state, as a backup does";
-    }
-    if (std::ranges::any_of(steps, &StepState::has_undo)) {
-      answer.meaning += "; an undo then restores only the present state";
+    if (steps.size() < everything().size()) {
+      answer.meaning = std::string(". The others keep the old content") + kAddRerun;
     }
     if (answer.options.size() > kMostOptions && steps.size() == everything().size()) {
       answer = rewind_suggestion(state_, run, std::string(path_segments(steps[0]->path).front()),
-                                 answer.meaning + "; then resume");
+                                 "resets the outdated and later steps; then resume");
       answer.name = name;
     }
     if (std::ranges::none_of(found, [&](const auto& one) { return one.is_same_command(answer); })) {
@@ -223,21 +211,16 @@ Options options_to_keep_work(const RunState& state) {
   return InputAdvisor(state).reuse_options({});
 }
 
-std::string doubt_about_rerun(const RunState& state) {
-  const InputAdvisor advisor(state);
-  return advisor.is_recommended() ? std::string() : advisor.work().doubt();
-}
-
-std::vector<RerunCandidate> rerun_candidates(const RunState& state) {
+CorrectionList correction_list(const RunState& state) {
   const InputAdvisor advisor(state);
   const OutdatedSteps& work = advisor.work();
-  std::vector<RerunCandidate> candidates;
+  std::map<std::string_view, bool> paths;
   for (const Steps* steps : {&work.outdated(), &work.later()}) {
     for (const std::string_view name : advisor.names_of(*steps)) {
-      candidates.push_back({std::string(name), steps == &work.outdated()});
+      paths.emplace(name, steps == &work.outdated());
     }
   }
-  return candidates;
+  return {state, paths, work.changes(), work.may_have_backup()};
 }
 
 Options options_to_rerun(const RunState& state, const std::vector<std::string>& paths) {
@@ -246,6 +229,49 @@ Options options_to_rerun(const RunState& state, const std::vector<std::string>& 
   Steps steps = advisor.everything();
   std::erase_if(steps, [&](const StepState* step) { return !is_under_any(step->path, selected); });
   return advisor.rerun_options(steps);
+}
+
+Suggestions with_from_answer(const RunState& state, Suggestions answers) {
+  const auto rerun = std::ranges::find_if(answers, is_correcting);
+  if (rerun == answers.end() || !state.open_calls.empty()) {  // a rewind rejects an open call
+    return answers;
+  }
+  const OutdatedSteps work(state);
+  Suggestion from = rerun->command == "resume" ? *rerun : continuation(state, rerun->run);
+  std::erase_if(from.options,
+                [](const auto& o) { return o.flag == "--rerun" || o.flag == "--reuse"; });
+  from = {.command = "resume",
+          .run = from.run,
+          .options = from.options,
+          .rank = from.rank,
+          .name = "--from"};
+  from = with_repeated_work(state, from.with("--from", rewind_target(state, work.outdated())));
+  const bool has_long_lists =
+      work.outdated().size() > 3 &&
+      std::ranges::count(answers, "--rerun-all-outdated-steps", &Suggestion::name) > 0;
+  const auto repeated = with_finished_work(state, restarted_steps(state, from));
+  const auto does_the_same = [&](const Suggestion& one) {
+    return is_correcting(one) && with_finished_work(state, restarted_steps(state, one)) == repeated;
+  };
+  std::erase_if(answers, [&](const Suggestion& one) {
+    return one.name == "--rerun-with-later-steps" || one.name == "--rerun-everything" ||
+           (is_correcting(one) && &one != answers.data() &&
+            ((one.name == "--rerun" && has_long_lists) || one.command == "rewind" ||
+             (one.options.size() > 6 && does_the_same(one))));
+  });
+  for (const Suggestion& one : with_stops_answered(state, from.run, {from})) {
+    if (one.has("--from") && std::ranges::none_of(answers, does_the_same)) {
+      const auto last = std::find_if(answers.rbegin(), answers.rend() - 1, is_correcting);
+      answers.insert(last.base(), one);
+    }
+  }
+  if (answers.size() > 1 && answers[0].has("--reuse") && !is_correcting(answers[0]) &&
+      !answers[1].repeats_calls && !rereading_step(state, work.changes()).empty()) {
+    answers.erase(answers.begin());
+    answers[0].is_recommended = work.later().empty() && work.outdated().size() == 1;
+    answers[0].is_choice = !answers[0].is_recommended;
+  }
+  return answers;
 }
 
 }  // namespace runbook

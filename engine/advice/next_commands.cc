@@ -1,8 +1,6 @@
 #include "engine/advice/next_commands.h"
 
 #include <algorithm>
-#include <cstddef>
-#include <iterator>
 #include <utility>
 
 #include "engine/advice/after_failure.h"
@@ -88,7 +86,7 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
     const std::vector<std::string> starters = names_in(error, "started_by");
     return {rerun_suggestion(
         state, run, {error.path},
-        "reruns " + shown_step(state, error.path) + " to restart the service, then continues",
+        "if the service keeps its data: reruns " + shown_step(state, error.path) + " to restart it",
         [&](const CallState& call) { return std::ranges::count(starters, call.primitive) > 0; })};
   }
   if (const auto lost = names_in(error, "again");
@@ -189,22 +187,6 @@ Suggestions steps_for_conflicts(const RunState& state, const std::string& run,
 Suggestions steps_after_repair(const RunState& state, const std::string& run) {
   return in_order(state, run,
                   with_stops_answered(state, run, {continuation(state, run, "continues the run")}));
-}
-
-Suggestions printed_steps(Suggestions steps) {
-  constexpr std::ptrdiff_t kPrintedSteps = 3;
-  std::erase_if(steps,
-                [](const Suggestion& step) { return step.rank == Suggestion::Rank::unlisted; });
-  const auto rest = steps.begin() + std::min(std::ssize(steps), kPrintedSteps);
-  // Reruns are ordered by width. Without the widest one, a partial rerun would look complete.
-  const auto end = std::find_if_not(rest, steps.end(), [&](const Suggestion& step) {
-    return must_choose(steps) && step.name.starts_with("--rerun");
-  });
-  Suggestions printed(steps.begin(), rest);
-  if (end != rest) {
-    printed.push_back(*std::prev(end));
-  }
-  return printed;
 }
 
 Suggestions safe_steps(Suggestions steps) {

@@ -9,8 +9,7 @@
 
 namespace runbook {
 
-inline constexpr const char* kMustChoose =
-    "You must choose: runbook cannot tell which answer is right, and recommends none.";
+inline constexpr const char* kMustChoose = "Choose one: runbook cannot tell which is right.";
 
 /// Returns the phase as it is now: running as long as somebody drives the run, also if it waits;
 /// interrupted if nobody does and the last session has no recorded end; else the recorded one.
@@ -28,8 +27,6 @@ Suggestions steps_for_conflicts(const RunState& state, const std::string& run,
                                 const std::vector<OpenConflict>& conflicts);
 /// Returns what follows an operator's mark, skip or rewind.
 Suggestions steps_after_repair(const RunState& state, const std::string& run);
-/// Returns the commands that a stop prints: the first three, and the widest rerun of a choice.
-Suggestions printed_steps(Suggestions steps);
 /// Returns the commands for JSON and notifications: those that repeat no finished once call.
 Suggestions safe_steps(Suggestions steps);
 bool must_choose(const Suggestions& steps);

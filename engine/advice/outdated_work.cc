@@ -1,10 +1,7 @@
 #include "engine/advice/outdated_work.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <cstddef>
-#include <utility>
 
 #include "engine/advice/earlier_work.h"
 #include "engine/base/path.h"
@@ -66,10 +63,6 @@ bool are_in_sibling_items(const RunState& state, const StepState& left, const St
   return false;
 }
 
-std::string quoted_path(const StepState& step) {
-  return listed_steps({&step});
-}
-
 }  // namespace
 
 OutdatedSteps::OutdatedSteps(const RunState& state)
@@ -125,9 +118,7 @@ void OutdatedSteps::find_outdated() {
         is_under_any(parent_path(step.path), outdated_paths_)) {
       continue;
     }
-    if (!is_applying && !certain.contains(step.path)) {
-      add_doubt("runbook cannot see whether the change is a correction");
-    }
+    has_doubt_ |= !is_applying && !certain.contains(step.path);
     add_outdated(step);
   }
 }
@@ -136,11 +127,7 @@ void OutdatedSteps::add_outdated(const StepState& step) {
   outdated_paths_.insert(step.path);
   outdated_.push_back(&step);
   add_with_ancestors(enclosing_paths_, parent_path(step.path));
-  if (!is_repeatable(step)) {
-    add_doubt(quoted_path(step) + (step.has_undo
-                                       ? " has an undo, which needs the result of its first run"
-                                       : " has made a non-idempotent call"));
-  }
+  has_doubt_ |= !is_repeatable(step);
   has_outdated_effect_ = has_outdated_effect_ || with_effects_.contains(step.path);
   if (has_value(step)) {
     add_listed_keys(listed_keys_, step.value.parse());
@@ -214,12 +201,10 @@ void OutdatedSteps::find_later_work() {
     const bool is_outdated = is_under_any(step.path, outdated_paths_);
     const bool encloses = enclosing_paths_.contains(step.path);
     const StepState* earlier = earlier_outdated(step);
-    has_only_read_ =
-        has_only_read_ && !(has_effect && (is_outdated || encloses || earlier != nullptr));
+    effects_ += has_effect && (is_outdated || encloses || earlier != nullptr) ? 1 : 0;
     if (has_effect && (encloses || (is_outdated && has_other_effect(step)))) {
-      add_doubt(quoted_path(step) +
-                " has had another side effect, which may have saved or changed "
-                "an earlier state");
+      has_doubt_ = true;
+      ++effects_;
     }
     const bool is_finished = has_result(step.state) && !only_waits(step.kind);
     if (earlier == nullptr || encloses || (!has_effect && (is_outdated || !is_finished))) {
@@ -254,16 +239,7 @@ bool OutdatedSteps::has_other_effect(const StepState& step) {
 void OutdatedSteps::note_other_work(const StepState& step, const StepState& earlier) {
   const bool are_applying = outdated_paths_.contains(step.path) && applies_declared_input(step) &&
                             applies_declared_input(earlier);
-  if (!are_applying && (has_outdated_effect_ || !is_in_listed_item(step))) {
-    add_doubt(fmt::format("{} has run since. runbook cannot see whether it depends on {}",
-                          quoted_path(step), quoted_path(earlier)));
-  }
-}
-
-void OutdatedSteps::add_doubt(std::string doubt) {
-  if (doubt_.empty()) {
-    doubt_ = std::move(doubt);
-  }
+  has_doubt_ |= !are_applying && (has_outdated_effect_ || !is_in_listed_item(step));
 }
 
 }  // namespace runbook

@@ -28,9 +28,10 @@ class OutdatedSteps {
   /// The other steps since then whose result or finished calls may have the old content.
   const Steps& later() const { return later_; }
   /// Whether no step since the first outdated one has had a side effect.
-  bool has_only_read() const { return has_only_read_; }
-  /// Why running the outdated steps again cannot be recommended; empty if it can.
-  const std::string& doubt() const { return doubt_; }
+  bool has_only_read() const { return effects_ == 0; }
+  /// Whether one of those side effects may have saved a state that another has changed.
+  bool may_have_backup() const { return has_doubt_ && effects_ > 1; }
+  bool has_doubt() const { return has_doubt_; }
 
   /// Returns false if the step, or one inside it, has made a once call or has an undo function.
   bool is_repeatable(const StepState& step) const { return !unrepeatable_.contains(step.path); }
@@ -45,7 +46,6 @@ class OutdatedSteps {
   bool is_in_listed_item(const StepState& step) const;
   bool has_other_effect(const StepState& step);
   void note_other_work(const StepState& step, const StepState& earlier);
-  void add_doubt(std::string doubt);
 
   const RunState& state_;
   InputHistory history_;
@@ -58,9 +58,9 @@ class OutdatedSteps {
   std::map<std::string_view, const StepState*> first_under_;
   std::set<std::string_view> counted_effects_;  ///< the outdated steps with a side effect so far
   std::set<std::string> listed_keys_;
-  bool has_only_read_ = true;
+  int effects_ = 0;
   bool has_outdated_effect_ = false;
-  std::string doubt_;
+  bool has_doubt_ = false;
 };
 
 }  // namespace runbook

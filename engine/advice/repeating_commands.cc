@@ -12,8 +12,8 @@
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/stops/repeated_steps.h"
 
 namespace runbook {
 namespace {
@@ -42,7 +42,8 @@ std::vector<std::string> restarted_steps(const RunState& state, const Suggestion
   for (const Suggestion::Option& option : suggestion.options) {
     if (option.flag == "--rerun") {
       reruns.insert(option.step);
-    } else if (option.flag == "--to" && has_steps_under(state, option.step)) {
+    } else if ((option.flag == "--to" || option.flag == "--from") &&
+               has_steps_under(state, option.step)) {
       steps = forgotten_by_rewind(state, option.step);
       std::erase_if(steps, [&to = option.step](const std::string& path) {
         return path != to && is_under(to, path);
@@ -64,12 +65,14 @@ Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
   if (is_lost != nullptr) {
     std::erase_if(calls, [&is_lost](const CallState* call) { return is_lost(*call); });
   }
-  if (const std::string files = rewritten_files(state, steps); !files.empty()) {
-    suggestion.meaning += "; overwrites " + files;
-  }
-  if (const std::string names = finished_call_names(calls); !names.empty()) {
-    suggestion.repeats_calls = true;
-    suggestion.meaning += "; repeats " + names;
+  const std::string names = once_steps_text(state, calls);
+  suggestion.repeats_calls |= !names.empty();
+  if (suggestion.name.empty()) {
+    const std::string files = rewritten_files(state, steps);
+    suggestion.meaning += files.empty() ? "" : "; overwrites " + files;
+    suggestion.meaning += names.empty() ? "" : "; repeats " + names;
+  } else {  // it answers a correction
+    suggestion.meaning.insert(0, "repeats " + repeated_steps_text(state, steps));
   }
   if (const CallState* open = call_blocking_rewind(calls);
       open != nullptr && suggestion.has("--to")) {
@@ -86,10 +89,11 @@ std::vector<std::string> repeats_in_hint(const RunState& state, const std::strin
                                          std::string_view hint) {
   std::vector<std::string> sentences;
   for (const Suggestion& found : commands_in(hint)) {
-    const std::string names = finished_call_names(calls_in(state, restarted_steps(state, found)));
+    const std::string names =
+        once_steps_text(state, calls_in(state, restarted_steps(state, found)));
     if (!names.empty() && (found.run.empty() || found.run == run || found.run == "@last")) {
-      sentences.push_back(
-          fmt::format("the hint's {} repeats {}", found.has("--to") ? "rewind" : "--rerun", names));
+      sentences.push_back(fmt::format("the hint's {} repeats {}",
+                                      found.has("--rerun") ? "--rerun" : "rewind", names));
     }
   }
   return sentences;
@@ -97,7 +101,7 @@ std::vector<std::string> repeats_in_hint(const RunState& state, const std::strin
 
 std::string repeats_comment(const RunState& state, const Suggestion& suggestion) {
   const std::string names =
-      finished_call_names(calls_in(state, restarted_steps(state, suggestion)));
+      once_steps_text(state, calls_in(state, restarted_steps(state, suggestion)));
   return names.empty() ? "" : "  # repeats " + names;
 }
 
@@ -106,16 +110,15 @@ std::string command_with_repeats(const RunState& state, const Suggestion& sugges
 }
 
 std::string new_run_repeats(const RunState& state) {
-  std::vector<std::string> names;
-  for (const CallState& call : state.calls) {
-    const StepState* step = state.find_step(call.step);
-    const bool is_partly_done = call.end == CallState::End::failed && step != nullptr &&
-                                partly_done_call(state, *step) == &call;
-    if (!is_ending(call.step) && (call.end == CallState::End::ok || is_partly_done)) {
-      names.push_back((is_partly_done ? "the failed " : "") + call_command(call));
-    }
+  std::string names = once_steps_text(state, calls_outside_handlers(state));
+  const auto failed = std::ranges::find_if(state.steps, [&state](const StepState& step) {
+    return !is_ending(step.path) && partly_done_call(state, step) != nullptr;
+  });
+  if (failed != state.steps.end()) {
+    names +=
+        fmt::format("{}the failed command of \"{}\"", names.empty() ? "" : " and ", failed->path);
   }
-  return names.empty() ? "" : "; a new run repeats " + listed_calls(names);
+  return names.empty() ? "" : "; a new run repeats " + names;
 }
 
 Suggestion rerun_suggestion(const RunState& state, const std::string& run,

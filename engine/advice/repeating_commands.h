@@ -1,6 +1,6 @@
 #pragma once
-// Suggestions that run finished work again: --rerun and rewind. Each names the once calls that it
-// would repeat, and the files that it would overwrite.
+// Suggestions that run finished work again: --rerun and rewind. Each names the non-idempotent steps
+// that it would repeat, and the files that it would overwrite.
 
 #include <functional>
 #include <string>
@@ -27,7 +27,7 @@ std::vector<std::string> repeats_in_hint(const RunState& state, const std::strin
 std::string repeats_comment(const RunState& state, const Suggestion& suggestion);
 /// Returns the command line of `suggestion` with that comment.
 std::string command_with_repeats(const RunState& state, const Suggestion& suggestion);
-/// Returns "; a new run repeats `pay`", or nothing if no once call is finished or partly done.
+/// Returns `; a new run repeats "pay"`, or nothing if no once call is finished or partly done.
 std::string new_run_repeats(const RunState& state);
 
 Suggestion rerun_suggestion(const RunState& state, const std::string& run,

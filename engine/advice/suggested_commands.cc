@@ -231,6 +231,10 @@ Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& con
 
 std::string render_command(const Suggestion& suggestion, const SuggestionContext& context,
                            const StepTitles& titles) {
+  if (suggestion.command == "run" && !suggestion.run.empty()) {  // it replaces that run
+    return render_command({"cancel", suggestion.run}, context) + " && " +
+           render_command({.command = "run", .options = suggestion.options}, context);
+  }
   std::string command = suggestion.command;
   if (std::ranges::count(context.state_commands, command.substr(0, command.find(' '))) > 0 &&
       !suggestion.has("--state")) {

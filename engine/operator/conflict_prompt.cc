@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
+#include <iterator>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -31,14 +33,15 @@ struct ConflictKey {
 
 /// No answer has the key r: most of the words start with it, and a single key counts after a
 /// pause.
-constexpr std::array<ConflictKey, 8> kConflictKeys{
+constexpr std::array<ConflictKey, 9> kConflictKeys{
     {{"--reuse", 'u', "re[u]se", &RunOptions::reuse},
      {"--repeat", 'p', "re[p]eat", &RunOptions::repeat},
      {"--new", 'w', "ne[w]", &RunOptions::as_new},
-     {"rewind", 'd', "rewin[d]", &RunOptions::rerun},
+     {"rewind", 'd', "rewin[d]", nullptr},
+     {"--from", 'f', "[f]rom", nullptr},
      {"--rerun", 'o', "[o] rerun", &RunOptions::rerun},
-     {"--rerun-with-later-steps", 'l', "with [l]ater steps", &RunOptions::rerun},
-     {"--rerun-all-outdated-steps", 'a', "[a]ll outdated steps", &RunOptions::rerun},
+     {"--rerun-with-later-steps", 'l', "[l]ater", &RunOptions::rerun},
+     {"--rerun-all-outdated-steps", 'a', "[a]ll", &RunOptions::rerun},
      {"--rerun-everything", 'e', "[e]verything", &RunOptions::rerun}}};
 constexpr char kSelectKey = 's';
 
@@ -46,55 +49,65 @@ const ConflictKey& key_of(std::string_view name) {
   return *std::ranges::find(kConflictKeys, name, &ConflictKey::flag);
 }
 
-/// Returns whether there are several steps to select from.
-bool add_rerun_candidates(Prompt& prompt, const EngineParts& parts, const OpenConflict& conflict) {
+Suggestions prompt_answers(const EngineParts& parts, const OpenConflict& conflict) {
   const RunState& state = parts.session.state();
-  if (!asks_about_correction(state, conflict)) {
-    return false;
+  return with_from_answer(state, conflict_answers(state, parts.run_id, conflict));
+}
+
+/// The list of steps gets the rows that the rest of the prompt leaves on a screen of 80 by 30.
+void add_correction_list(Prompt& prompt, const RunState& state) {
+  constexpr std::size_t kPromptRows = 21;
+  std::size_t rows = 0;
+  for (const std::string& line : prompt.lines) {
+    rows += 1 + line.size() / 70;
   }
-  if (const std::string doubt = doubt_about_rerun(state); !doubt.empty()) {
-    prompt.lines.push_back("  " + plain_text(titled_message(StepTitles(state), doubt)));
+  for (const Prompt::Choice& choice : prompt.choices) {
+    rows += 1 + choice.meaning.size() / 62;
   }
-  const std::vector<std::string> lines = rerun_candidate_lines(state, parts.run_id);
-  if (lines.size() < 2) {
-    return false;
-  }
-  prompt.lines.emplace_back("These steps can run again:");
-  prompt.lines.insert(prompt.lines.end(), lines.begin(), lines.end());
-  return true;
+  std::ranges::move(correction_prompt_lines(state, kPromptRows - std::min(rows, kPromptRows)),
+                    std::back_inserter(prompt.lines));
 }
 
 Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
+  const RunState& state = parts.session.state();
+  const bool is_correction = asks_about_correction(state, conflict);
+  const std::string text = titled_message(StepTitles(state), conflict.shown_text());
   Prompt prompt;
   prompt.step = conflict.step;
-  const RunState& state = parts.session.state();
   prompt.lines = {conflict.step + (conflict.row().is_about_finished_work
                                        ? " is no longer current"
                                        : " conflicts with its earlier attempt")};
-  std::istringstream lines(plain_text(titled_message(StepTitles(state), conflict.shown_text()) +
-                                      "\n" + conflict.details));
+  if (is_correction) {
+    prompt.lines = {one_line(conflict.shown_text(), kLongestCorrection)};
+  }
+  std::istringstream lines(plain_text((is_correction ? "" : text + "\n") + conflict.details));
   for (std::string line; std::getline(lines, line);) {
     prompt.lines.push_back("  " + line);
   }
-  const bool can_select = add_rerun_candidates(prompt, parts, conflict);
-  prompt.lines.push_back(fmt::format("To fix the recipe, {}.", conflict.row().prevention));
-  const Suggestions answers = conflict_answers(state, parts.run_id, conflict);
-  if (must_choose(answers)) {
-    prompt.lines.emplace_back(kMustChoose);
-  }
+  const Suggestions answers = prompt_answers(parts, conflict);
   for (const Suggestion& answer : answers) {
-    if (answer_options(state, conflict, answer).empty()) {
-      prompt.lines.push_back("Or leave, and run: " + render_command(answer) + "  # " +
-                             answer.meaning);
-      continue;
+    if (!answer_options(state, conflict, answer).empty()) {
+      const ConflictKey& key = key_of(answer_name(answer));
+      const std::string meaning = answer.shown_meaning();
+      prompt.choices.push_back({key.key, key.word, meaning.substr(0, meaning.find(kAddRerun))});
+    } else if (!is_correction || answer.command != "cancel") {
+      prompt.lines.push_back("Or leave, and run this command (" + answer.meaning + "):");
+      prompt.lines.push_back("  " + render_command(answer, {}, StepTitles(state)));
     }
-    const ConflictKey& key = key_of(answer_name(answer));
-    prompt.choices.push_back({key.key, key.word, answer.shown_meaning()});
   }
-  if (can_select) {
-    prompt.choices.push_back({kSelectKey, "[s]elect", "choose the steps by their numbers"});
+  if (is_correction && correction_list(state).entries.size() > 1) {
+    prompt.choices.insert(must_choose(answers) ? prompt.choices.begin() : prompt.choices.end(),
+                          {kSelectKey, "[s]elect", "repeats the steps whose numbers you type"});
   }
-  prompt.choices.push_back({'x', "[x] leave", "decide later; the state is saved"});
+  prompt.choices.push_back({'x', "[x] leave",
+                            is_correction ? "prints the commands, to start over or decide later"
+                                          : "decide later; the state is saved"});
+  if (is_correction) {
+    add_correction_list(prompt, state);
+  } else {
+    prompt.lines.push_back(fmt::format("To fix the recipe, {}.", conflict.row().prevention));
+  }
+  prompt.lines.emplace_back(must_choose(answers) ? kMustChoose : "");
   return prompt;
 }
 
@@ -114,7 +127,7 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
     co_return !dialog.parts.session.is_stopping();  // otherwise, marked or skipped elsewhere
   }
   const RunState& state = dialog.parts.session.state();
-  for (const Suggestion& answer : conflict_answers(state, dialog.parts.run_id, conflict)) {
+  for (const Suggestion& answer : prompt_answers(dialog.parts, conflict)) {
     if (const auto found = answer_options(state, conflict, answer);
         options.empty() && !found.empty() &&
         typed == std::string(1, key_of(answer_name(answer)).key)) {
@@ -122,9 +135,14 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
     }
   }
   for (const Suggestion::Option& option : options) {
-    (next.*key_of(option.flag).steps).push_back(option.step);
+    if (option.flag == "--from") {
+      next.from = option.step;
+    } else {
+      (next.*key_of(option.flag).steps).push_back(option.step);
+    }
   }
-  if (!options.empty() && !next.rerun.empty() && conflict.row().is_about_finished_work) {
+  if (!options.empty() && !(next.rerun.empty() && next.from.empty()) &&
+      conflict.row().is_about_finished_work) {
     next.approve.clear();  // a gate that asks again shows other values
   }
   co_return !options.empty();
@@ -154,6 +172,9 @@ Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const R
       break;
     }
     has_answer = true;
+    if (!next.from.empty()) {
+      break;  // the next session asks the questions that the rewind leaves
+    }
   }
   if (!has_answer || session.is_stopping()) {
     co_return std::nullopt;

@@ -9,15 +9,14 @@
 #include <utility>
 
 #include "engine/advice/input_answers.h"
-#include "engine/advice/repeating_commands.h"
-#include "engine/journal/step_titles.h"
+#include "engine/advice/suggested_commands.h"
 
 namespace runbook {
 namespace {
 
 /// Reads numbers and ranges, such as "1 3-5". Returns none if any part is invalid.
 std::vector<std::string> selected_paths(std::string typed,
-                                        const std::vector<RerunCandidate>& candidates) {
+                                        const std::vector<CorrectionList::Entry>& candidates) {
   std::ranges::replace(typed, ',', ' ');
   std::istringstream words(typed);
   std::vector<std::string> paths;
@@ -41,39 +40,35 @@ std::vector<std::string> selected_paths(std::string typed,
 
 }  // namespace
 
-std::vector<std::string> rerun_candidate_lines(const RunState& state, const std::string& run) {
-  constexpr std::size_t kMostLines = 30;
-  const std::vector<RerunCandidate> candidates = rerun_candidates(state);
-  std::vector<std::string> lines;
-  for (const RerunCandidate& candidate : candidates) {
-    if (lines.size() == kMostLines) {
-      lines.push_back(fmt::format("  and the later steps up to number {}", candidates.size()));
-      break;
-    }
-    const Suggestion rerun = rerun_suggestion(state, run, {candidate.path},
-                                              candidate.is_outdated ? "outdated" : "later");
-    lines.push_back(fmt::format("  {}. {}  ({})", lines.size() + 1,
-                                shown_step(state, candidate.path), rerun.meaning));
-  }
+std::vector<std::string> correction_prompt_lines(const RunState& state, std::size_t rows) {
+  const CorrectionList list = correction_list(state);
+  std::vector<std::string> lines = list.lines(state, rows);
+  lines.insert(lines.end(), list.notes.begin(), list.notes.end());
   return lines;
 }
 
 Task<std::vector<Suggestion::Option>> select_reruns(OperatorDialog& dialog, std::string step,
                                                     CancelPtr cancel) {
   const RunState& state = dialog.parts.session.state();
-  const std::vector<RerunCandidate> candidates = rerun_candidates(state);
+  const std::vector<CorrectionList::Entry> candidates = correction_list(state).entries;
+  constexpr std::size_t kSelectionRows = 21;
   Prompt prompt;
   prompt.step = std::move(step);
-  prompt.label = "numbers of the steps to run again, such as 1 3-5 (none: decide later)";
+  prompt.lines = correction_prompt_lines(state, kSelectionRows);
+  prompt.label = "numbers of the steps to repeat, such as 1 3-5";
+  prompt.lines.emplace_back("The other steps keep the old content. To decide later, press Enter.");
   for (;;) {
     const std::optional<std::string> typed = co_await dialog.prompt(prompt, cancel);
     if (!typed || typed->find_first_not_of(' ') == std::string::npos) {
       co_return std::vector<Suggestion::Option>();
     }
     if (const std::vector<std::string> paths = selected_paths(*typed, candidates); !paths.empty()) {
-      co_return options_to_rerun(state, paths);
+      const Suggestion answer =
+          Suggestion{"resume", dialog.parts.run_id}.with(options_to_rerun(state, paths));
+      dialog.reporter.notice("continuing as: " + render_command(answer));
+      co_return answer.options;
     }
-    prompt.lines = {fmt::format("Type numbers from 1 to {}.", candidates.size())};
+    prompt.label = fmt::format("type numbers from 1 to {}", candidates.size());
   }
 }
 

@@ -23,6 +23,7 @@
 #include "engine/report/time_axis.h"
 #include "engine/step/loops/item_limit.h"
 #include "engine/view/context_rows.h"
+#include "engine/view/errors/offered_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/job_status.h"
 #include "engine/view/wording.h"
@@ -129,7 +130,7 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   for (const auto& [name, value] : rows) {
     report.facts.emplace_back(name, source.text.line(value));
   }
-  set_next_commands(report, suggested_steps(state, facts), facts, source.titles, source.text);
+  set_next_commands(report, steps_for_operator(state, facts), facts, source.titles, source.text);
   report.provenance = source.text.line(
       fmt::format("Generated {}. Times are in {}. Journal: {}, head {}.", date_and_time(facts.now),
                   time_zone_text(facts.now), report_count(facts.row.head, "event"),

@@ -47,8 +47,8 @@ std::string html_list(const std::string& items) {
 std::string html_next(const ReportModel& report) {
   std::string items;
   for (const auto& [command, meaning] : report.next) {
-    items += fmt::format("<li>{}{}</li>", html_element("code", "command", command),
-                         html_element("div", "muted", meaning));
+    items += fmt::format("<li>{}{}</li>", html_element("div", "muted", meaning),
+                         html_element("code", "command", command));
   }
   return html_element("p", "message", report.next_note) + html_list(items);
 }

@@ -90,7 +90,7 @@ Error Rival::refusal(const std::string& start) const {
                         driver.host.empty() ? "" : " on " + one_line(driver.host)),
             fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
   }
-  const std::string another = "start another: " + start;
+  const std::string another = "keep it and start another: " + start;
   if (driver.pid != 0) {
     return {
         Code::unfinished_run,
@@ -108,7 +108,7 @@ Error Rival::refusal(const std::string& start) const {
     ways = fmt::format("cancel it:        {}\nor continue it:   {}", cancel, next_command);
   }
   const std::string restart = can_restart ? as_restart_command(start) : "";
-  const std::string or_restart = restart.empty() ? "" : "\nor restart it:    " + restart;
+  const std::string or_restart = restart.empty() ? "" : "\nor cancel it and start over: " + restart;
   const std::string note = repeats.empty() ? "" : "\nnote:" + repeats.substr(1);
   if (!lock.empty()) {
     return {Code::unfinished_run,

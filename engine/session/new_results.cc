@@ -30,7 +30,7 @@ std::vector<std::string> done_before(const RunState& state, const StepState& aga
 std::string command_for(const RunState& state, const std::string& run, const std::string& step,
                         const std::vector<std::string>& behind, bool is_over) {
   return command_with_repeats(state, is_over ? rerun_suggestion(state, run, behind, {})
-                                             : Suggestion{"rewind", run}.with("--to", step));
+                                             : Suggestion{"resume", run}.with("--from", step));
 }
 
 }  // namespace

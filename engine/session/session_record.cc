@@ -4,28 +4,34 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <optional>
 #include <utility>
 
 #include "engine/base/ci_job.h"
+#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
+#include "engine/journal/records/start_arguments.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/context/kubeconfig.h"
+#include "engine/session/context/parameters.h"
 #include "engine/session/context/variables.h"
 #include "engine/session/given_answers.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/session/location/working_directory.h"
+#include "engine/session/start_command.h"
 #include "engine/session/title_record.h"
 #include "engine/step/loops/item_limit.h"
 
@@ -64,6 +70,49 @@ void record_findings(EngineParts& parts, const RunOptions& options) {
   if (check.warnings != recorded_findings(parts.journal.state())) {
     parts.journal.append(kFindingsRecord.event(check.warnings));
   }
+}
+
+/// Returns the value of kStartArguments; nothing if it would be too long to print.
+std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunOptions options,
+                            const Inputs& inputs) {
+  constexpr std::size_t kLongestArguments = 1000;
+  const RunState& state = parts.journal.state();
+  const std::string& earlier = string_field(state.session.options, kStartArguments);
+  const auto is_same = [](const auto& left, const auto& right) {
+    return left.first == right.first && left.second.value == right.second.value;
+  };
+  if (!earlier.empty() && options.root == state.created.root &&
+      std::ranges::equal(inputs.current, inputs.previous, is_same)) {
+    return earlier;
+  }
+  Json values = inputs.values;
+  for (const auto& entry : values.items()) {
+    const std::string& name = entry.key();
+    if (options.submission == 0 && is_typed_source(string_field(inputs.sources, name.c_str()))) {
+      entry.value() = nullptr;  // `options` has it
+    } else if (parts.vault.to_references(entry.value()) != entry.value()) {
+      const bool was_typed =
+          inputs.current.contains(name) && is_typed_source(inputs.current.at(name).source);
+      entry.value() = was_typed ? Json("...") : Json();
+    }
+  }
+  std::vector<Parameter> declared =
+      run.file.header ? run.file.header->parameters : std::vector<Parameter>();
+  std::string flags;
+  if (options.profile == nullptr && state.created.profile.is_string()) {
+    flags = " --profile " + shell_word(value_text(state.created.profile));
+    for (Parameter& parameter : declared) {
+      parameter.fallback = nullptr;  // the profile may override a default
+    }
+  }
+  options.limit = options.once_for = "";
+  const std::string recipe = typed_recipe(options);
+  flags += start_command(options, declared, values).substr(command_text("run", {recipe}).size());
+  if (recipe.starts_with('-') || flags.size() > kLongestArguments) {
+    return {};
+  }
+  return parts.redactor.redact(
+      valid_text(shell_word(options.submission == 0 ? recipe : state.created.recipe) + flags));
 }
 
 }  // namespace
@@ -149,6 +198,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     if (!run.file.edition()) {
       started.options[kProjectEdition] = parts.session.settings.stops.edition;
     }
+  }
+  if (options.purpose == Purpose::run) {
+    started.options[kStartArguments] = start_arguments(parts, run, options, inputs);
   }
   if (options.retry_failed) {
     started.options["retry_failed"] = true;

@@ -100,7 +100,7 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
       session.logs.file(session.state().find_step(call.step)->index + 1, call.step, call.attempt));
   if (!ended.empty()) {
     outcome.text += fmt::format(
-        "{}it was probably cut short, because its processes were stopped with its session: {}",
+        "{}it may not have finished, because processes were stopped with its session: {}",
         outcome.text.empty() ? "" : "; ", ended);
   }
   co_return outcome;

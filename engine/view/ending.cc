@@ -110,7 +110,8 @@ std::string EndingPrinter::card(const Event& event, const RunState& state,
   }
   error = titled_error(StepTitles(state), error);
   const CardFacts facts{
-      state, run_, error, ended.state, output_.log_file, event.time, output_.state_option};
+      state,          run_, error, ended.state, output_.log_file, event.time, output_.state_option,
+      output_.can_ask};
   if (std::vector<OpenConflict> conflicts = conflicts_in_error(Error::from_json(ended.error));
       ended.state == RunPhase::unknown && !conflicts.empty()) {
     if (output_.add_details) {

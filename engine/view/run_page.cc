@@ -26,6 +26,8 @@
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/context_rows.h"
+#include "engine/view/errors/decision_cards.h"
+#include "engine/view/errors/offered_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/schedule_table.h"
@@ -302,6 +304,14 @@ Suggestions suggested_steps(const RunState& state, const RunFacts& facts) {
   return next_steps(state, facts.row.id, phase_now(state, facts.driver != 0), facts.now);
 }
 
+Suggestions steps_for_operator(const RunState& state, const RunFacts& facts, bool confirms) {
+  Suggestions steps = offered_steps(state, facts.row.id, suggested_steps(state, facts), confirms);
+  if (!facts.row.is_own || !facts.lost_events.empty()) {
+    std::erase_if(steps, [](const Suggestion& step) { return step.command == "run"; });
+  }
+  return steps;
+}
+
 std::vector<std::string> warning_lines(const RunState& state, std::size_t limit) {
   const std::vector<ReplayWarning> warnings = replay_warnings(state);
   std::vector<std::string> lines;
@@ -322,7 +332,8 @@ std::string step_outline(const RunState& state) {
   return step_lines(state, RunFacts(), StepTitles(state));
 }
 
-std::string status_page(const RunState& state, const RunFacts& facts) {
+std::string status_page(const RunState& state, const RunFacts& facts, bool confirms,
+                        std::size_t width) {
   const RunPhase phase = phase_now(state, facts.driver != 0);
   std::string page =
       fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id,
@@ -358,18 +369,13 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
     outputs.emplace_back(name, one_line(value_text(value), 400));
   }
   add_section(page, "Outputs", aligned(outputs, "  "));
-  const Suggestions choices = suggested_steps(state, facts);
-  std::string next = must_choose(choices) ? fmt::format("  {}\n", kMustChoose) : "";
-  const bool explains = printed_steps(choices).size() < choices.size() || must_choose(choices) ||
-                        !unanswered_conflicts(state).empty();
-  for (const Suggestion& step : choices) {
-    next += "  " + facts.state_option.render(step, titles);
-    next += explains || step.repeats_calls
-                ? "  # " + titled_message(titles, step.shown_meaning()) + "\n"
-                : "\n";
-  }
-  add_section(page, "Next", next);
-  return plain_text(page);
+  page += correction_section(state, titles);
+  Style style;
+  style.width = width;
+  Card next(style, facts.state_option);
+  const Suggestions steps = steps_for_operator(state, facts, confirms);
+  next.next(steps, titles, true);
+  return plain_text(page + (steps.empty() ? "" : "\n") + next.take());
 }
 
 }  // namespace runbook

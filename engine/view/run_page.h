@@ -49,11 +49,14 @@ std::vector<std::pair<std::string, std::string>> run_option_rows(const RunState&
 std::string approval_text(const RunState& state, const StepState& step);
 /// Returns next_steps() for the state that the run has now.
 Suggestions suggested_steps(const RunState& state, const RunFacts& facts);
+/// Returns the offered_steps() among those.
+Suggestions steps_for_operator(const RunState& state, const RunFacts& facts, bool confirms = false);
 
 /// Returns the steps of a finished run with their times; the items of a large loop are one line.
 std::string step_outline(const RunState& state);
 /// Returns the page.
-std::string status_page(const RunState& state, const RunFacts& facts);
+std::string status_page(const RunState& state, const RunFacts& facts, bool confirms = false,
+                        std::size_t width = 0);
 /// Returns a line for each replay conflict that did not stop the run. Those after the first `limit`
 /// are only counted.
 std::vector<std::string> warning_lines(const RunState& state, std::size_t limit = 20);

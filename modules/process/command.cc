@@ -211,10 +211,12 @@ FailedLine::~FailedLine() {
   std::filesystem::remove(path_, absent);
 }
 
-// Only where the failure ends the script: not behind `set +e`.
+// Only where the failure ends the script: not behind `set +e`. In a sourced file, the first number
+// is the line of the `source` command.
 std::string FailedLine::trap() const {
-  const std::string write = fmt::format("{{ [[ $- != *e* ]] || echo $LINENO >| {}; }} 2>/dev/null",
-                                        quoted(path_.string()));
+  const std::string write = fmt::format(
+      "{{ [[ $- != *e* ]] || echo ${{BASH_LINENO[*]: -2:1}} $LINENO >| {}; }} 2>/dev/null",
+      quoted(path_.string()));
   return fmt::format("trap {} ERR; ", quoted(write));
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <cstddef>
 #include <cstring>
 
 #include "modules/interruption.h"
@@ -32,8 +33,7 @@ std::string hint_for_status(const Ended& ended) {
   }
   if (ended.was_silent()) {
     return ended.script != nullptr
-               ? "process.sh uses set -e, so any failed command ends the script. Add set -x to "
-                 "find that command, and || true if it may fail"
+               ? "process.sh uses set -e. Add || true to a command that may fail"
                : "look up the exit status in the program's documentation";
   }
   return ended.lines == nullptr
@@ -80,6 +80,26 @@ Error bad_status(const Ended& ended) {
       .with_effect(ended.call.is_probed() ? EffectDone::unknown : EffectDone::none);
 }
 
+/// Returns the line at which a script of several lines has failed; otherwise nothing.
+std::string failed_script_line(const Ended& ended) {
+  const int number = ended.script == nullptr ? 0 : ended.script->number();
+  if (number <= 0 || !ended.shown.ends_with(" …]]")) {
+    return {};
+  }
+  const std::string script = ended.call.text("script") + "\n";
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  for (int i = 0; i < number; ++i) {
+    begin = end;
+    end = std::min(script.find('\n', begin), script.size() - 1) + 1;
+  }
+  // The redactor would not recognize one line of a longer secret.
+  const auto splits_secret = [&](std::size_t at) {
+    return ended.call.whole_length(script.substr(0, at)) < at;
+  };
+  return splits_secret(begin) || splits_secret(end) ? "" : script.substr(begin, end - begin);
+}
+
 }  // namespace
 
 Error failure(Code code, const std::string& message, const Ended& ended, std::string hint) {
@@ -89,6 +109,9 @@ Error failure(Code code, const std::string& message, const Ended& ended, std::st
   }
   if (ended.result.exit) {
     detail["exit"] = *ended.result.exit;
+  }
+  if (const std::string line = failed_script_line(ended); !line.empty()) {
+    detail["failed_line"] = line;
   }
   if (ended.result.signal) {
     detail["signal"] = *ended.result.signal;

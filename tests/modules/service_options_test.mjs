@@ -51,7 +51,7 @@ for (const [options, first] of [['', 'cancel'], [`port = 'auto'`, 'resume'], [`r
     await project.exits(10, 'run', 'r.lua');
     await project.exits(0, 'services', 'stop', '@last', 'job');
     const output = await project.exits(12, 'resume', '--approve', 'continue');
-    assert.match(output, new RegExp(`Next: +runbook ${first} [^]*--rerun start`));
+    assert.match(output, new RegExp(`Next:.*\\n.*\\n +runbook ${first} [^]*--rerun start`));
     assert.equal(output.includes('submits another one'), first === 'cancel');
   });
 }

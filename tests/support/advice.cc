@@ -1,6 +1,8 @@
 #include "tests/support/advice.h"
 
+#include <algorithm>
 #include <cstdlib>
+#include <sstream>
 
 #include "tests/support/catch.h"
 
@@ -15,16 +17,11 @@ Ran type(const std::filesystem::path& folder, const std::string& line) {
 
 std::vector<std::string> advice_in(const std::string& screen) {
   std::vector<std::string> commands;
-  constexpr std::size_t kLead = 7;
-  for (std::size_t at = screen.rfind("\nNext:  "); at < screen.size() - 1;) {
-    const std::size_t end = screen.find('\n', at + 1);
-    const std::string line = screen.substr(at + 1, end - at - 1);
-    if (line.size() <= kLead || line.compare(kLead, 8, "runbook ") != 0) {
-      break;
+  std::istringstream lines(screen.substr(std::min(screen.rfind("\nNext:"), screen.size())));
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("    runbook ") || line.starts_with("Next:  runbook ")) {
+      commands.push_back(line.substr(line.find("runbook ")));
     }
-    const std::string command = line.substr(kLead, line.find("  # ") - kLead);
-    commands.push_back(command.substr(0, command.find_last_not_of(' ') + 1));
-    at = end;
   }
   return commands;
 }

@@ -9,12 +9,12 @@ export class TerminalRun {
   #seen = 0;
 
   /** Starts `runbook ARGS` in the project. Plain output keeps the answered prompts on the screen; null omits -o. */
-  constructor(project, args, output = 'plain') {
+  constructor(project, args, output = 'plain', { columns = 120, rows = 300 } = {}) {
     const socket = project.path(`tmux${TerminalRun.#count++}`);
     const options = { cwd: project.root, env: project.env, encoding: 'utf8' };
     this.tmux = (...words) => execFileSync('tmux', ['-S', socket, '-f', '/dev/null', ...words], options);
     const script = 'trap : INT; "$@"; echo "exit $?."; exec sleep 600';
-    this.tmux('new-session', '-d', '-x', '120', '-y', '300', 'sh', '-c', script, 'sh', runbook, ...args, ...(output ? ['-o', output] : []));
+    this.tmux('new-session', '-d', '-x', `${columns}`, '-y', `${rows}`, 'sh', '-c', script, 'sh', runbook, ...args, ...(output ? ['-o', output] : []));
     project.defer(() => this.tmux('kill-server'));
   }
 
@@ -30,6 +30,11 @@ export class TerminalRun {
     const start = this.#seen;
     this.#seen = screen.indexOf(text, start) + text.length;
     return screen.slice(start, this.#seen);
+  }
+
+  /** Waits until the visible screen matches `pattern`. */
+  async shows(pattern) {
+    await waitUntil(() => pattern.test(this.screen), { describe: () => `${pattern} did not appear:\n${this.screen.trimEnd()}` });
   }
 
   /** Sends keys by their tmux names. */

@@ -211,7 +211,7 @@ Command run_command() {
       "Everyday", "run", "run a recipe (offers to resume an unfinished run)",
       run_parameters(
           {{"recipe", "", "path or name of the recipe", required},
-           {"--fresh", "", "start a new run even if an unfinished run exists", optional},
+           {"--fresh", "", "start a new run, and leave an unfinished run as it is", optional},
            {"--restart", "",
             "cancel the unfinished run, with its finally steps, and start a new run; asks "
             "before it repeats finished non-idempotent calls",

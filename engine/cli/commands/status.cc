@@ -1,5 +1,7 @@
 // runbook status [RUN]: state, why it is not moving, steps, and what to type next.
 
+#include <unistd.h>
+
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_session.h"
@@ -68,7 +70,8 @@ int status(Context& context) {
     context.out.write(json.dump() + "\n");
   } else {
     show_secret_names(context, project, row.id, state);
-    context.out.write(status_page(state, facts));
+    context.out.write(status_page(state, facts, !can_ask(arguments),
+                                  isatty(STDOUT_FILENO) == 1 ? context.out.size().columns : 0));
     if (!schedule_inputs.is_null()) {
       context.out.write(plain_text("\n" + aligned(schedule_input_rows(schedule_inputs), "")));
     }

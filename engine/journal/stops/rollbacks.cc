@@ -15,7 +15,7 @@ namespace runbook {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Rollback, step, failed, changes, effects, restart,
                                                 needs_rewind, is_certain, failure, status,
-                                                continued_at, question)
+                                                continued_at, question, reacting_steps)
 
 namespace {
 
@@ -24,8 +24,15 @@ constexpr records::ScopedRecord<Rollback> kRollback{"changed", "rollback "};
 }  // namespace
 
 std::string Rollback::text() const {
-  return fmt::format("after a failure, {} {} {}, which a resume does not repeat", effects,
-                     is_certain ? "rolled back" : "may have rolled back", changes);
+  std::string subject = reacting_steps.empty() ? effects : reacting_steps;
+  std::string object = changes;
+  if (failed != step) {
+    constexpr std::string_view kEarlier = " or an earlier step";
+    subject += failed.empty() ? "" : fmt::format(" in step \"{}\"", failed);
+    object = fmt::format("step \"{}\"{}", step, changes.ends_with(kEarlier) ? kEarlier : "");
+  }
+  return fmt::format("after a failure, {} {} {}, which a resume does not repeat", subject,
+                     is_certain ? "rolled back" : "may have rolled back", object);
 }
 
 std::string Rollback::summary() const {

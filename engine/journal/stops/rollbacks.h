@@ -30,8 +30,9 @@ struct Rollback {
   std::string continued_at{};  ///< the step that ran without a question
   /// The step whose --reuse says that nothing was rolled back; empty unless the next session stops.
   std::string question{};
+  std::string reacting_steps{};  ///< those that made `effects`, if the run had failed
 
-  /// Returns a sentence that names the commands.
+  /// Returns a sentence that names the two steps, or the calls within one step.
   std::string text() const;
   /// Returns a sentence without arguments, which a notification may contain.
   std::string summary() const;

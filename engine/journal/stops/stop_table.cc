@@ -17,9 +17,7 @@ constexpr Answers kChangeAnswers{
      {Answer::repeat, "if it has been reverted or corrected since: makes the change again"},
      {Answer::start_over}}};
 constexpr Answers kInputAnswers{
-    {{Answer::reuse,
-      "if the finished work does not need the change: keeps all work, results and approvals; only "
-      "a later read gets the new content"},
+    {{Answer::reuse, "ignores the change: keeps the finished work as it is"},
      {Answer::update_inputs},
      {Answer::cancel}}};
 constexpr std::string_view kInputPrevention =

@@ -193,6 +193,7 @@ void RollbackWatch::update_failed_run() {
   for (Rollback& rollback : found) {
     rollback.failure = *run_failure_;
     rollback.needs_rewind = was_rethrown_;
+    rollback.reacting_steps = listed_calls(changes_.since(*run_failure_, alerts_, true));
     const OnReplay policy = failed_work_.empty() ? session_.root.on_replay : failed_policy_;
     if (will_stop(kind_of(rollback), session_.settings.stops, policy)) {
       rollback.question = failed_work_.empty() ? rollback.step : failed_work_;

@@ -104,7 +104,8 @@ std::optional<Rollback> StepChanges::latest_before(Sequence failure,
 }
 
 std::vector<std::string> StepChanges::since(Sequence failure,
-                                            const std::vector<std::string>& ignored) const {
+                                            const std::vector<std::string>& ignored,
+                                            bool names_steps) const {
   std::vector<std::string> names;
   for (const StepState& step : state_.steps) {
     const auto contains_step = [&step](const std::string& path) {
@@ -114,6 +115,10 @@ std::vector<std::string> StepChanges::since(Sequence failure,
       continue;
     }
     const std::vector<const CallState*> calls = state_.calls_of(step);
+    if (names_steps && !(calls.empty() && other_effect(step).empty())) {
+      names.push_back(fmt::format("step \"{}\"", step.path));
+      continue;
+    }
     for (const CallState* call : calls) {
       names.push_back(call_command(*call));
     }

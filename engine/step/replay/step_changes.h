@@ -29,7 +29,8 @@ class StepChanges {
   std::optional<Rollback> latest_before(Sequence failure, const std::string& failed) const;
   /// Names the side effects of the steps that have started since the failure, except those in
   /// `ignored`.
-  std::vector<std::string> since(Sequence failure, const std::vector<std::string>& ignored) const;
+  std::vector<std::string> since(Sequence failure, const std::vector<std::string>& ignored,
+                                 bool names_steps = false) const;
 
  private:
   struct SkippedChange {

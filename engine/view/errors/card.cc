@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <utility>
 
 #include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/view/errors/offered_commands.h"
 #include "engine/view/text_width.h"
 
 namespace runbook {
@@ -15,6 +17,23 @@ namespace {
 
 constexpr std::size_t kNameColumns = 8;
 constexpr std::size_t kTextColumn = 2 + kNameColumns + 1;
+
+/// Returns " (status also lists undo, skip)", or nothing if all commands are printed.
+std::string omitted_commands(const Suggestions& steps, const Suggestions& printed) {
+  constexpr std::size_t kNamedCommands = 4;
+  std::vector<std::string> names;
+  for (const Suggestion& step : steps) {
+    std::string name = step.command == "mark" ? "mark " + step.words.front() : step.command;
+    for (const char* flag : {"--from", "--rerun", "--restart", "--retry-failed"}) {
+      name = step.has(flag) ? flag : name;
+    }
+    if (names.size() < kNamedCommands && std::ranges::count(names, name) == 0 &&
+        std::ranges::none_of(printed, [&](const auto& one) { return one.is_same_command(step); })) {
+      names.push_back(std::move(name));
+    }
+  }
+  return names.empty() ? "" : fmt::format(" (status also lists {})", fmt::join(names, ", "));
+}
 
 }  // namespace
 
@@ -74,15 +93,10 @@ void Card::quote(const std::vector<std::string>& lines) {
   }
 }
 
-void Card::advice(const Error& error, const std::vector<std::string>& repeats) {
-  const std::string_view hint = error.hint.empty() ? code_info(error.code).hint : error.hint;
-  if (!hint.empty()) {
-    block("hint", state_option_.put_into(hint));
+void Card::line(std::string_view text) {
+  for (const std::string& line : wrapped(text, room_beside(2))) {
+    framed(line);
   }
-  for (const std::string& sentence : repeats) {
-    block("warning", sentence);
-  }
-  exact("more", "runbook explain " + code_text(error.code));
 }
 
 void Card::close() {
@@ -100,40 +114,21 @@ void Card::say(std::string_view sentence) {
   }
 }
 
-void Card::next(const Suggestions& steps, const StepTitles& titles) {
-  close();
-  std::vector<std::pair<std::string, std::string>> rows;
-  std::size_t command_columns = 0;
-  std::size_t meaning_columns = 0;
-  for (const Suggestion& step : printed_steps(steps)) {
-    const auto& [command, meaning] = rows.emplace_back(
-        state_option_.render(step, titles), titled_message(titles, step.shown_meaning()));
-    command_columns = std::max(command_columns, text_columns(command));
-    meaning_columns = std::max(meaning_columns, text_columns(meaning));
+void Card::next(const Suggestions& steps, const StepTitles& titles, bool prints_all) {
+  if (steps.empty()) {
+    return;
   }
-  if (must_choose(steps)) {
-    say(kMustChoose);
-  }
-  constexpr std::size_t kLead = 7;
-  constexpr std::size_t kBetween = 4;
-  const bool is_beside =
-      style_.width == 0 || kLead + command_columns + kBetween + meaning_columns < style_.width;
-  std::string_view lead = "Next:";
-  for (const auto& [command, meaning] : rows) {
-    if (is_beside) {
-      text_ += fmt::format("{:<{}}{:<{}}  {}\n", lead, kLead, command, command_columns,
-                           paint("# " + meaning, Color::dim, style_));
-    } else {
-      text_ += lead.empty() ? "" : std::string(lead) + "\n";
-      for (const std::string& line : wrapped(meaning, room_beside(4))) {
-        text_ += "  " + paint("# " + line, Color::dim, style_) + "\n";
-      }
-      text_ += "  " + command + "\n";
+  open_ = false;
+  const Suggestions printed = prints_all ? steps : printed_steps(steps);
+  say(fmt::format("Next:{}{}", must_choose(steps) ? " choose one." : "",
+                  omitted_commands(steps, printed)));
+  for (const Suggestion& step : printed) {
+    std::string meaning = titled_message(titles, step.shown_meaning()) + ".";
+    meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
+    for (const std::string& line : wrapped(meaning, room_beside(2))) {
+      text_ += "  " + line + "\n";
     }
-    lead = {};
-  }
-  if (!rows.empty() && steps.size() > rows.size()) {
-    say("The status command lists more choices.");
+    text_ += "    " + paint(state_option_.render(step, titles), Color::strong, style_) + "\n";
   }
 }
 

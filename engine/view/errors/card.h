@@ -28,13 +28,12 @@ class Card {
   void exact(std::string_view name, std::string_view text);
   /// Adds what a program has printed, as it is. REQUIRES: lines without control characters.
   void quote(const std::vector<std::string>& lines);
-  /// Adds the hint of an error, the finished calls that its commands repeat, and where to read
-  /// more.
-  void advice(const Error& error, const std::vector<std::string>& repeats);
+  /// Adds prose without a name.
+  void line(std::string_view text);
   /// Adds a sentence below all that.
   void say(std::string_view sentence);
-  /// Adds the printed_steps() among these.
-  void next(const Suggestions& steps, const StepTitles& titles);
+  /// Adds "Next:" and the printed_steps() among these, or all of them.
+  void next(const Suggestions& steps, const StepTitles& titles, bool prints_all = false);
 
   /// Returns the card, behind an empty line, once.
   std::string take() {
@@ -53,7 +52,7 @@ class Card {
   bool open_ = false;  ///< blocks may follow
 };
 
-/// Returns "Next:" and the commands, without a card. A single command has no comment.
+/// Returns "Next:" and the commands, without a card. A single command has no explanation.
 std::string next_lines(const Suggestions& steps, const RunState& state,
                        const StateOption& state_option);
 /// Returns "3 steps are done and kept. State saved.", or that none is done yet.

@@ -17,6 +17,8 @@
 #include "engine/journal/waits/earlier_decisions.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/diff_colors.h"
+#include "engine/view/errors/offered_commands.h"
+#include "engine/view/text_width.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -160,6 +162,52 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
 }
 
+/// Returns the number of rows that the text takes on a screen of 80 columns.
+std::size_t screen_rows(const std::string& text) {
+  std::size_t rows = 0;
+  for (const std::string& line : wrapped(text, 0)) {
+    rows += std::max<std::size_t>((text_columns(line) + 79) / 80, 1);
+  }
+  return rows;
+}
+
+void add_rollback_notes(Card& card, const CardFacts& facts) {
+  for (const Rollback& rollback : open_rollbacks(facts.state)) {
+    card.block("note", titled_message(facts.titles, rollback.text()));
+  }
+}
+
+/// The list of steps gets the rows that the answers leave on a small screen.
+std::string correction_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
+                            const Suggestions& steps, const Style& style) {
+  constexpr std::size_t kScreenRows = 29;
+  const CorrectionList list = correction_list(facts.state);
+  std::string title;
+  for (const OpenConflict& conflict : conflicts) {
+    title += (title.empty() ? "" : "; ") + conflict.shown_text();
+  }
+  const auto render = [&](const std::vector<std::string>& lines) {
+    Card card(style, facts.state_option);
+    card.head(facts.error.code, Color::wait,
+              one_line(titled_message(facts.titles, title), kLongestCorrection));
+    if (!conflicts.front().details.empty()) {
+      card.line(conflicts.front().details);
+    }
+    for (const std::string& line : lines) {
+      card.line(line);
+    }
+    for (const std::string& note : list.notes) {
+      card.line(titled_message(facts.titles, note));
+    }
+    add_open_calls(card, facts, {});
+    add_rollback_notes(card, facts);
+    card.next(steps, facts.titles);
+    return card.take();
+  };
+  const std::size_t free_rows = kScreenRows - std::min(screen_rows(render({})), kScreenRows);
+  return render(free_rows < 2 ? std::vector<std::string>() : list.lines(facts.state, free_rows));
+}
+
 }  // namespace
 
 std::string unknown_card(const CardFacts& facts, const Style& style) {
@@ -193,7 +241,8 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   Suggestions steps = next_steps(facts.state, facts.run, facts.phase, facts.now);
   // The first command looks like a default, and no mark is safe without a check.
   if (step != nullptr && must_choose(steps) && steps.front().command == "mark") {
-    const char* meaning = "check this and the affected system first: no mark is a safe default";
+    const char* meaning =
+        "check this and the affected system first: a wrong mark repeats or omits work";
     steps.insert(steps.begin(),
                  {log_of(facts, step).empty() ? "show" : "logs", facts.run, meaning, step->path});
   }
@@ -231,6 +280,17 @@ std::string waiting_card(const CardFacts& facts, const Style& style) {
 
 std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
                           const Style& style) {
+  const bool is_open = !unanswered_conflicts(facts.state).empty();  // not cancelled or marked since
+  const Suggestions steps =
+      offered_steps(facts.state, facts.run,
+                    is_open ? steps_for_conflicts(facts.state, facts.run, conflicts)
+                            : next_steps(facts.state, facts.run, facts.phase, facts.now),
+                    !facts.can_ask);
+  if (std::ranges::all_of(conflicts, [&facts](const OpenConflict& one) {
+        return asks_about_correction(facts.state, one);
+      })) {
+    return correction_card(facts, conflicts, steps, style);
+  }
   Card card(style, facts.state_option);
   const char* title = "";
   if (facts.error.code == Code::outcome_unknown) {
@@ -251,30 +311,38 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
     card.block("also", fmt::format("{} more, which the next session shows",
                                    conflicts.size() - kShownConflicts));
   }
-  const bool is_correction = std::ranges::any_of(conflicts, [&facts](const OpenConflict& one) {
-    return asks_about_correction(facts.state, one);
-  });
-  if (const std::string doubt = is_correction ? doubt_about_rerun(facts.state) : "";
-      !doubt.empty()) {
-    card.block("doubt", titled_message(facts.titles, doubt));
-  }
   add_open_calls(card, facts, {});
   if (conflicts.front().row().is_about_finished_work) {  // the answers also decide these
-    for (const Rollback& rollback : open_rollbacks(facts.state)) {
-      card.block("note", rollback.text());
-    }
+    add_rollback_notes(card, facts);
   }
   card.block("hint", fmt::format("to fix the recipe, {}", conflicts.front().row().prevention));
   add_site(card, facts, facts.state.find_step(conflicts.front().step));
   card.exact("more", "runbook explain " + code_text(facts.error.code));
-  card.say(kept_sentence(facts.state) +
-           (conflicts.size() == 1 ? "" : " You can give each step another option."));
-  if (unanswered_conflicts(facts.state).empty()) {  // the run was cancelled or marked meanwhile
-    add_next_steps(card, facts);
-  } else {
-    card.next(steps_for_conflicts(facts.state, facts.run, conflicts), facts.titles);
+  if (conflicts.size() > 1) {
+    card.say("You can give each step another option.");
   }
+  card.next(steps, facts.titles);
   return card.take();
+}
+
+std::string correction_section(const RunState& state, const StepTitles& titles) {
+  std::string text;
+  for (const OpenConflict& conflict : unanswered_conflicts(state)) {
+    text += asks_about_correction(state, conflict)
+                ? "  " + titled_message(titles, conflict.text) + "\n"
+                : "";
+  }
+  if (text.empty()) {
+    return text;
+  }
+  const CorrectionList list = correction_list(state);
+  for (const std::string& line : list.lines(state, 2 * list.entries.size() + 1)) {
+    text += "  " + line + "\n";
+  }
+  for (const std::string& note : list.notes) {
+    text += "  " + titled_message(titles, note) + "\n";
+  }
+  return "\nChanges\n" + text;
 }
 
 }  // namespace runbook

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <set>
 
+#include "engine/advice/after_failure.h"
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/repeating_commands.h"
@@ -19,6 +20,7 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/view/errors/excerpt.h"
+#include "engine/view/errors/offered_commands.h"
 #include "engine/view/resume_table.h"
 
 namespace runbook {
@@ -39,10 +41,12 @@ std::string place(const std::string& site, const std::string& root) {
   const std::filesystem::path file = root / find_named_file(root, site.substr(0, colon));
   const std::string shown = is_installed(file) ? file.string() + site.substr(colon) : site;
   const std::string line = number == 0 ? "" : source_line(file.string(), number);
-  return line.empty() ? shown : shown + "    " + one_line(line, 120);
+  const bool ends_string = line.starts_with("]]") || line.starts_with("]=");
+  const std::size_t room = shown.size() < 30 ? 61 - shown.size() : 120;  // one row, if possible
+  return line.empty() || ends_string ? shown : shown + "    " + one_line(line, room);
 }
 
-void add_last_lines(Card& card, const Json& detail, const std::string& log) {
+std::vector<std::string> last_output_lines(const Json& detail, const std::string& log) {
   std::vector<std::string> lines;
   if (detail.is_object() && detail.contains("lines") && detail["lines"].is_array()) {
     for (const Json& line : detail["lines"]) {
@@ -54,10 +58,7 @@ void add_last_lines(Card& card, const Json& detail, const std::string& log) {
   if (lines.size() > kLastLines) {
     lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(kLastLines));
   }
-  if (!lines.empty()) {
-    card.exact("last", fmt::format("{} {}", lines.size(), lines.size() == 1 ? "line" : "lines"));
-    card.quote(lines);
-  }
+  return lines;
 }
 
 /// Adds the command, unless the message has it.
@@ -147,9 +148,7 @@ void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
                "this attempt used only recorded results, so a resume fails in the same way");
   }
   if (detail.contains("script") && !is_partly_done) {
-    card.block("note",
-               "a resume runs this script again from its first line, including the commands that "
-               "succeeded");
+    card.block("note", "a resume runs this script again from its first line");
   }
   if (!detail.contains("repeats") || !detail["repeats"].is_array() || detail["repeats"].empty()) {
     return;
@@ -168,12 +167,33 @@ void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
   }
 }
 
-/// Returns whether the hint would only repeat the message or the next commands.
+/// Returns whether the hint would only repeat the message, the log's row or the next commands.
 bool has_redundant_hint(const Error& error) {
   const bool is_default = error.hint == code_info(error.code).hint;
-  return error.code == Code::items_tolerated ||
+  return error.hint.empty() || error.code == Code::items_tolerated ||
+         (error.code == Code::process_failed && error.hint.starts_with("see the last lines")) ||
          (is_default && (error.code == Code::recipe_failed || error.code == Code::gate_denied ||
                          error.code == Code::run_stopped));
+}
+
+void add_failed_line(Card& card, const Json& detail) {
+  if (const std::string& line = string_field(detail, "failed_line"); !line.empty()) {
+    card.exact("line", first_line(line));
+  }
+}
+
+Suggestions steps_of_card(const CardFacts& facts) {
+  return offered_steps(facts.state, facts.run,
+                       next_steps(facts.state, facts.run, facts.phase, facts.now), !facts.can_ask);
+}
+
+std::string failure_title(const CardFacts& facts, const StepState* step) {
+  std::string title(code_info(facts.error.code).sentence);
+  if (step != nullptr) {
+    title += fmt::format(" (step \"{}\"{})", facts.titles.shown(step->path),
+                         step->attempts > 1 ? fmt::format(", attempt {}", step->attempts) : "");
+  }
+  return title;
 }
 
 }  // namespace
@@ -249,10 +269,10 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
 }
 
 void add_next_steps(Card& card, const CardFacts& facts) {
-  card.next(next_steps(facts.state, facts.run, facts.phase, facts.now), facts.titles);
+  card.next(steps_of_card(facts), facts.titles);
 }
 
-void add_next_session(Card& card, const CardFacts& facts) {
+void add_next_session(Card& card, const CardFacts& facts, bool omits_failed_command) {
   const StepState* step = facts.state.find_step(facts.error.path);
   const CallState* failed = step == nullptr ? nullptr : partly_done_call(facts.state, *step);
   const bool is_shown = failed != nullptr && string_field(titled_error(facts.titles, failed->error),
@@ -261,6 +281,9 @@ void add_next_session(Card& card, const CardFacts& facts) {
       is_shown ? call_command(*failed) + " in " + facts.titles.shown(step->path) : "";
   for (auto& [label, text] : next_session_rows(facts.state, facts.now)) {
     if (const std::size_t at = text.find(shown); is_shown && at != std::string::npos) {
+      if (omits_failed_command && string_field(failed->error.at("detail"), "progress").empty()) {
+        continue;
+      }
       text.replace(at, shown.size(), "this command");  // a long command is printed only once
     }
     card.block(label, text);
@@ -280,35 +303,37 @@ std::string failure_card(const CardFacts& facts, const Style& style) {
   const Error& error = facts.error;
   const StepState* step = facts.state.find_step(error.path);
   Card card(style, facts.state_option);
-  card.head(error.code, Color::bad);
-  add_step(card, facts, step);
+  card.head(error.code, Color::bad, failure_title(facts, step));
+  add_site(card, facts, step);
   card.block("why", error.message);
   add_command(card, error);
+  add_failed_line(card, error.detail);
   const std::string log = log_of(facts, step);
-  add_last_lines(card, error.detail, log);
+  const std::vector<std::string> output = last_output_lines(error.detail, log);
+  card.quote(output);
   add_other_failures(card, facts);
   add_tolerated_failures(card, facts);
   add_open_calls(card, facts, {});
   if (step != nullptr && !is_ended_next(facts.state, error.to_json())) {
     add_resume_notes(card, facts, partly_done_call(facts.state, *step) != nullptr);
   }
-  add_next_session(card, facts);
-  if (!log.empty()) {
-    card.exact("log", log);
+  const Suggestions steps =
+      is_ended_next(facts.state, error.to_json()) ? Suggestions() : steps_of_card(facts);
+  add_next_session(card, facts, !steps.empty() && steps.front().meaning == kRepeatsCommand);
+  if (!has_redundant_hint(error)) {
+    card.block("hint", facts.state_option.put_into(error.hint));
+    for (const std::string& sentence :
+         repeats_in_hint(facts.state, facts.run, Error::from_json(facts.state.error).hint)) {
+      card.block("warning", titled_message(facts.titles, sentence));
+    }
   }
-  if (has_redundant_hint(error)) {
-    card.exact("more", "runbook explain " + code_text(error.code));
+  const Suggestions looks = look_commands(facts.state, facts.run, facts.phase);
+  if (!looks.empty() && (step == nullptr || !log.empty() || !output.empty())) {
+    card.exact("log", facts.state_option.render(looks.front(), facts.titles));
   } else {
-    card.advice(error,
-                repeats_in_hint(facts.state, facts.run, Error::from_json(facts.state.error).hint));
+    card.exact("more", "runbook explain " + code_text(error.code));
   }
-  for (const Suggestion& command : look_commands(facts.state, facts.run, facts.phase)) {
-    card.exact("", facts.state_option.render(command, facts.titles));
-  }
-  if (!is_ended_next(facts.state, error.to_json())) {
-    card.say(kept_sentence(facts.state));
-    add_next_steps(card, facts);
-  }
+  card.next(steps, facts.titles);
   return card.take();
 }
 

@@ -21,6 +21,7 @@ struct CardFacts {
   const LogFile& log_file;
   Timestamp now = 0;
   const StateOption& state_option;
+  bool can_ask = false;  ///< otherwise, suggested commands carry their confirmation
   StepTitles titles{state};
 };
 
@@ -46,6 +47,6 @@ std::string failed_command_text(const Json& command);
 /// Adds the commands that can continue or end the run.
 void add_next_steps(Card& card, const CardFacts& facts);
 /// Adds what a resume will trust and repeat.
-void add_next_session(Card& card, const CardFacts& facts);
+void add_next_session(Card& card, const CardFacts& facts, bool omits_failed_command = false);
 
 }  // namespace runbook

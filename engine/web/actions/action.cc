@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "engine/advice/conflict_answers.h"
+#include "engine/advice/input_answers.h"
 #include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/records/session_context.h"
@@ -208,21 +210,48 @@ class RunActionReader {
     add_continuation(step.path);
   }
 
+  std::vector<Suggestion::Option> chosen_options(const OpenConflict& conflict,
+                                                 const std::string& field) {
+    std::vector<std::string> selected;
+    const CorrectionList list = correction_list(run_.state);
+    for (std::size_t i = 0; i < list.entries.size(); ++i) {
+      if (form_.has(field + "." + std::to_string(i + 1))) {
+        selected.push_back(list.entries[i].path);
+      }
+    }
+    if (selected.empty() == (form_.text(field) == "select")) {
+      action_.problems[field] =
+          "Choose Select and at least one step, or another answer and no step.";
+      return {};
+    }
+    if (!selected.empty()) {
+      return options_to_rerun(run_.state, selected);
+    }
+    if (!form_.has(field)) {
+      return {};
+    }
+    Suggestions answers = conflict_answers(run_.state, run_.id, conflict);
+    append(answers, with_from_answer(run_.state, answers));
+    const auto answer = std::ranges::find(answers, form_.text(field), answer_name);
+    if (answer == answers.end() || answer_options(run_.state, conflict, *answer).empty()) {
+      reject(400, "the conflict has no such answer");
+    }
+    return answer_options(run_.state, conflict, *answer);
+  }
+
   void add_conflict_answers() {
+    bool rewinds = false;
     for (const OpenConflict& conflict : unanswered_conflicts(run_.state)) {
       const std::string field =
           "c." + std::to_string(run_.state.find_step(conflict.step)->index + 1);
-      if (!form_.has(field)) {
-        continue;
+      for (const Suggestion::Option& option : chosen_options(conflict, field)) {
+        if (option.flag != "--from" || !std::exchange(rewinds, true)) {
+          command().add_option(option.flag, option.step, run_.text.line(option.step));
+        }
       }
-      const Suggestions answers = conflict_answers(run_.state, run_.id, conflict);
-      const auto answer = std::ranges::find(answers, form_.text(field), answer_name);
-      if (answer == answers.end() || answer_options(run_.state, conflict, *answer).empty()) {
-        reject(400, "the conflict has no such answer");
-      }
-      for (const Suggestion::Option& option : answer_options(run_.state, conflict, *answer)) {
-        command().add_option(option.flag, option.step, run_.text.line(option.step));
-      }
+    }
+    if (rewinds && !command().is_plan) {
+      command().add_flag("--yes");  // the form has named the repeated steps
     }
   }
 

@@ -94,8 +94,8 @@ DialogParts resume_dialog(const Site& site, Store& store, const RunView& run, co
     throw Error(Code::run_changed, "the run has already been resumed", "nothing was changed");
   }
   const ResumeNeeds needs = resume_needs(site, store, run);
-  Html body = html("{}{}", {resume_preview(run), hidden_field("sources", needs.sources)});
-  body += conflict_fields(site, store, run, query);
+  Html body = html("{}{}{}", {conflict_fields(site, store, run, query), resume_preview(run),
+                              hidden_field("sources", needs.sources)});
   if (!held_failures(run.state).empty()) {
     body += checkbox_field("retry-failed", "Also retry the failed items");
   } else if (const std::size_t count = tolerated_items(run.state).size(); count > 0) {

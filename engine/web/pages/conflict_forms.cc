@@ -2,29 +2,57 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstddef>
 #include <string>
 #include <vector>
 
 #include "engine/advice/conflict_answers.h"
+#include "engine/advice/input_answers.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/titled_text.h"
+#include "engine/web/pages/form_fields.h"
 
 namespace runbook::web {
 namespace {
 
 /// Returns "Reuse" for --reuse.
 std::string conflict_answer_label(const Suggestion& answer) {
+  if (answer.has("--from")) {
+    return "Rerun with later steps";
+  }
   std::string label = answer_name(answer).substr(answer.command == "resume" ? 2 : 0);
   std::ranges::replace(label, '-', ' ');
   label.front() = static_cast<char>(std::toupper(label.front()));
   return label;
 }
 
+/// Returns the answer `select`, with a checkbox for each step, and the notes about all answers.
+Html selection_fields(const RunView& run, const std::string& name) {
+  constexpr std::size_t kMostCheckboxes = 100;
+  const CorrectionList list = correction_list(run.state);
+  Html fields;
+  if (list.entries.size() > 1 && list.entries.size() <= kMostCheckboxes) {
+    Html boxes;
+    for (std::size_t i = 0; i < list.entries.size(); ++i) {
+      boxes += checkbox_field(name + "." + std::to_string(i + 1),
+                              run.text.line(list.entries[i].text(run.state)));
+    }
+    fields += html(
+        R"(<div class="field"><label class="choice"><input type="radio" name="{}" value="select"><span><b>Select</b> repeats these steps:</span></label><div class="selection">{}</div><div class="problem"></div></div>)",
+        {name, boxes});
+  }
+  for (const std::string& note : list.notes) {
+    fields += html("<p>{}</p>", {run.text.line(titled_message(run.titles, note))});
+  }
+  return fields;
+}
+
 }  // namespace
 
 Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict) {
   Html buttons;
-  for (const Suggestion& answer : conflict_answers(run.state, run.id, conflict)) {
+  for (const Suggestion& answer :
+       with_from_answer(run.state, conflict_answers(run.state, run.id, conflict))) {
     if (answer_options(run.state, conflict, answer).empty()) {
       continue;
     }
@@ -45,13 +73,15 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
   for (const OpenConflict& conflict : conflicts) {
     const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
     Html choices;
-    const Suggestions answers = conflict_answers(run.state, run.id, conflict);
+    Html commands;
+    const Suggestions answers =
+        with_from_answer(run.state, conflict_answers(run.state, run.id, conflict));
     for (const Suggestion& answer : answers) {
-      const std::string meaning =
-          run.text.line(titled_message(run.titles, answer.shown_meaning()), 2000);
+      std::string meaning = run.text.line(titled_message(run.titles, answer.shown_meaning()), 2000);
+      meaning.erase(std::min(meaning.find(kAddRerun), meaning.size()));
       if (answer_options(run.state, conflict, answer).empty()) {
-        choices += html("<p><code>{}</code> {}.</p>",
-                        {run.text.line(site.state_option.render(answer, run.titles)), meaning});
+        commands += html("<p>On the command line ({}):<br><code>{}</code></p>",
+                         {meaning, run.text.line(site.state_option.render(answer, run.titles))});
         continue;
       }
       choices += html(
@@ -59,13 +89,16 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
           {name, answer_name(answer), query.text(name) == answer_name(answer) ? "checked" : "",
            conflict_answer_label(answer), meaning});
     }
-    fields += html(
-        R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}{}{}<p class="muted">To fix the recipe, {}.</p></fieldset>)",
-        {run.title(conflict.step),
-         run.text.block(titled_message(run.titles, conflict.shown_text())),
-         html_if("<pre>{}</pre>", run.text.block(conflict.details)),
-         html_if("<p>{}</p>", must_choose(answers) ? kMustChoose : ""), choices,
-         std::string(conflict.row().prevention)});
+    fields += html(R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}{}{}{}{}</fieldset>)",
+                   {run.title(conflict.step),
+                    run.text.block(titled_message(run.titles, conflict.shown_text())),
+                    html_if("<pre>{}</pre>", run.text.block(conflict.details)),
+                    html_if("<p>{}</p>", must_choose(answers) ? kMustChoose : ""), choices,
+                    asks_about_correction(run.state, conflict)
+                        ? selection_fields(run, name)
+                        : html(R"(<p class="muted">To fix the recipe, {}.</p>)",
+                               {std::string(conflict.row().prevention)}),
+                    commands});
   }
   return fields;
 }

@@ -10,6 +10,7 @@
 
 #include "engine/advice/conflict_answers.h"
 #include "engine/advice/decision_commands.h"
+#include "engine/advice/input_answers.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_action.h"
@@ -38,7 +39,8 @@ runbook::Action action_on_resume(const RunState& state, const StepState& step) {
 std::set<std::string> steps_of_answers(const RunView& run) {
   std::set<std::string> steps;
   for (const OpenConflict& conflict : unanswered_conflicts(run.state)) {
-    for (const Suggestion& answer : conflict_answers(run.state, run.id, conflict)) {
+    for (const Suggestion& answer :
+         with_from_answer(run.state, conflict_answers(run.state, run.id, conflict))) {
       const std::vector<std::string> restarted =
           restarted_steps(run.state, {.options = answer_options(run.state, conflict, answer)});
       steps.insert(restarted.begin(), restarted.end());

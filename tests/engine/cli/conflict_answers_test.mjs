@@ -75,7 +75,7 @@ for (const [body, code, ...command] of [
     await project.exits(1, ...command);
     project.write('online', '');
     const { output } = await project.exits(11, ...command);
-    await project.exits(0, ...command, '--reuse', /Next: .* --reuse (\S+)/.exec(output)[1]);
+    await project.exits(0, ...command, '--reuse', /Next:.*\n.*\n +.* --reuse (\S+)/.exec(output)[1]);
     assert.equal(project.read('a'), 'pristine');
   });
 }
@@ -134,5 +134,5 @@ test('an error report says what a resume would repeat, and when it cannot help',
   assert.match((await project.exits(1, 'run', 'r.lua')).output, /--reuse s\n +process.run at r.lua:9[^]*again from its start/);
   project.write('stale.lua', "step('s', function() fail(require('process').run { 'cat', 'a' }.text) end)");
   await project.exits(1, 'run', 'stale.lua');
-  assert.match((await project.exits(1, 'resume')).output, /only recorded results[^]*Next: +runbook cancel[^]*--rerun s .*repeats `cat a`/);
+  assert.match((await project.exits(1, 'resume')).output, /only recorded results[^]*Next:.*\n.*\n +runbook cancel[^]*repeats "s".*\n.*--rerun s/);
 });

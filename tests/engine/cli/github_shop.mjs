@@ -94,7 +94,7 @@ export class Shop {
   async unblock(run, job, expected) {
     const { result, log } = run.jobs[job];
     assert.equal(result, 'failure', log);
-    const [, command] = /^(?:Next:|hint:|::error::).*? ((?:runbook|gh) .*?)(?: {2}|$)/m.exec(log) ?? assert.fail(log);
+    const [, command] = /^(?:Next:(?:.*\n.*\n)??|hint:|::error::).*? ((?:runbook|gh) .*?)(?: {2}|$)/m.exec(log) ?? assert.fail(log);
     assert.match(command, expected, log);
     if (command === 'gh workflow run deploy.yml --ref main') {
       return this.github.trigger('workflow_dispatch', await this.repository.sh('git rev-parse main')).start();

@@ -25,7 +25,7 @@ test('the help starts with the everyday options, and hides internals', async (t)
 test('an error prints a long command once', async (t) => {
   for (const call of ["run { 'test', '-e', name }", "sh('test -e ' .. name .. '\\ntrue')"]) {
     const project = withRecipe(t, `local name = 'a-file-with-a-long-name-that-is-missing'\nstep('s', function() process.${call} end)`);
-    const { output } = await expectExit(project.runbook('run', 'r.lua'), 1, /Next: {2}runbook resume[^]*runbook skip/);
+    const { output } = await expectExit(project.runbook('run', 'r.lua'), 1, /Next:.*\n.*\n +runbook resume[^]*runbook skip/);
     assert.equal(output.match(/a-file-with/g).length, 1, output);
   }
 });
@@ -39,7 +39,7 @@ test('a failed check suggests neither skip nor mark', async (t) => {
     "wait_until('s', { timeout = '1ms' }, function() end)",
     "each('s', { 1 }, { batches = 1, check = function() process.run { 'false' } end }, function() end)",
   ]) {
-    const { output } = await expectExit(withRecipe(t, recipe).runbook('run', 'r.lua'), 1, /Next: {2}runbook resume/);
+    const { output } = await expectExit(withRecipe(t, recipe).runbook('run', 'r.lua'), 1, /Next:.*\n.*\n +runbook resume/);
     assert.doesNotMatch(output, /runbook (skip|mark)/);
   }
 });
@@ -63,7 +63,7 @@ test('at a terminal, a mistyped exclusion stops before the loop, and can be corr
   const project = withRecipe(t, LOOPS);
   const terminal = new TerminalRun(project, ['run', 'r.lua', '--limit', '!db-primay']);
   await terminal.exits(2);
-  assert.match(terminal.screen, /RB1224[^]*Next: .*--limit PATTERN/);
+  assert.match(terminal.screen, /RB1224[^]*Next:.*\n.*\n +.*--limit PATTERN/);
   assert.ok(!project.exists('web-us'));
   await expectExit(project.runbook('resume', '--limit', '!db-primary'), 0);
   assert.deepEqual([project.exists('web-us'), project.exists('db-primary')], [true, false]);
@@ -78,7 +78,7 @@ test('unattended, the exclusion of a removed item only warns, also with JSON out
 test('exclusions without a comma stop before the loop, and can be corrected', async (t) => {
   for (const limit of ['!web2:!db-primary', '!web2 !db-primary']) {
     const project = withRecipe(t, LOOPS);
-    await expectExit(project.runbook('run', 'r.lua', '--limit', limit), 2, /RB1224[^]*Next: .*--limit PATTERN/);
+    await expectExit(project.runbook('run', 'r.lua', '--limit', limit), 2, /RB1224[^]*Next:.*\n.*\n +.*--limit PATTERN/);
     assert.ok(!project.exists('web-us'));
     await expectExit(project.runbook('resume', '--limit', '!db-primary'), 0);
     assert.deepEqual([project.exists('web-us'), project.exists('db-primary')], [true, false]);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
+import { advice } from '../../support/advice.mjs';
 import { Project, runbook } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { serve, status } from '../web/server.mjs';
@@ -21,15 +22,8 @@ async function type(project, line, code) {
   return result.output;
 }
 
-const advice = (output) => output.slice(output.lastIndexOf('Next:')).match(/runbook .*/g);
 const verbs = (output) => advice(output).map((line) => line.split(' ')[1]);
 const suggestion = (output, text) => advice(output).find((line) => line.includes(text)) ?? assert.fail(output);
-
-/** Types a command that prepares a resume, and then the command that it suggests. */
-async function finishWith(project, line) {
-  const confirmed = line.replace(/ +(#.*; overwrites )/, ' --yes $1');
-  return type(project, advice(await type(project, confirmed, 0))[0], 0);
-}
 
 const MAINTENANCE = `each('node', { 'n1' }, function()
   step('drain', function() fs.write('drained', '') end)
@@ -50,7 +44,7 @@ test('the error report, status, the web UI and the resume give the same account'
   assert.match(account.notes[0], /cat package.* again from its start; any changes that it has already made remain/);
   for (const text of [report, page, html, resume]) {
     assert.match(text, /keep.*node\/n1\/drain \(.* ago\), node\/n1\/empty/);
-    assert.ok(text.includes(text === report ? 'runs this command again from its start' : account.notes[0]), text);
+    if (text !== resume) assert.ok(text.includes(text === report ? 'runs the failed command again from its start' : account.notes[0]), text);
   }
   assert.match(resume, /next +node\/n1\/upgrade \(attempt 2\)/);
   assert.doesNotMatch(advice(report)[0], /continues/);
@@ -60,7 +54,7 @@ test('a node that was returned to service is drained again', async (t) => {
   const project = projectWith(t, MAINTENANCE);
   const report = await type(project, 'runbook run r.lua', 1);
   await project.sh('rm drained; touch package');
-  await finishWith(project, suggestion(report, 'was reverted'));
+  await type(project, suggestion(report, 'was reverted'), 0);
   assert.ok(project.exists('drained'));
 });
 
@@ -78,22 +72,22 @@ async function failTwice(project) {
 test('a second failure offers the step with the changed file in place of skip', async (t) => {
   const project = projectWith(t, release(`each('warm', { 'a', 'b' }, function() end)`));
   const report = await failTwice(project);
-  assert.deepEqual(verbs(report), ['resume', 'resume', 'resume']);
-  assert.match(await type(project, 'runbook status', 0), /--to warm --yes/);
+  assert.deepEqual(verbs(report), ['resume', 'resume', 'resume', 'run']);
+  assert.match(await type(project, 'runbook status', 0), /--from warm\n/);
   await type(project, suggestion(report, '--rerun upload'), 0);
   assert.equal(project.read('incoming'), 'good');
 });
 
 test('a rewind that repeats a finished call names it, asks first, and is not in JSON', async (t) => {
   const project = projectWith(t, release(`step('pay', function() process.run { 'work', 'paid' } end)`));
-  assert.match(suggestion(await failTwice(project), '--rerun pay'), /repeats .*work paid/);
-  const [line] = /runbook rewind .*--to upload .*/.exec(await type(project, 'runbook status', 0));
-  assert.match(line, /repeats .*work paid/);
+  assert.match(suggestion(await failTwice(project), '--from upload'), /repeats .*"pay" \(not idempotent\)/);
+  const line = suggestion(await type(project, 'runbook status', 0), '--from upload');
+  assert.match(line, /repeats .*"pay" \(not idempotent\)/);
   assert.doesNotMatch((await status(project)).next.join(), /rewind|--rerun pay/);
-  const terminal = new TerminalRun(project, line.split('#')[0].trim().split(' ').slice(1), null);
-  await terminal.expect('Rewind?');
+  const terminal = new TerminalRun(project, line.split('--yes')[0].trim().split(' ').slice(1), null);
+  await terminal.expect('[y/N]');
   terminal.press('y', 'Enter');
-  await type(project, advice(await terminal.expect('exit 0.'))[0], 0);
+  await terminal.exits(0);
   assert.deepEqual(project.lines('ledger'), ['paid', 'paid']);
 });
 
@@ -109,7 +103,7 @@ for (const [name, recipe] of Object.entries(DEAD_ENDS)) {
     const project = projectWith(t, recipe);
     let report = await type(project, 'runbook run r.lua', 1);
     if (verbs(report)[0] === 'resume') report = await type(project, advice(report)[0], 1);
-    assert.match(advice(report)[1], /(--rerun|--to) pay .*repeats .*work paid/);
+    assert.match(advice(report)[1], /(--rerun|--from) pay .*repeats .*"pay" \(not idempotent\)/);
     assert.doesNotMatch((await status(project)).next.join(), /--rerun|rewind/);
     await type(project, advice(report)[0], 0);
     assert.equal((await status(project)).state, 'cancelled');

@@ -180,7 +180,7 @@ test('a rewind that overwrites a backup says so, and is not confirmed in advance
     step('change', function() process.run { 'false' } end)`);
   await exits(project, 1, 'runbook run r.lua');
   await exits(project, 1, 'runbook resume');
-  assert.match(await exits(project, 0, 'runbook status'), /--to save +#.*overwrites backup/);
+  assert.match(await exits(project, 0, 'runbook status'), /overwrites backup.*\n.*--from save/);
   assert.match(await exits(project, 0, 'runbook rewind @last --to save --yes'), /copy any backup first: backup/);
 });
 
@@ -197,7 +197,7 @@ for (const [mark, result] of [['done', '"v2"'], ['call-done', '{"text":"v2"}']])
       output { version = version:upper() }`);
     await exits(project, 11, 'runbook run r.lua');
     await exits(project, 0, `runbook mark @last ship ${mark} --reason seen`);
-    const command = hinted(await exits(project, 1, 'runbook resume'), /Next: +(runbook mark [^#]*)/);
+    const command = hinted(await exits(project, 1, 'runbook resume'), /Next:.*\n.*\n +(runbook mark .*)/);
     await exits(project, 0, command.replace('JSON', `'${result}'`));
     assert.match(await exits(project, 0, 'runbook resume'), /V2/);
   });

@@ -151,7 +151,7 @@ test('it repeats a failed command, which the advice names without leading with -
   await project.exits(1, ...RUN);
   await commit(project);
   const output = await project.exits(12, ...RUN, '--continue');
-  assert.match(output, /RB1235[^]*repeats the failed `echo pay/);
+  assert.match(output, /RB1235[^]*repeats the failed command of "/);
   assert.doesNotMatch(output, /--restart/);
   project.write('online', '');
   await project.exits(0, ...RESTART);
@@ -228,7 +228,7 @@ test('a blocked start and a changed parameter suggest it', async (t) => {
   const params = (site) => `params = { site = param.string { default = '${site}' } }`;
   const project = projectWith(t, `${BUILD} ${CHECK}`, params('a'));
   await project.exits(1, ...RUN);
-  assert.match(await project.exits(12, ...RUN), /or restart it: +runbook run r.lua --restart\n/);
+  assert.match(await project.exits(12, ...RUN), /or cancel it and start over: +runbook run r.lua --restart\n/);
   assert.doesNotMatch(await project.exits(12, ...RUN, '--once-for', 'monday'), /--restart/);
   writeRecipe(project, `${BUILD} ${CHECK}`, params('b'));
   assert.match(await project.exits(1, 'resume'), /--may-change site -p site=….*--restart/);

@@ -21,7 +21,7 @@ end)`;
 test('undo lists a failed step before and after, and --include-failed undoes it later', async (t) => {
   const project = new Project(t);
   writeRecipe(project, DRAIN);
-  assert.match(await project.exits(1, 'run', 'r.lua'), /runbook undo \S+ +# rolls back node\/a\/drain/);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /Rolls back node\/a\/drain.\n +runbook undo /);
   const output = await project.exits(0, 'undo', '@last', '--yes');
   assert.equal(output.match(/node\/b\/drain {2}\(failed\)\n.*--include-failed\n.*wrote: drained/g).length, 2);
   assert.doesNotMatch(output, /Nothing is left/);

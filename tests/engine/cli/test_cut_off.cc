@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "engine/base/json.h"
+#include "tests/support/advice.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 
@@ -96,7 +97,7 @@ TEST_CASE("a step that was marked failed is done after all", "[cli]") {
   mark(folder, "failed");
   const Ran failed = run_here(folder, {"resume"});
   CHECK(failed.exit == 1);
-  CHECK_THAT(failed.err, ContainsSubstring("Next:  runbook mark"));
+  CHECK_THAT(advice_in(failed.err).at(0), ContainsSubstring("runbook mark"));
   mark(folder, "not-done");
   CHECK(run_here(folder, {"resume"}).exit == 0);
   CHECK(folder.read("ledger") == "taken from ada\ngiven to bob\ngiven to bob\n");

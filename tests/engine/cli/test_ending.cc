@@ -5,6 +5,7 @@
 #include <sqlite3.h>
 
 #include "engine/base/json.h"
+#include "tests/support/advice.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 #include "tests/support/terminal.h"
@@ -270,7 +271,7 @@ step('three', { undo = function() sh 'echo three >> log' end }, function() end)
   INFO(failed.err);
   CHECK(failed.exit == 1);
   CHECK_THAT(failed.err, ContainsSubstring("undo/two"));
-  CHECK_THAT(failed.err, ContainsSubstring("Next:  runbook undo "));
+  CHECK_THAT(advice_in(failed.err).at(0), ContainsSubstring("runbook undo "));
   CHECK(folder.read("log") == "three\n");
   const Ran resumed = run(folder, {"resume"});
   CHECK(resumed.exit == 12);

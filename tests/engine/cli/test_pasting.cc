@@ -20,7 +20,7 @@ std::vector<std::string> suggested_in(const std::string& text) {
   std::vector<std::string> commands;
   for (std::string line; std::getline(lines, line);) {
     if (const std::size_t at = line.find("runbook "); at != std::string::npos) {
-      commands.push_back(line.substr(at, line.find("  #") - at));
+      commands.push_back(line.substr(at));
     }
   }
   return commands;

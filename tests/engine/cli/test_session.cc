@@ -52,9 +52,9 @@ TEST_CASE("a failed run shows the card, and a resume starts at the step that fai
   const Ran failed = run_runbook({"run", "fragile.lua"}, folder.path());
   CHECK(failed.exit == 1);
   CHECK(failed.out.empty());
-  for (const char* part : {"ok          first", "FAIL        second", "RB0612", "step     second",
-                           "at       fragile.lua:9", "exit 3", "    not fixed", "1 step completed",
-                           "Next:  runbook resume "}) {
+  for (const char* part :
+       {"ok          first", "FAIL        second", "RB0612", "(step \"second\")",
+        "at       fragile.lua:9", "exit 3", "    not fixed", "\n    runbook resume "}) {
     CHECK_THAT(failed.err, ContainsSubstring(part));
   }
   folder.write("fixed", "");

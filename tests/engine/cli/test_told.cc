@@ -147,7 +147,7 @@ TEST_CASE("a rerun says that the steps behind it keep their results, and which u
       changed.err,
       ContainsSubstring("the result of choose the port has changed") &&
           ContainsSubstring(
-              "were not rerun: write it. To run it again, with all side effects: runbook rewind "));
+              "were not rerun: write it. To run it again, with all side effects: runbook resume "));
   CHECK(run_runbook({"rewind", "@last", "--to", "choose the port", "--yes"}, folder.path()).exit ==
         0);
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);

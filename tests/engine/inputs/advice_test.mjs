@@ -14,7 +14,7 @@ test('a failed command has three choices, which include call-done, and status ha
   assert.deepEqual(commands.map((line) => line.split(' ')[1]), ['resume', 'mark', 'undo']);
   const { run, next } = await status(project);
   assert.deepEqual(next.map((line) => line.split(' ')[1]), ['resume', 'mark', 'undo', 'skip', 'rewind', 'mark']);
-  assert.match(await project.exits(0, 'status'), /runbook skip .*# skips/);
+  assert.match(await project.exits(0, 'status'), /Skips the step.\n +runbook skip /);
   const page = await (await serve(project)).shows(run, /call-done/);
   assert.equal(/<ul class="next">.*?<\/ul>/s.exec(page)[0].match(/<li>/g).length, 3);
 

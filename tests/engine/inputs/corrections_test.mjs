@@ -1,5 +1,5 @@
-// Generates recipes, fails each, corrects a file, and follows the recommended command. The result must equal that of a
-// first run with the corrected file, except for the steps that the command said it would keep. CASES sets their number.
+// Generates recipes, fails each, corrects a file, and runs every printed command. Each must repeat exactly the steps that it names.
+// A recommended one must end like a first run with the corrected file, except for the steps that it keeps. CASES sets their number.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
@@ -7,6 +7,7 @@ import test from 'node:test';
 import { Random, seed } from '../../support/random.mjs';
 import { checkout } from './checkout.mjs';
 import { advice, InputProject } from './project.mjs';
+import { assertRepeatsAsNamed, workIn } from './repeated_steps.mjs';
 
 const CASES = Number(process.env.CASES ?? 40);
 const FILES = { conf: 'old', list: 'a 1\nb 1\nc 1\n', 'out/live': 'original', 'out/replicas': '3' };
@@ -79,27 +80,52 @@ function outputs(project, kept = []) {
   return Object.fromEntries(names.map((name) => [name, project.read(`out/${name}`)]));
 }
 
-/** Returns the kind of the outcome. */
-async function correctAndFollow(t, { steps, correction, approvals }) {
+const eventsIn = ({ stdout }) => stdout.split('\n').filter(Boolean).map((line) => JSON.parse(line));
+
+/** Returns a project whose resume has stopped for the correction, its work so far, and the printed commands. */
+async function stopForCorrection(t, { steps, correction, approvals }) {
   const project = await checkout(t, steps, FILES);
-  assert.ok(advice(await project.exits(1, 'run', 'r.lua', ...approvals)).length <= 3);
+  const failed = await project.runbook('run', 'r.lua', '-o', 'json', ...approvals);
+  assert.equal(failed.code, 1, failed.output);
   project.writeAll({ online: '', ...correction });
   const before = outputs(project);
   const commands = advice(await project.exits(11, 'resume'));
-  assert.ok(commands.length <= (commands[0].includes('# recommended') ? 3 : 4), commands.join('\n'));
+  assert.ok(commands.length <= 5, commands.join('\n'));
   assert.deepEqual(outputs(project), before);
+  return { project, work: workIn(eventsIn(failed)), commands };
+}
+
+/** Runs a printed command, and checks what it repeats. Returns false if the run has rightly stopped again. */
+async function follow({ project, work }, command, { correction, approvals }) {
+  const sessions = [await project.type(command.replace('  # ', ' -o json  # '))];
+  if (sessions[0].code === 10) sessions.push(await project.runbook('resume', '-o', 'json', ...approvals));
+  const { code, output } = sessions.at(-1);
+  if (code === 11 && correction.list?.startsWith('A')) {
+    assert.match(output, /no longer has "s\d\/a"/);
+    return false;
+  }
+  assert.equal(code, 0, `${command}\n${output}`);
+  const events = sessions.flatMap(eventsIn).map((event) => ({ ...event, step: event.step?.replace('/A', '/a') })); // a corrected key
+  assertRepeatsAsNamed(command, work, workIn(events));
+  return true;
+}
+
+/** Returns the kind of the first command's outcome. */
+async function correctAndFollow(t, generated) {
+  const { steps, correction, approvals } = generated;
+  const first = await stopForCorrection(t, generated);
+  const { project, commands } = first;
+  for (let index = 1; index < commands.length; index++) {
+    const stop = await stopForCorrection(t, generated);
+    await follow(stop, stop.commands[index], generated);
+  }
+  const hasFinished = await follow(first, commands[0], generated);
+  for (const content of Object.values(outputs(project))) assert.doesNotMatch(content, /paid[^]*paid/);
   if (!commands[0].includes('# recommended')) {
-    assert.match(commands.join(), /--reuse.*--rerun/);
+    assert.match(commands.join(), /--reuse.*(--rerun|--from)/);
     return 'no recommendation';
   }
-  let ended = await project.type(commands[0]);
-  if (ended.code === 10) ended = await project.runbook('resume', ...approvals);
-  for (const content of Object.values(outputs(project))) assert.doesNotMatch(content, /paid[^]*paid/);
-  if (ended.code === 11 && correction.list?.startsWith('A')) {
-    assert.match(ended.output, /no longer has "s\d\/a"/);
-    return 'stopped for a changed key';
-  }
-  assert.equal(ended.code, 0, ended.output);
+  if (!hasFinished) return 'stopped for a changed key';
 
   const baseline = new InputProject(t, steps, { ...FILES, online: '', ...correction }, 'edition = 3');
   await baseline.exits(0, 'run', 'r.lua', ...approvals);
@@ -108,7 +134,7 @@ async function correctAndFollow(t, { steps, correction, approvals }) {
   return 'rerun';
 }
 
-test(`a recommended command ends as a first run would (seed ${seed})`, async (suite) => {
+test(`each command repeats what it names, and a recommended one ends as a first run would (seed ${seed})`, async (suite) => {
   const counts = {};
   for (let index = 0; index < CASES; index++) {
     const generated = generate(new Random(seed, 'corrections', index));

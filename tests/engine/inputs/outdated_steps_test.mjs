@@ -35,42 +35,39 @@ test('a paid item whose key was corrected is not paid again unasked', async (t) 
 
 describe('with a doubt, --reuse is first and nothing is recommended', { concurrency: 2 }, () => {
   const CASES = {
-    'later work': [`${BUILD} ${UPLOAD}`, /"upload" has run since/, ['--reuse build', '--rerun build', '--rerun build --rerun upload']],
-    'a later payment': [`${BUILD} ${PAY}`, /"pay" has run since/, ['--reuse build', '--rerun build', '--rerun build --rerun pay']],
-    'a payment among later work': [
-      `${BUILD} ${PAY} ${UPLOAD}`, /has run since/,
-      ['--reuse build', '--rerun build', '--rerun build --rerun upload', '--rerun build --rerun pay --rerun upload'],
-    ],
+    'later work': [`${BUILD} ${UPLOAD}`, /2 upload\n/, ['--reuse build', '--rerun build', '--from build']],
+    'a later payment': [`${BUILD} ${PAY}`, /2 pay \(not idempotent\)/, ['--reuse build', '--rerun build', '--from build --yes']],
+    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /3 upload/, ['--reuse build', '--rerun build', '--from build --yes']],
     'an outdated payment': [
-      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /non-idempotent/,
+      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /pay \(outdated, not idempotent\)/,
       ['--reuse build --reuse pay', '--rerun build --reuse pay', '--rerun build --rerun pay'],
     ],
-    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /has an undo/, ['--reuse build', '--rerun build', '']],
-    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /another side effect/],
-    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /"outer" has had another/],
-    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /"migrate" has run/],
-    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /"migrate" has run/, ['--reuse build', '--rerun build', '']],
+    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /The undo of/, ['--reuse build', '--rerun build']],
+    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /makes a backup/],
+    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /makes a backup[^]*calls of "outer"/],
+    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /makes a backup/],
+    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /"migrate" failed/, ['--reuse build', '--rerun build']],
     'a finished call of the failed step': [
-      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" has run/,
-      ['--reuse build', '--rerun build', '--rerun build --rerun pay'],
+      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\).\n.*--from/,
+      ['--reuse build', '--rerun build', '--from build --yes'],
     ],
     'a backup of the listed items': [
       "local keys = step('back up', function() change 'cat conf' return { 'a' } end) each('migrate', keys, function() change ':' end)",
-      /"migrate\/a" has run/,
+      /2 migrate[^]*makes a backup/,
     ],
     'items that the result does not list': [
       "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) each('put', { 'a', 'b' }, function() change ':' end)",
-      /"put\/a" has run/, ['--reuse read', '--rerun read', '--rerun read --rerun put'],
+      /2 put\n/, ['--reuse read', '--rerun read', '--from read'],
     ],
   };
   for (const [name, [steps, doubt, expected]] of Object.entries(CASES)) {
     test(name, async (t) => {
       const report = await (await corrected(t, steps)).exits(11, 'resume');
-      assert.match(/doubt.*/.exec(report)?.[0] ?? report, doubt);
-      assert.match(report, /You must choose/);
-      assert.doesNotMatch(report, /# recommended/);
+      assert.match(report, doubt);
+      assert.match(report, /Next: choose one/);
+      assert.doesNotMatch(report, /recommended/i);
       assert.match(flags(advice(report))[0], /^--reuse/);
-      if (expected) assert.deepEqual(flags(advice(report)), expected);
+      if (expected) assert.deepEqual(flags(advice(report)).slice(0, -1), expected);
     });
   }
 });
@@ -118,7 +115,7 @@ test("--reuse of a loop does not answer its failed item's conflict", async (t) =
 test('a terminal lists the later steps, and repeats the selected ones', async (t) => {
   const project = await corrected(t, `${BUILD} ${PAY} ${UPLOAD}`);
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/1\. build +\(outdated.*\n.*2\. pay +\(later; repeats .*\n.*3\. upload[^]*You must choose/, 's');
+  await terminal.answer(/1 build \(outdated\)\n +2 pay \(not idempotent\)\n +3 upload[^]*Choose one/, 's');
   await terminal.expect('numbers of the steps');
   terminal.press('1 4', 'Enter');
   await terminal.expect('from 1 to 3');
@@ -210,7 +207,7 @@ test('many committed inputs have quick fingerprints, and are still compared', as
   assert.match(events, /"input in\/29"/);
   await project.exits(1, 'resume');
   project.write('in/30', 'new');
-  assert.match(await project.exits(11, 'resume'), /why +in\/30 has changed since "read" used it\n/);
+  assert.match(await project.exits(11, 'resume'), /RB1227 +in\/30 has changed since "read" used it\n/);
   await project.sh('git checkout -q in/30');
   await project.exits(1, 'resume');
 });
@@ -238,10 +235,10 @@ test('a declared input may be named through a link to the project', async (t) =>
   assert.match(await project.exits(11, 'resume'), /conf has changed/);
 });
 
-test('a partial rerun names the later work that it keeps', async (t) => {
+test('a partial rerun says that the later work keeps the old content', async (t) => {
   const project = await corrected(t, `${BUILD}\n${PAY}\n${UPLOAD}`);
   const answers = advice(await project.exits(11, 'resume'));
-  assert.match(answers[2], /also affects "upload", but not "pay"/);
+  assert.match(answers[1], /# repeats "build". The others keep the old content; add --rerun/);
 });
 
 test('a failure after --reuse offers to apply the change after all', async (t) => {
@@ -249,7 +246,7 @@ test('a failure after --reuse offers to apply the change after all', async (t) =
   await project.failAndCorrect();
   const [reuse] = advice(await project.exits(11, 'resume'));
   const [, rewind] = advice(await project.follow(1, reuse));
-  assert.match(rewind, /rewind .*--to build.*--reuse left out/);
+  assert.match(rewind, /resume .*--from build.*--reuse left out/);
   assert.doesNotMatch(await project.follow(1, rewind), /--reuse left out/);
   assert.deepEqual(project.lines('live'), ['new']);
 });

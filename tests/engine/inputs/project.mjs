@@ -8,8 +8,7 @@ const PRELUDE = `local fs, process = require 'fs', require 'process'
 local function change(script, input) process.sh { script, idempotent = true, stdin_file = input } end
 local function verify() assert(fs.exists 'online', 'offline') end`;
 
-/** Returns the lines after `Next:`, with their comments. */
-export const advice = (output) => output.slice(output.lastIndexOf('Next:')).match(/runbook .*/g) ?? [];
+export { advice } from '../../support/advice.mjs';
 
 export class InputProject extends Project {
   constructor(t, steps, files = { conf: 'old' }, header = 'edition = 2') {

@@ -23,7 +23,7 @@ const ROLLBACK = `step('deploy', function() process.sh 'echo v2 >version' end)
 test('a failure that is followed by a rollback has the answers of the stop that a resume would reach', async (t) => {
   const p = project(t, ROLLBACK);
   const failure = await p.exits(1, 'run', 'r.lua');
-  assert.match(failure, /You must choose[^\n]*\nNext:/);
+  assert.match(failure, /Next: choose one/);
   p.write('online', '');
   assert.deepEqual(next(failure), ['cancel RUN', 'resume RUN --reuse check', 'rewind RUN --to deploy']);
   assert.deepEqual(next(await p.exits(11, 'resume')), next(failure));
@@ -41,7 +41,7 @@ test('a resume stays first if the rollback will not stop it, and is a choice unl
     const p = project(t, ROLLBACK, header);
     const failure = await p.exits(1, 'run', 'r.lua');
     assert.equal(next(failure)[0], 'resume RUN');
-    assert.equal(/must choose[^]*# if nothing was rolled back: continues/.test(failure), header === '', failure);
+    assert.equal(/choose one[^]*If nothing was rolled back: continues/.test(failure), header === '', failure);
     p.write('online', '');
     await p.exits(0, 'resume');
   }
@@ -53,7 +53,7 @@ test('a rollback of the last change can be answered without repeating an earlier
   assert.deepEqual(next(await p.exits(1, 'run', 'r.lua')), answers);
   p.write('online', '');
   assert.deepEqual(next(await p.exits(11, 'resume')), answers);
-  assert.match(await p.exits(0, 'status'), /--to pay .*repeats.*echo paid.*\n.*--to deploy +# if only deploy was rolled back/);
+  assert.match(await p.exits(0, 'status'), /repeats "pay".*\n.*--to pay\n +If only deploy was rolled back.*\n.*--to deploy/);
   await p.exits(0, 'rewind', '@last', '--to', 'deploy', '--yes');
   await p.exits(0, 'resume');
   assert.deepEqual([p.lines('effects'), p.lines('version')], [['paid'], ['v2']]);
@@ -117,13 +117,13 @@ test('a changed read is a choice in every view, with a condition for each answer
   assert.equal(status.must_choose, true);
   const { html } = await (await serve(p)).get('page', { run: status.run });
   for (const text of [stop, await p.exits(0, 'status'), await p.exits(0, 'report', status.run, '--format', 'markdown'), html]) {
-    assert.match(text, /You must choose[^]*if the step needs the value from before its own changes[^]*if the read checks something/);
+    assert.match(text, /choose one[^]*if the step needs the value from before its own changes[^]*if the read checks something/i);
     assert.doesNotMatch(text, /recommended:/);
   }
   assert.match(stop, /set on_replay = 'reuse' or 'repeat' on this step\n +at +r\.lua:\d+ +each\('fund'/);
 
   const terminal = new TerminalRun(p, ['resume']);
-  await terminal.expect('You must choose');
+  await terminal.expect('Choose one');
   await terminal.answer(/your choice:/, 'x');
   await terminal.exits(11);
 });
@@ -142,7 +142,7 @@ test("a recipe's hint is unchanged outside runbook's commands, and its repeated 
   p.write('titles.yaml', 'fund: fund transmitters\n');
   const output = (await p.exits(1, 'run', 'r.lua', '--state', 'st')).replace(RUN_ID, 'RUN');
   assert.ok(output.includes(`${hint}; or runbook resume --state st --rerun 'fund transmitters'\n`), output);
-  assert.match(output, /warning +the hint's --rerun repeats `[^`]*echo paid/);
+  assert.match(output, /warning +the hint's --rerun repeats "\w+" \(not idempotent\)/);
 });
 
 test('a changed input names its steps by their titles, in quotes', async (t) => {
@@ -181,16 +181,16 @@ test('for another commit, starting again comes first and the override last', asy
   await p.commit();
   const stop = await p.exits(12, 'run', 'r.lua', '--continue');
   assert.deepEqual(commandsOf(stop), ['cancel RUN', 'resume RUN --accept-changes']);
-  assert.match(stop, /a new run repeats `[^`]*echo billed/);
+  assert.match(stop, /a new run repeats "\w+" \(not idempotent\)/);
 });
 
 test('--fresh is suggested with the calls that it repeats', async (t) => {
   const p = project(t, "step('bill', function() effect 'billed' end) step('upload', verify)");
   const night = ['run', 'r.lua', '--cancel-on-failure', '--once-for', '04', '--continue'];
   await p.exits(1, ...night);
-  assert.match(await p.exits(12, ...night), /RB0123[^]*--fresh.*a new run repeats `[^`]*echo billed/);
+  assert.match(await p.exits(12, ...night), /RB0123[^]*--fresh.*a new run repeats "\w+" \(not idempotent\)/);
   await p.exits(1, 'run', 'r.lua');
-  assert.match(await p.exits(12, 'run', 'r.lua'), /RB0106[^]*--fresh[^]*a new run repeats `[^`]*echo billed/);
+  assert.match(await p.exits(12, 'run', 'r.lua'), /RB0106[^]*--fresh[^]*a new run repeats "\w+" \(not idempotent\)/);
 });
 
 test('a changed variable stops a run without finished steps, and the hint says so', async (t) => {

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { describe, test } from 'node:test';
 
+import { advice as suggestions } from '../../support/advice.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { sampled } from '../../support/share.mjs';
 import { StopProject } from './cases.mjs';
@@ -51,11 +52,9 @@ function generate(random) {
   };
 }
 
-/** Returns the commands after the last `Next:`, with their comments. */
+/** Returns the commands after the last `Next:`, with their explanations. */
 function printedAdvice(output) {
-  const lines = output.slice(output.lastIndexOf('Next:') + 'Next:'.length).split('\n');
-  return lines.map((line) => /^ +(runbook .*?)(?: +# (.*))?$/.exec(line)).filter(Boolean)
-    .map(([, command, meaning = '']) => ({ command, meaning }));
+  return suggestions(output).map((line) => line.split('  # ')).map(([command, meaning = '']) => ({ command, meaning }));
 }
 
 /** Repairs each cause that the output shows. */
@@ -76,11 +75,11 @@ async function followAdvice(project, random, transcript) {
     assert.doesNotMatch(advice[0].meaning, /; repeats /, 'the first suggestion repeats a finished call');
     if (code !== 0) {
       assert.equal(advice[0].command, next[0], 'the error report and status disagree');
-      assert.equal(output.includes('You must choose'), mustChoose);
+      assert.equal(output.includes('Next: choose one'), mustChoose);
     }
     repair(project, output);
     // Where the operator must choose, every answer has to lead on.
-    const { command, meaning } = output.includes('You must choose') ? random.pick(...advice) : advice[0];
+    const { command, meaning } = output.includes('Next: choose one') ? random.pick(...advice) : advice[0];
     mayRepeat ||= /; repeats /.test(meaning);
     const confirmed = command.startsWith('runbook rewind') && !command.includes('--yes') ? ' --yes' : '';
     transcript.push(`$ ${command}${confirmed}`);

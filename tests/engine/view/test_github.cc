@@ -118,7 +118,7 @@ TEST_CASE("the page of a GitHub job tells how the run ended and what to type", "
   CHECK(
       summary.starts_with("# before\n### `deploy`: failed\n\n"
                           "Run `7f3a-lucky-heron`, exit 1.\n\n```text\nRB0612  a command failed"));
-  CHECK_THAT(summary, ContainsSubstring("\nNext:  runbook resume 7f3a-lucky-heron "));
+  CHECK_THAT(summary, ContainsSubstring("\n    runbook resume 7f3a-lucky-heron\n"));
   CHECK(summary.ends_with("\n```\n\n"));
   CHECK_THAT(err.text, !ContainsSubstring("summary"));
   play((folder.path() / "none" / "summary").string());

@@ -109,7 +109,7 @@ TEST_CASE("the status page shows state, reason, steps, open calls, services and 
   CHECK_THAT(page, ContainsSubstring("consumes eth/1/0xabc"));
   CHECK_THAT(page, ContainsSubstring("  anvil  running  pid 77\n"));
   CHECK_THAT(page, !ContainsSubstring("head") && !ContainsSubstring("session"));
-  CHECK_THAT(page, ContainsSubstring("Next\n  runbook resume 7f3a-lucky-heron\n"));
+  CHECK_THAT(page, ContainsSubstring("Next:\n  Continues.\n    runbook resume 7f3a-lucky-heron\n"));
 }
 
 TEST_CASE("status lists what is open with step, age and the words of its newest intent", "[view]") {

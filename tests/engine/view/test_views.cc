@@ -55,25 +55,20 @@ TEST_CASE("the failure card says what, where, why, the command, its last lines a
   told.tell(failing_script(), make_quiet_view, {RunPhase::failed, 1, command_failure("roll out")});
   CHECK(told.err.text ==
         "\n"
-        "RB0612  a command failed\n"
-        "  step     roll out    attempt 2\n"
+        "RB0612  a command failed (step \"roll out\", attempt 2)\n"
         "  at       recipes/deploy.lua:3\n"
         "  why      kubectl exited with 1\n"
         "  command  kubectl rollout status 'deploy/my app'    exit 1\n"
-        "  last     2 lines\n"
         "    waiting\n"
         "    error: timed out\n"
-        "  hint     see the last lines of its output above; for the full output: runbook logs\n"
-        "  more     runbook explain RB0612\n"
-        "           runbook logs 7f3a-lucky-heron 'roll out'\n"
-        "           runbook show 7f3a-lucky-heron 'roll out'\n"
-        "\n"
-        "1 step completed. State saved.\n"
-        "Next:  runbook resume 7f3a-lucky-heron                               # continues at roll "
-        "out\n"
-        "       runbook mark 7f3a-lucky-heron 'roll out' done --reason '...'  # if you completed "
-        "the step manually\n"
-        "       runbook skip 7f3a-lucky-heron 'roll out' --reason '...'       # skips the step\n");
+        "  log      runbook logs 7f3a-lucky-heron 'roll out'\n"
+        "Next:\n"
+        "  Continues at roll out.\n"
+        "    runbook resume 7f3a-lucky-heron\n"
+        "  If you completed the step manually.\n"
+        "    runbook mark 7f3a-lucky-heron 'roll out' done --reason '...'\n"
+        "  Skips the step.\n"
+        "    runbook skip 7f3a-lucky-heron 'roll out' --reason '...'\n");
 }
 
 TEST_CASE("a session that ends well says nothing of how the one before it failed", "[view]") {
@@ -82,7 +77,7 @@ TEST_CASE("a session that ends well says nothing of how the one before it failed
   for (const auto& make : {make_plain_view, make_quiet_view, make_github_view}) {
     Told told;
     told.tell(script, make, {RunPhase::ok, 0, std::nullopt});
-    CHECK_THAT(told.err.text, !ContainsSubstring("State saved"));
+    CHECK_THAT(told.err.text, !ContainsSubstring("Next:"));
   }
 }
 

@@ -22,7 +22,7 @@ scenario('a killed script reports its transactions', [2], CALLS.run, async (proj
   project.fail(SEND, 2, 'kill');
   await project.expect(null);
   await project.expect(UNKNOWN, /nonce went from 0 to 2.*by hand.*call-done.*cancel.*status command lists more/);
-  assert.match((await project.runbook('status', '@last')).output, /not-done .* # only if the work/);
+  assert.match((await project.runbook('status', '@last')).output, /Only if the work.*\n.* not-done /);
 });
 
 scenario('a cancelled deployment reports its transactions', [2], CALLS.ignition_deploy, async (project) => {

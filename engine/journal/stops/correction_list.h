@@ -1,0 +1,43 @@
+#pragma once
+// The list of steps in the question about a correction, for the report, the prompt, `status` and
+// the web UI.
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/journal/records/input_changes.h"
+#include "engine/journal/run_state.h"
+
+namespace runbook {
+
+/// A question shows this many bytes of its list of changes; `status` shows all.
+inline constexpr std::size_t kLongestCorrection = 280;
+
+struct CorrectionList {
+  /// An outdated or later step, or a loop of such items, which an operator can select.
+  struct Entry {
+    std::string path;
+    bool is_outdated = false;
+    bool is_once = false;
+    std::vector<std::string> steps{};  ///< it and those inside it
+
+    /// Returns "migrate (not idempotent)", with the step's title.
+    std::string text(const RunState& state) const;
+  };
+
+  /// `paths` has true for the outdated ones.
+  CorrectionList(const RunState& state, const std::map<std::string_view, bool>& paths,
+                 const std::vector<InputChange>& changes, bool may_have_backup);
+
+  /// Returns a heading and the numbered entries, in at most `rows` lines of 72 columns. Entries
+  /// that do not fit in columns are counted.
+  std::vector<std::string> lines(const RunState& state, std::size_t rows) const;
+
+  std::vector<Entry> entries;      ///< in the order of the run
+  std::vector<std::string> notes;  ///< sentences about all answers, with the names of steps
+};
+
+}  // namespace runbook

@@ -1,0 +1,175 @@
+#include "engine/journal/stops/repeated_steps.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string_view>
+
+#include "engine/base/path.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/records/input_records.h"
+#include "engine/journal/rewind.h"
+
+namespace runbook {
+namespace {
+
+struct RepeatedName {
+  std::string_view path;
+  std::size_t steps = 0;  ///< more than one for a loop
+  bool is_once = false;
+};
+
+bool has_finished_work(const RunState& state, const StepState& step) {
+  return !step.is_moved && !is_ending(step.path) &&
+         (has_result(step.state) || has_finished_call(state, step));
+}
+
+/// Returns the outermost of these steps, or their loops, in the order of the run.
+std::vector<RepeatedName> repeated_names(const RunState& state,
+                                         const std::set<std::string_view>& paths) {
+  std::set<std::string_view> partly_kept;
+  for (const StepState& step : state.steps) {
+    if (has_finished_work(state, step) && !is_under_any(step.path, paths)) {
+      for (auto path = parent_path(step.path); partly_kept.insert(path).second;) {
+        path = parent_path(path);
+      }
+    }
+  }
+  std::vector<RepeatedName> names;
+  std::map<std::string_view, std::size_t> positions;
+  for (const StepState& step : state.steps) {
+    if (!paths.contains(step.path)) {
+      continue;
+    }
+    std::string_view name;
+    for (const StepState* outer = &step; outer != nullptr; outer = enclosing_step(state, *outer)) {
+      if (outer->kind == Kind::item && !partly_kept.contains(parent_path(outer->path))) {
+        name = parent_path(outer->path);
+      } else if (paths.contains(outer->path)) {
+        name = outer->path;
+      }
+    }
+    const auto [position, is_new] = positions.try_emplace(name, names.size());
+    RepeatedName& entry = is_new ? names.emplace_back(RepeatedName{name}) : names[position->second];
+    entry.steps += is_under_any(parent_path(step.path), paths) ? 0 : 1;
+    entry.is_once = entry.is_once || has_finished_call(state, step);
+  }
+  return names;
+}
+
+/// Returns `"a", "b" and 3 more`, with at least one name.
+std::string folded_names(const std::vector<RepeatedName>& names, std::size_t room) {
+  std::string text;
+  std::size_t omitted = 0;
+  for (const RepeatedName& name : names) {
+    if (text.empty() || (omitted == 0 && text.size() + name.path.size() + 4 <= room)) {
+      text += fmt::format("{}\"{}\"", text.empty() ? "" : ", ", name.path);
+    } else {
+      omitted += name.steps;
+    }
+  }
+  return omitted == 0 ? text : fmt::format("{} and {} more", text, omitted);
+}
+
+std::string folded_once_names(const std::vector<RepeatedName>& names) {
+  constexpr std::size_t kRoom = 40;
+  return fmt::format("{} ({} idempotent)", folded_names(names, kRoom),
+                     names.size() == 1 ? "not" : "none is");
+}
+
+}  // namespace
+
+std::vector<std::string> with_finished_work(const RunState& state, std::vector<std::string> paths) {
+  std::erase_if(paths, [&state](const std::string& path) {
+    const StepState* step = state.find_step(path);
+    return step == nullptr || !has_finished_work(state, *step);
+  });
+  return paths;
+}
+
+std::string repeated_steps_text(const RunState& state, const std::vector<std::string>& paths) {
+  constexpr std::size_t kRoom = 120;
+  const std::vector<std::string> finished = with_finished_work(state, paths);
+  const std::vector<RepeatedName> names = repeated_names(state, {finished.begin(), finished.end()});
+  std::string text;
+  std::vector<RepeatedName> once;
+  std::vector<RepeatedName> enclosing;
+  std::size_t others = 0;
+  for (const RepeatedName& name : names) {
+    text += fmt::format("{}\"{}\"{}", text.empty() ? "" : ", ", name.path,
+                        name.is_once ? " (not idempotent)" : "");
+    if (name.is_once) {
+      once.push_back(name);
+    } else {
+      others += name.steps;
+    }
+    for (auto path = parent_path(name.path); !path.empty(); path = parent_path(path)) {
+      const StepState* outer = state.find_step(path);
+      if (outer != nullptr && has_result(outer->state) &&
+          std::ranges::count(enclosing, path, &RepeatedName::path) == 0) {
+        enclosing.push_back({path, 1});
+      }
+    }
+  }
+  if (text.size() > kRoom) {
+    text = once.empty() ? folded_names(names, kRoom / 2) : folded_once_names(once);
+    if (!once.empty() && others > 0) {
+      text += fmt::format(", and {} idempotent {}", others, others == 1 ? "step" : "steps");
+    }
+  }
+  return enclosing.empty() ? text
+                           : text + ", with the idempotent calls of " + folded_names(enclosing, 30);
+}
+
+std::string once_steps_text(const RunState& state, const std::vector<const CallState*>& calls) {
+  std::set<std::string_view> paths;
+  for (const CallState* call : calls) {
+    if (call->end == CallState::End::ok) {
+      paths.insert(call->step);
+    }
+  }
+  return paths.empty() ? "" : folded_once_names(repeated_names(state, paths));
+}
+
+std::vector<const CallState*> calls_outside_handlers(const RunState& state) {
+  std::vector<const CallState*> calls;
+  for (const CallState& call : state.calls) {
+    if (!is_ending(call.step)) {
+      calls.push_back(&call);
+    }
+  }
+  return calls;
+}
+
+std::string rewind_target(const RunState& state, const std::vector<const StepState*>& steps) {
+  std::string_view path = steps.front()->path;
+  for (; !parent_path(path).empty(); path = parent_path(path)) {
+    const std::vector<std::string> forgotten = forgotten_by_rewind(state, path);
+    const std::set<std::string_view> paths(forgotten.begin(), forgotten.end());
+    if (std::ranges::all_of(steps, [&](const auto* step) { return paths.contains(step->path); })) {
+      break;
+    }
+  }
+  return std::string(path);
+}
+
+std::string rereading_step(const RunState& state, const std::vector<InputChange>& changes) {
+  for (const StepState* step : next_session(state).unfinished) {
+    const std::vector<const CallState*> calls = state.calls_of(*step);
+    if (calls.empty() || calls.back()->end == CallState::End::ok || calls.back()->intents.empty()) {
+      continue;
+    }
+    const std::string source = string_field(calls.back()->intents.back(), "rereads_inputs_of");
+    for (const InputChange& change : changes) {
+      if (!change.file.empty() && std::ranges::count(change.steps, source, &StepState::path) > 0) {
+        return step->path;
+      }
+    }
+  }
+  return {};
+}
+
+}  // namespace runbook

@@ -1,0 +1,27 @@
+#pragma once
+// Finds and names the finished steps that a command would run again.
+
+#include <string>
+#include <vector>
+
+#include "engine/journal/records/input_changes.h"
+#include "engine/journal/run_state.h"
+
+namespace runbook {
+
+/// Returns the paths of the steps that have a result or a finished once call, without handlers.
+std::vector<std::string> with_finished_work(const RunState& state, std::vector<std::string> paths);
+/// Returns `"render", "migrate" (not idempotent)` for those steps; nothing if there are none. A
+/// loop stands for all its finished items. A long list becomes counts, the idempotent steps first.
+std::string repeated_steps_text(const RunState& state, const std::vector<std::string>& paths);
+/// Returns `"pay", "migrate" (not idempotent)` for the steps of the finished calls among these.
+std::string once_steps_text(const RunState& state, const std::vector<const CallState*>& calls);
+/// Returns the once calls that a new run would make again, including the failed ones.
+std::vector<const CallState*> calls_outside_handlers(const RunState& state);
+/// Returns the first of these steps, or the loop around it if a rewind would keep another of them.
+std::string rewind_target(const RunState& state, const std::vector<const StepState*>& steps);
+/// Returns a step whose unfinished call reads the changed files of an outdated step again, whatever
+/// the answer is, as a partial Terraform apply does; nothing if there is none.
+std::string rereading_step(const RunState& state, const std::vector<InputChange>& changes);
+
+}  // namespace runbook
