@@ -25,6 +25,7 @@ stds.recipe = { read_globals = recipe_globals() }
 
 std = 'luajit'
 files['stdlib'] = { read_globals = { 'recipe_file', 'recipe_folder', 'target' } }
+files['stdlib/core/evaluation.lua'] = { read_globals = { 'bigint' } }
 files['stdlib/test'] = { read_globals = { 'bigint', 'each', 'now' } }
 files['stdlib/cluster'] = { std = 'recipe' }
 files['modules'] = { read_globals = { 'bigint', 'log', 'outcome', 'run_id', 'situation', 'target', 'uuid' } }

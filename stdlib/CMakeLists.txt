@@ -2,7 +2,7 @@
 # be required by name.
 set(at_start
   core/coroutine.lua core/declared.lua core/globals.lua core/handles.lua core/probe.lua core/require.lua core/xpcall.lua
-  core/tool_settings.lua core/unknown.lua param.lua)
+  core/tool_settings.lua core/unknown.lua core/bytecode.lua core/capture.lua core/evaluation.lua param.lua)
 runbook_embed(stdlib_source stdlib_files ${CMAKE_CURRENT_SOURCE_DIR}
   ${at_start}
   test/answers.lua test/compare.lua test/crash.lua test/failure.lua test/recording.lua test/suspects.lua test/may_ask.lua test/varying_files.lua test/test.lua test/tested_run.lua

@@ -27,7 +27,7 @@ struct RunReport {
 
 /// What a resumed session keeps, and what has changed since.
 struct KeptSteps {
-  std::vector<std::string> kept, changed_steps, changed_inputs, changed_files;
+  std::vector<std::string> kept, changed_files;
   std::string next;                     ///< what is attempted now
   std::vector<std::string> expected;    ///< what followed it in the last finished run of the recipe
   std::vector<std::string> open = {};   ///< calls whose end is not recorded

@@ -40,9 +40,24 @@ void note_changed_inputs(Session& session, Plan& plan) {
     plan.notes.push_back(std::move(note));
   }
   for (const InputChange& change : input_changes(session.state(), InputHistory(session.state()))) {
-    if (change.evidence == ChangeEvidence::certain && change.cause != InputChange::Cause::code) {
+    if (change.evidence == ChangeEvidence::certain && change.cause != InputChange::Cause::code &&
+        change.cause != InputChange::Cause::value) {
       plan.notes.push_back(change.text() + ". This plan keeps that work.");
     }
+  }
+}
+
+Task<void> note_edits(PreparedRun& run, Plan& plan) {
+  co_await run.edits.compare();
+  if (std::string text = run.edits.summary(); !text.empty()) {
+    plan.notes.push_back(std::move(text));
+  }
+}
+
+Task<void> check_before_planning(PreparedRun& run, Plan& plan) {
+  co_await check_targets(run);
+  if (!plan.is_undo) {
+    co_await note_edits(run, plan);
   }
 }
 
@@ -71,6 +86,9 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
     note_changed_inputs(parts.session, plan);
     lua::Ref recipe = run.loader.load_recipe();
     co_await parts.scheduler.run(std::move(recipe), parts.session.root, {}, {});
+    if (parts.session.is_replaying()) {
+      co_await note_edits(run, plan);
+    }
     if (!state.open_calls.empty()) {  // of a step that the recipe no longer has
       abandon_step("a resume first checks whether " +
                    open_call_text(state.calls[state.open_calls.front()]) + " took effect");
@@ -169,7 +187,7 @@ void run_plan_session(const RunContext& context, RunOptions& options, PreparedRu
   OperatorDialog dialog(parts, context.reporter);
   const PendingQuestions questions(dialog, options);
   TargetConfirmation targets(dialog, run.globals);
-  parts.session.before_first_action = [&run] { return check_targets(run); };
+  parts.session.before_first_action = [&run, &plan] { return check_before_planning(run, plan); };
   run.globals.hooks.log = [&options](const std::string& step, const std::string& line) {
     options.dry_run->add({.type = PlanItem::Type::log, .step = step, .text = line});
   };

@@ -52,8 +52,10 @@ Task<void> check_finished_work(PreparedRun& run) {
   }
   std::vector<OutdatedWork> findings;
   co_await find_reverted_deployments(run.parts, findings);
+  co_await run.edits.compare();
   find_changed_inputs(session, findings);
   resolve_outdated_work(session, std::move(findings));
+  run.edits.warn();
 }
 
 constexpr Sequence kLongestRun = 5'000;
@@ -182,7 +184,7 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   // which may have been edited, has just replayed.
   std::vector<std::string> kept = next.nested_names(parts.loop.clock().now(), titles);
   std::ranges::move(kept_names(state, replayed.kept, replayed.lists), std::back_inserter(kept));
-  reporter.observer.resume({std::move(kept), replayed.changed, replayed.inputs, run.changed_files,
+  reporter.observer.resume({std::move(kept), run.changed_files,
                             attempted(state, next.innermost(replayed.next)), std::move(expected),
                             open_call_texts(state, titles), next.notes});
 }
@@ -190,6 +192,7 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
 // Once a `finally` began to tear down, nothing need be there. What is wrong outside is no failure
 // of the recipe.
 Task<void> look_before_done(PreparedRun& run) {
+  run.edits.check_new_results({});
   if (!run.opened.resumed || !run.parts.session.is_replaying() ||
       has_begun_finally(run.parts.journal.state())) {
     co_return;

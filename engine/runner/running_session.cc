@@ -396,8 +396,7 @@ Task<void> RunningSession::end() {
 
 Task<void> RunningSession::tell_new_results() {
   const bool is_over = is_for_good(result_.report.phase);
-  std::vector<std::string> sentences =
-      new_results(parts_.journal.state(), parts_.run_id, former_results_, is_over);
+  std::vector<std::string> sentences = run_->edits.end_session(former_results_, is_over);
   std::ranges::move(parts_.session.inputs.end_session(is_over), std::back_inserter(sentences));
   if (!sentences.empty()) {
     co_await parts_.journal.durable();  // the screen has the steps first

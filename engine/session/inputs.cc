@@ -174,9 +174,8 @@ Json restart_values(Json recorded, const Inputs& inputs) {
 
 /// Returns the end of a hint. `start` is the command for the new run.
 std::string start_again_hint(const std::string& run, const std::string& start, bool can_restart) {
-  return can_restart ? "or start again:     " + as_restart_command(start)
-                     : fmt::format("or cancel the run:  {}\nand start again:    {}",
-                                   command_text("cancel", {run}), start);
+  return can_restart ? "Start over:\n  " + as_restart_command(start)
+                     : fmt::format("Start over:\n  {}\n  {}", command_text("cancel", {run}), start);
 }
 
 /// Only a person can tell a key that was rotated from one that is mistyped or of another account.
@@ -279,26 +278,26 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
       inputs.values[parameter.name] = values[parameter.name];
     }
   }
+  std::vector<std::string> sentences;
   for (const auto& [name, value] : values.items()) {
     const bool is_compared = !changing.contains(name) && !fingerprints.contains(name);
     if (is_compared && inputs.values.contains(name) && inputs.values[name] != value) {
       const auto parameter = std::ranges::find(declared, name, &Parameter::name);
       const bool is_hidden = may_hold_secret(*parameter, nullptr);  // a URL has placeholders
-      const std::string start = start_command(with_recorded_options(options, created),
-                                              header.parameters, restart_values(values, inputs));
-      throw Error(
-          Code::parameters_changed,
-          is_hidden ? fmt::format("{} has changed since the run was started", name)
-                    : fmt::format("{} was {} when the run was started, but is now {}", name,
-                                  value.dump(), inputs.values[name].dump()),
-          fmt::format(
-              "keep the old value: {}\nor use the new one: repeat the command with --may-change {} "
-              "(finished steps are kept)\n  if a finished step used the old value, first run: "
-              "{}\n{}",
-              command_text("resume", {options.run}), shell_word(name),
-              command_text("rewind", {options.run}, "--to STEP"),
-              start_again_hint(options.run, start, can_restart)));
+      changed.insert(name);
+      sentences.push_back(is_hidden
+                              ? fmt::format("{} has changed since the run was started", name)
+                              : fmt::format("{} was {} when the run was started, but is now {}",
+                                            name, value.dump(), inputs.values[name].dump()));
     }
+  }
+  if (!changed.empty()) {
+    const std::string start = start_command(with_recorded_options(options, created),
+                                            header.parameters, restart_values(values, inputs));
+    throw Error(Code::parameters_changed, fmt::format("{}", fmt::join(sentences, "; ")),
+                fmt::format("Keep the old value:\n  {}\n{}", command_text("resume", {options.run}),
+                            start_again_hint(options.run, start, can_restart)),
+                Json{{"parameters", changed}});
   }
   for (const Parameter& parameter : header.parameters) {
     const std::string& name = parameter.name;

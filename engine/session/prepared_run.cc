@@ -9,6 +9,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/lua/source.h"
+#include "engine/session/edits/changed_parameters.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/run_services.h"
 #include "engine/session/secret_retention.h"
@@ -76,6 +77,7 @@ PreparedRun::PreparedRun(const RunContext& context, RunOptions& options, OpenedR
       globals(parts.scheduler, parts.session, global_hooks(context.reporter)),
       loader(parts.state, options.root, options.recipe, loader_host(options)),
       children(parts, options, globals, loader_host(options)),
+      edits(*this, options),
       options_(options) {
   globals.hooks.excused_targets = options.may_change;
   globals.install();
@@ -128,6 +130,7 @@ lua::LoaderHost PreparedRun::loader_host(const RunOptions& options) {
   host.hides_null_fields = hides_null_fields(parts.journal.state());
   host.loaded = [this](const std::string& path, const std::string& content) {
     mask_secret_variables(parts, content);
+    edits.add_loaded(path, content);
     // An undo records its sources only when it begins, because it may still be rejected.
     if (!parts.session.settings.collect_undos && record_source(parts, path, content)) {
       changed_files.push_back(path);
@@ -189,6 +192,9 @@ void PreparedRun::take_inputs() {
       opened.recorded.clear();
       opened.file.header.reset();
       return;
+    }
+    if (error.code == Code::parameters_changed && options_.purpose == Purpose::run) {
+      explain_changed_parameters(*this, options_, error);
     }
     if (!allow_corrections(error)) {
       throw;

@@ -8,6 +8,7 @@
 #include "engine/lua/globals/globals.h"
 #include "engine/lua/loader.h"
 #include "engine/session/child_recipes.h"
+#include "engine/session/edits/edit_check.h"
 #include "engine/session/engine_parts.h"
 
 namespace runbook {
@@ -38,6 +39,7 @@ class PreparedRun {
   lua::Loader loader;
   ChildRecipes children;
   std::vector<std::string> changed_files;  ///< sources that are not what the run loaded before
+  EditCheck edits;
 
  private:
   lua::Globals::Hooks global_hooks(RunReporter& reporter);

@@ -55,8 +55,8 @@ void add_option(std::string& flags, std::string_view name, const std::string& va
   }
 }
 
-std::string command_with(std::string flags, const RunOptions& options,
-                         const std::vector<Parameter>& declared, const Json& recorded) {
+std::string with_parameter_flags(std::string flags, const RunOptions& options,
+                                 const std::vector<Parameter>& declared, const Json& recorded) {
   std::map<std::string, std::string> given;
   for (const Parameter& parameter : declared) {
     const auto value = recorded.find(parameter.name);
@@ -71,19 +71,25 @@ std::string command_with(std::string flags, const RunOptions& options,
     given[name] = shown_text(parameter == declared.end() ? nullptr : &*parameter,
                              argument.substr(std::min(equals + 1, argument.size())), options.root);
   }
-  if (options.profile != nullptr) {
-    add_option(flags, "--profile", options.profile->name);
-  }
-  add_option(flags, "--limit", options.limit);
-  add_option(flags, "--until", options.until);
-  add_option(flags, "--once-for", options.once_for);
   for (const auto& file : options.parameter_files) {
     add_option(flags, "-P", file.argument());
   }
   for (const auto& [name, text] : given) {
     add_option(flags, "-p", name + "=" + text);
   }
-  return command_text("run", {typed_recipe(options)}, flags);
+  return flags;
+}
+
+std::string command_with(std::string flags, const RunOptions& options,
+                         const std::vector<Parameter>& declared, const Json& recorded) {
+  if (options.profile != nullptr) {
+    add_option(flags, "--profile", options.profile->name);
+  }
+  add_option(flags, "--limit", options.limit);
+  add_option(flags, "--until", options.until);
+  add_option(flags, "--once-for", options.once_for);
+  return command_text("run", {typed_recipe(options)},
+                      with_parameter_flags(flags, options, declared, recorded));
 }
 
 /// Finds `text` outside the quotes that shell_word() has put around a value.
@@ -108,6 +114,10 @@ std::string typed_recipe(const RunOptions& options) {
   const bool is_found =
       !shares_state(project) || std::filesystem::current_path() / name == options.recipe;
   return is_found ? name : options.recipe.string();
+}
+
+std::string parameter_flags(const RunOptions& options, const std::vector<Parameter>& declared) {
+  return with_parameter_flags({}, options, declared, Json::object());
 }
 
 std::string start_command(const RunOptions& options, const std::vector<Parameter>& declared,

@@ -13,6 +13,8 @@ struct Parameter;
 
 /// Returns the recipe as it is typed in the current folder.
 std::string typed_recipe(const RunOptions& options);
+/// Returns the -P and -p options as they were typed, with "..." for a possible secret.
+std::string parameter_flags(const RunOptions& options, const std::vector<Parameter>& declared);
 /// Returns the command that starts the recipe: "runbook run deploy.lua -p tag=v8". It has the
 /// parameters of `options`, and those of `recorded` that are no defaults; "..." stands for what is
 /// secret, or may be. A secret of `recorded` is left out if its variable or file is there.

@@ -2,44 +2,15 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/step/fingerprint.h"
 #include "engine/step/replay/edited_code.h"
 #include "engine/step/step_events.h"
 
 namespace runbook {
-namespace {
-
-/// Returns whether the step's inputs have this fingerprint, here or at an earlier location.
-bool has_inputs(const Session& session, const StepSpec& spec, const std::string& recorded) {
-  return recorded == inputs_fingerprint(session, spec) ||
-         std::ranges::any_of(
-             session.locations.earlier_forms(recordable(session.vault, spec.options.inputs)),
-             [&recorded](const Json& form) { return fingerprint(form) == recorded; });
-}
-
-void note_changes(Session& session, const StepState& step, const StepSpec& spec) {
-  ReplayedSteps& replayed = session.replayed;
-  replayed.kept.push_back(step.index);
-  note_step_code(session, &step, spec);
-  if (spec.kind == Kind::item) {
-    return;  // items share one body: it would be said of each
-  }
-  if (spec.body_hash != 0 && step.body != 0 && spec.body_hash != step.body) {
-    replayed.changed.push_back(step.path);
-  }
-  const auto inputs = session.state().inputs.find(step.path);
-  if (inputs != session.state().inputs.end() && !has_inputs(session, spec, inputs->second)) {
-    replayed.inputs.push_back(step.path);
-  }
-}
-
-}  // namespace
 
 Error recorded_error(const Session& session, const StepState& step) {
   Error error = Error::from_json(session.vault.from_references(step.value.parse()));
@@ -55,7 +26,8 @@ RawJson recorded_end(Session& session, const StepState& step, const StepSpec& sp
     session.view.changed.insert(step.path);
   }
   if (session.is_replaying()) {
-    note_changes(session, step, spec);
+    session.replayed.kept.push_back(step.index);
+    note_step_code(session, &step, spec);
   }
   if (has_result(step.state)) {
     return session.locations.result_of(step);

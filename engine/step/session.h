@@ -71,8 +71,6 @@ struct SessionSettings {
 /// What a resumed session has replayed so far, for the table that it shows before it acts.
 struct ReplayedSteps {
   std::vector<std::uint32_t> kept;               ///< indexes of steps that gave their recorded end
-  std::vector<std::string> changed;              ///< of these, whose body is another now
-  std::vector<std::string> inputs;               ///< of these, whose `inputs` are others now
   std::map<std::uint32_t, std::int64_t> edited;  ///< by index, with items: the new body's hash
   std::string next;                              ///< the first request that is not a replay
   std::map<std::string, std::size_t> lists;      ///< how many items each fan-out has, by its path

@@ -13,7 +13,6 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kNamed = 8;
-constexpr std::string_view kKeptAnyway = " (result kept; use --rerun STEP to run it again)";
 
 using Rows = std::vector<std::pair<std::string, std::string>>;
 
@@ -35,10 +34,8 @@ void add_names(Rows& rows, std::string_view what, const std::vector<std::string>
 }  // namespace
 
 KeptSteps titled_steps(const StepTitles& titles, KeptSteps kept) {
-  for (auto* paths : {&kept.changed_steps, &kept.changed_inputs, &kept.expected}) {
-    for (std::string& path : *paths) {
-      path = titles.shown(path);
-    }
+  for (std::string& path : kept.expected) {
+    path = titles.shown(path);
   }
   for (std::size_t i = 0; i < std::min(kept.kept.size(), kNamed); ++i) {  // only these are printed
     kept.kept[i] = titled_message(titles, kept.kept[i]);
@@ -51,8 +48,6 @@ KeptSteps titled_steps(const StepTitles& titles, KeptSteps kept) {
 Rows resume_rows(const KeptSteps& kept) {
   Rows rows;
   add_names(rows, "keep", kept.kept);
-  add_names(rows, "changed", kept.changed_steps, kKeptAnyway);
-  add_names(rows, "changed inputs", kept.changed_inputs, kKeptAnyway);
   add_names(rows, "changed files", kept.changed_files);
   for (std::size_t i = 0; i < std::min(kept.open.size(), kNamed); ++i) {
     rows.emplace_back(i == 0 ? "interrupted" : "", kept.open[i]);

@@ -26,6 +26,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/cli/shared/typed_titles.h"
+#include "engine/cli/start/changed_parameter_prompt.h"
 #include "engine/cli/start/old_commit_prompt.h"
 #include "engine/cli/start/other_checkout.h"
 #include "engine/cli/start/outdated_run.h"
@@ -240,7 +241,10 @@ int resume_notifying(Context& context, Notifier& notifier) {
   if (format != OutputFormat::json && format != OutputFormat::quiet) {
     context.err.write(fmt::format("Resuming run {} of {}.\n", run_with_starter(row), row.recipe));
   }
-  const RunReport report = report_session(context, project, notifier, *store, std::move(options));
+  RunReport report = report_session(context, project, notifier, *store, options);
+  if (ask_about_changed_parameters(context, report, options)) {
+    report = report_session(context, project, notifier, *store, std::move(options));
+  }
   warn_of_state_in_ci(context, project, *store, report.run);
   notifier.report_end(*store, report);
   return report.exit;

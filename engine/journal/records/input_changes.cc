@@ -9,6 +9,7 @@
 
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/records/edited_values.h"
 
 namespace runbook {
 namespace {
@@ -25,6 +26,28 @@ InputChange edited_steps(const RunState& state, const InputHistory& history) {
   }
   std::ranges::sort(change.steps, {}, &StepState::index);
   return change;
+}
+
+/// Adds one change for each edited variable.
+void add_edited_values(const RunState& state, const InputHistory& history,
+                       std::vector<InputChange>& changes) {
+  std::map<std::pair<bool, std::string>, InputHistory::Steps> users;
+  for (const auto& entry : records::kEditedValues.all(state)) {
+    const StepState* step = state.find_step(entry.scope);
+    if (step != nullptr && step->state == State::ok &&
+        entry.value.found > history.current_at(*step)) {
+      for (const std::string& name : entry.value.names) {
+        users[{entry.value.is_allowed, name}].push_back(step);
+      }
+    }
+  }
+  for (auto& [key, steps] : users) {
+    std::ranges::sort(steps, {}, &StepState::index);
+    changes.push_back({.cause = InputChange::Cause::value,
+                       .evidence = key.first ? ChangeEvidence::weak : ChangeEvidence::certain,
+                       .file = key.second,
+                       .steps = std::move(steps)});
+  }
 }
 
 }  // namespace
@@ -61,10 +84,10 @@ void from_json(const Json& json, ObservedChange& change) {
 
 std::string InputChange::text() const {
   const std::string names = listed_steps(steps);
-  if (cause == Cause::code) {
+  if (cause == Cause::code || (cause == Cause::value && file.empty())) {
     return fmt::format("the code of {} has changed", names);
   }
-  if (cause == Cause::declared) {
+  if (cause == Cause::declared || cause == Cause::value) {
     return changed_input_text(file, steps);
   }
   if (cause == Cause::read) {
@@ -131,6 +154,7 @@ std::vector<InputChange> input_changes(const RunState& state, const InputHistory
     changes.push_back(std::move(change));
   }
   changes.push_back(edited_steps(state, history));
+  add_edited_values(state, history, changes);
   std::erase_if(changes, [](const InputChange& change) { return change.steps.empty(); });
   return changes;
 }

@@ -51,11 +51,11 @@ inline constexpr ScopedRecord<std::pair<Sequence, std::int64_t>> kEditedCode{"la
 }  // namespace records
 
 struct InputChange {
-  enum class Cause : std::uint8_t { declared, read, listed, code };
+  enum class Cause : std::uint8_t { declared, read, listed, code, value };
 
   Cause cause = Cause::declared;
   ChangeEvidence evidence = ChangeEvidence::certain;
-  std::string file{};
+  std::string file{};           ///< of a value: one of EditedValues::names
   InputHistory::Steps steps{};  ///< in their order; never empty
 
   /// Returns `app.conf has changed since "configure" read it`.

@@ -1,10 +1,12 @@
 #include "engine/journal/records/replay_warning.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/journal/journal.h"
+#include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
@@ -37,6 +39,9 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
   std::vector<ReplayWarning> warnings;
   for (const auto& [step, key, value] : records::kReplayWarning.all(state)) {
     warnings.push_back({.step = step, .kind = value.kind, .call = value.call, .text = value.text});
+  }
+  if (std::string text = records::kEditWarning.find(state).value_or(""); !text.empty()) {
+    warnings.push_back({.step = {}, .kind = "edited_value", .call = {}, .text = std::move(text)});
   }
   std::ranges::stable_sort(warnings, {}, [&state](const ReplayWarning& warning) {
     const StepState* step = state.find_step(warning.step);

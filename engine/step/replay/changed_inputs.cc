@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <sstream>
 #include <utility>
 
 #include "engine/advice/repeating_commands.h"
+#include "engine/base/ci_variable.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/git/git_refs.h"
@@ -16,7 +18,6 @@
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/step/replay/edited_code.h"
 
 namespace runbook {
 namespace {
@@ -138,6 +139,27 @@ OutdatedWork finding_of_changes(const Session& session, const std::vector<InputC
   return finding;
 }
 
+bool is_edited_value(const InputChange& change) {
+  return change.cause == InputChange::Cause::value;
+}
+
+/// Edited values alone stop only an attended session. EditCheck warns of them otherwise.
+void add_finding_of_changes(Session& session, std::vector<InputChange> changes,
+                            std::vector<OutdatedWork>& findings) {
+  const SessionSettings& settings = session.settings;
+  const bool asks = must_stop(StopKind::changed_command_input, settings.stops);
+  accept_reused_steps(session, changes);
+  std::erase_if(changes, [&](const InputChange& change) {
+    return change.evidence == ChangeEvidence::weak || (is_edited_value(change) && !asks) ||
+           (change.evidence == ChangeEvidence::without_git && !(asks && settings.has_terminal()));
+  });
+  const bool is_attended =
+      settings.stops.attendance != Attendance::unattended && !is_ci_variable_set();
+  if (!changes.empty() && (is_attended || !std::ranges::all_of(changes, is_edited_value))) {
+    findings.push_back(finding_of_changes(session, changes));
+  }
+}
+
 }  // namespace
 
 std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& state,
@@ -164,7 +186,6 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
   for (const std::string& note : session.inputs.compare()) {
     session.notice(note);
   }
-  record_edited_code(session);
   warn_of_outdated_tags(session);
   record_input_answers(session);
   std::vector<InputChange> changes;
@@ -175,13 +196,16 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
       changes.push_back(std::move(change));
     }
   }
-  accept_reused_steps(session, changes);
-  std::erase_if(changes, [&](const InputChange& change) {
-    return change.evidence == ChangeEvidence::weak ||
-           (change.evidence == ChangeEvidence::without_git && !(asks && settings.has_terminal()));
-  });
-  if (!changes.empty()) {
-    findings.push_back(finding_of_changes(session, changes));
+  add_finding_of_changes(session, std::move(changes), findings);
+}
+
+void check_edited_values(Session& session) {
+  std::vector<InputChange> changes = input_changes(session.state(), InputHistory(session.state()));
+  std::erase_if(changes, std::not_fn(is_edited_value));
+  std::vector<OutdatedWork> findings;
+  add_finding_of_changes(session, std::move(changes), findings);
+  if (!findings.empty()) {
+    resolve_outdated_work(session, std::move(findings));
   }
 }
 

@@ -18,6 +18,10 @@ std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& st
 /// belongs to the first of them. Before edition 3, each declared input has a finding of its own.
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings);
 
+/// Asks only about edited values, which a new result can change during a session. May throw
+/// SessionStop.
+void check_edited_values(Session& session);
+
 /// Applies the check of a resume to the edits that were made while the session waited for an
 /// operator. `step` is about to start, or has just ended. May throw SessionStop.
 /// REQUIRES: session.inputs.is_paused().

@@ -247,7 +247,8 @@ TEST_CASE("drift tells what is kept and whose body changed") {
     co_await run_step(session, session.root, named("c"), fails_if(fail));
     if (!fail) {
       CHECK(session.replayed.kept == std::vector<std::uint32_t>{0, 1});
-      CHECK(session.replayed.changed == std::vector<std::string>{"a"});
+      CHECK(session.view.changed.contains("a"));
+      CHECK_FALSE(session.view.changed.contains("b"));
     }
   };
   CHECK(run.session(recipe).phase == RunPhase::failed);

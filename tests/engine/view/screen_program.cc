@@ -183,8 +183,6 @@ void is_resumed(Scene& scene) {
   scene.script.session(true);
   scene.play();
   scene.view.resume({{"preflight", "contracts"},
-                     {"contracts"},
-                     {},
                      {"deploy.lua"},
                      "roll out (attempt 2)",
                      {"go live", "smoke"},

@@ -130,10 +130,9 @@ TEST_CASE("a resume shows what is kept and what changed", "[view]") {
   Captured out;
   Captured err;
   const std::unique_ptr<View> view = make_plain_view({out, err, {}});
-  view->resume({{"one", "two"}, {"two"}, {}, {"lib/x.lua"}, "three", {"four"}});
+  view->resume({{"one", "two"}, {"lib/x.lua"}, "three", {"four"}});
   CHECK(err.text ==
         "--:--:-- keep        one, two\n"
-        "--:--:-- changed     two (result kept; use --rerun STEP to run it again)\n"
         "--:--:-- changed files lib/x.lua\n"
         "--:--:-- next        three\n"
         "--:--:-- then        four (as in the last finished run of this recipe)\n");

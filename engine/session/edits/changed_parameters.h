@@ -1,0 +1,14 @@
+#pragma once
+// The report of a resume that was given another value for a parameter.
+
+#include "engine/base/error.h"
+#include "engine/session/prepared_run.h"
+
+namespace runbook {
+
+/// Adds the finished steps that used the old values, and the commands that continue with the new
+/// ones, to an Error(parameters_changed) of resumed_inputs(). The detail gains `rerun`: the steps
+/// of the command that applies the change, and `head`: the last event. Records nothing.
+void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Error& error);
+
+}  // namespace runbook

@@ -1,0 +1,260 @@
+#include "engine/session/edits/edit_check.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "engine/advice/repeating_commands.h"
+#include "engine/base/numbers/hash.h"
+#include "engine/base/path.h"
+#include "engine/base/secrets/secret_name.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
+#include "engine/journal/records/edited_values.h"
+#include "engine/journal/records/input_changes.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/lua/library_search.h"
+#include "engine/session/edits/same_code.h"
+#include "engine/session/edits/step_comparison.h"
+#include "engine/session/prepared_run.h"
+#include "engine/session/session_record.h"
+#include "engine/step/fingerprint.h"
+#include "engine/step/replay/changed_inputs.h"
+#include "engine/step/replay/edited_code.h"
+
+namespace runbook {
+namespace {
+
+Task<void> check_edits_before_attempt(EditCheck& check, decltype(Session::before_attempt) next,
+                                      std::string path, Kind kind, CancelPtr cancel) {
+  if (!is_ending(path)) {
+    check.check_new_results(path);
+  }
+  if (next) {
+    co_await next(path, kind, std::move(cancel));
+  }
+}
+
+std::string not_compared_text(const std::string& steps, const std::string& problem) {
+  return fmt::format(
+      "could not compare the values and helpers of {}, only their own code. If an edit affects "
+      "one, use --rerun STEP. Cause: {}",
+      steps, problem.empty() ? "they were renamed, or depend on setup()" : one_line(problem));
+}
+
+/// The record of a step's function, which stops unattended sessions too, takes precedence.
+bool has_edited_function(const RunState& state, const InputHistory& history,
+                         const StepState& step) {
+  const auto code = records::kEditedCode.find(state, step.path);
+  return code && code->second != step.body && code->first > history.current_at(step);
+}
+
+}  // namespace
+
+EditCheck::EditCheck(PreparedRun& run, const RunOptions& options)
+    : run_(run), session_(run.parts.session), options_(options) {}
+
+EditCheck::~EditCheck() = default;
+
+void EditCheck::add_loaded(const std::string& path, const std::string& text) {
+  if (session_.settings.resumed) {
+    texts_[path] = text;
+  }
+}
+
+const std::optional<std::string>& EditCheck::current_text(const std::string& path) {
+  if (!texts_.contains(path)) {
+    texts_.emplace(path, lua::project_source(options_.root, options_.recipe.parent_path())(path));
+  }
+  return texts_.at(path);
+}
+
+/// Returns the value for kEditsCompared; an empty string if the run has never had another version.
+std::string EditCheck::version_if_edited() {
+  const RunState& state = session_.state();
+  bool is_edited = !state.edits.empty() || records::kEditsCompared.exists(state);
+  Json version;
+  for (const auto& [path, recorded] : records::kSource.all(state)) {
+    const std::optional<std::string>& text = current_text(path);
+    const std::string hash = text ? to_hex(sha256(*text)) : recorded;
+    is_edited = is_edited || hash != recorded;
+    version["sources"][path] = hash;
+  }
+  for (const auto& [name, parameter] : run_.inputs.current) {
+    if (records::kMayChange.exists(state, name)) {
+      is_edited = true;
+      version["parameters"][name] = parameter.value;
+    }
+  }
+  return is_edited ? fingerprint(version) : std::string();
+}
+
+Task<void> EditCheck::compare() {
+  const RunState& state = session_.state();
+  RunVersions versions;
+  bool is_due = false;
+  try {
+    const std::string version = version_if_edited();
+    is_due = !version.empty() &&
+             (records::kEditsCompared.find(state) != version ||
+              std::ranges::count(state.steps, State::pending, &StepState::state) > 0);
+    if (is_due || !session_.replayed.edited.empty()) {
+      std::function<void(Store&)> read = [&](Store& store) {
+        versions = read_run_versions(store, run_.parts.run_id, session_.journal.protected_values());
+      };
+      co_await session_.journal.on_store(std::move(read));
+    }
+  } catch (const Error& error) {
+    is_due = false;
+    session_.notice(not_compared_text("the finished steps", error.message));
+  }
+  ignore_reformatted_steps(session_, versions);
+  record_edited_code(session_);
+  if (!is_due) {
+    co_return;
+  }
+  comparison_ = std::make_unique<StepComparison>(
+      run_.parts, options_, [this](const std::string& path) { return current_text(path); },
+      run_.inputs.values, std::move(versions));
+  const bool is_settled = !record(comparison_->compare_with_baselines()) && awaited_.empty();
+  session_.journal.append(records::kEditsCompared.event(is_settled ? version_if_edited() : ""));
+  if (!awaited_.empty() && session_.dry_run == nullptr) {
+    watch_new_results();
+  }
+}
+
+/// Returns whether any step differs.
+bool EditCheck::record(const ComparedSteps& compared) {
+  constexpr std::size_t kMostShownValues = 3;
+  const RunState& state = session_.state();
+  const InputHistory history(state);
+  const auto print = [this](const std::string& text) {
+    if (notices_.insert(text).second) {
+      session_.notice(text);
+    }
+  };
+  for (const auto& [path, text] :
+       compared.sources) {  // the baseline of the steps that are accepted
+    if (record_source(run_.parts, path, text)) {
+      run_.changed_files.push_back(path);
+    }
+  }
+  bool differs = false;
+  for (const auto& [path, finding] : compared.findings) {
+    const StepState& step = *state.find_step(path);
+    EditedValues edited{.found = state.last + 1, .is_allowed = finding.is_allowed};
+    for (const auto& [name, values] : finding.differences) {
+      differs = true;
+      if (!has_edited_function(state, history, step)) {
+        edited.names.push_back(valid_text(session_.redactor.redact(name)));
+      }
+      // A constant can be a password, so its value reaches no log.
+      if (session_.settings.has_terminal() && !values.empty() && !finding.is_allowed &&
+          !names_secret(name) && notices_.size() < kMostShownValues) {
+        print(fmt::format("{} has changed from {}", name, values));
+      }
+    }
+    const EditedValues known = records::kEditedValues.find(state, path).value_or(EditedValues());
+    const bool is_recorded =
+        known.found > history.current_at(step) && known.is_allowed == edited.is_allowed;
+    if (known.names != edited.names || (!edited.names.empty() && !is_recorded)) {
+      session_.journal.append(records::kEditedValues.event(edited), path);
+    }
+  }
+  InputHistory::Steps unreached;
+  for (const StepState& step : state.steps) {
+    if (compared.unreached.contains(step.path) && step.session < state.sessions) {
+      unreached.push_back(&step);
+    }
+  }
+  is_complete_ = unreached.empty();
+  if (!is_complete_) {
+    print(not_compared_text(listed_steps(unreached), compared.problem));
+  }
+  awaited_ = compared.awaited;
+  return differs;
+}
+
+std::string EditCheck::summary() {
+  if (comparison_ == nullptr) {
+    return {};
+  }
+  const RunState& state = session_.state();
+  std::vector<InputChange> changes = input_changes(state, InputHistory(state));
+  std::erase_if(changes, [this](const InputChange& change) {
+    return change.cause != InputChange::Cause::value &&
+           (change.cause != InputChange::Cause::code || session_.dry_run == nullptr);
+  });
+  std::set<std::string> paths;
+  for (const InputChange& change : changes) {
+    for (const StepState* step : change.steps) {
+      paths.insert(step->path);
+    }
+  }
+  if (paths.empty()) {
+    return {};
+  }
+  const Suggestion rerun{.command = "resume",
+                         .run = run_.parts.run_id,
+                         .options = comparison_->rerun_options(std::move(paths))};
+  return fmt::format(
+      "{}. {} To apply the change: {}", changes_text(changes),
+      session_.dry_run == nullptr ? "That work is kept." : "This plan keeps that work.",
+      command_with_repeats(state, rerun));
+}
+
+/// Returns whether there is a warning.
+bool EditCheck::record_warning(const std::string& text) {
+  if (comparison_ != nullptr && records::kEditWarning.find(session_.state()).value_or("") != text) {
+    session_.journal.append(records::kEditWarning.event(session_.vault.conceal(text)));
+  }
+  return !text.empty();
+}
+
+void EditCheck::warn() {
+  if (const std::string text = summary(); record_warning(text) && notices_.insert(text).second) {
+    session_.warn("warning: " + text);
+  }
+}
+
+void EditCheck::watch_new_results() {
+  session_.before_attempt = [this, next = std::move(session_.before_attempt)](
+                                const std::string& path, Kind kind, CancelPtr cancel) {
+    return check_edits_before_attempt(*this, next, path, kind, std::move(cancel));
+  };
+}
+
+void EditCheck::check_new_results(const std::string& next) {
+  const RunState& state = session_.state();
+  // No step can use an item's result before its loop has ended.
+  const auto is_available = [&](const std::string& path) {
+    const StepState* step = state.find_step(path);
+    return step == nullptr
+               ? !is_under(next, path)
+               : has_result(step->state) && !step->value.empty() && step->value.text() != "null";
+  };
+  if (std::ranges::any_of(started_, is_available)) {
+    record(comparison_->compare_with_baselines());
+    check_edited_values(session_);
+    warn();
+    std::erase_if(started_, is_available);  // after a stop, concurrent steps are held back too
+  }
+  if (awaited_.contains(next)) {
+    const std::string loop(parent_path(next));
+    started_.insert(session_.view.lists.contains(loop) ? loop : next);
+  }
+}
+
+std::vector<std::string> EditCheck::end_session(const std::vector<FormerResult>& former,
+                                                bool is_over) {
+  const RunState& state = session_.state();
+  if (!records::kEditWarning.find(state).value_or("").empty()) {
+    record_warning(summary());
+  }
+  return is_complete_ && started_.empty() ? std::vector<std::string>()
+                                          : new_results(state, run_.parts.run_id, former, is_over);
+}
+
+}  // namespace runbook

@@ -1,0 +1,50 @@
+#pragma once
+// Evaluates one version of a recipe without I/O, and takes a snapshot of what each finished step
+// uses. The Lua side is stdlib/core/evaluation.lua.
+
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+#include "engine/recipe/header_reader.h"
+#include "engine/session/edits/run_versions.h"
+#include "engine/session/edits/value_graph.h"
+#include "engine/session/engine_parts.h"
+
+namespace runbook {
+
+/// The run's own recipe, or one that it has called.
+struct EvaluatedRecipe {
+  std::string scope{};  ///< the path of the call
+  std::string file{};
+  Json parameters = Json::object();
+  std::set<std::string> wanted{};  ///< the paths of steps, and of calls of other recipes
+  SourceReader source{};
+  Sequence results_at = 0;  ///< see RunVersions::step_at()
+  /// Returns whether to treat the result of a wanted step as unknown. May be empty.
+  std::function<bool(const std::string& path, ValueGraph::Id snapshot)> changes_result{};
+};
+
+struct Evaluation {
+  std::map<std::string, ValueGraph::Id> snapshots;  ///< of the wanted paths that it has reached
+  std::set<std::string> waived;                ///< those whose `on_replay` turns the comparison off
+  std::set<std::string> awaited;               ///< the unfinished steps that precede one of them
+  std::map<std::string, std::string> sources;  ///< the loaded files
+  std::string problem;                         ///< why it has ended early
+};
+
+struct EvaluationContext {
+  EngineParts& parts;
+  std::filesystem::path root;
+  RunVersions versions{};
+  ValueGraph graph{};
+  std::chrono::milliseconds time_left{5'000};  ///< processor time for all evaluations
+};
+
+/// Returns the errors of the recipe as `problem`.
+Evaluation evaluate_recipe(EvaluationContext& context, const EvaluatedRecipe& recipe);
+
+}  // namespace runbook

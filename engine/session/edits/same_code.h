@@ -1,0 +1,12 @@
+#pragma once
+// Recognizes the edits of a step's function that change only comments and formatting.
+
+#include "engine/session/edits/run_versions.h"
+#include "engine/step/session.h"
+
+namespace runbook {
+
+/// Removes those edits from `session.replayed.edited`. Executes no code of the recipe.
+void ignore_reformatted_steps(Session& session, const RunVersions& versions);
+
+}  // namespace runbook

@@ -1,0 +1,55 @@
+#pragma once
+// Compares what finished steps have used with what they would use now.
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/advice/suggestion.h"
+#include "engine/session/edits/evaluation.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+struct ComparedSteps {
+  struct Finding {
+    ValueDifferences differences{};
+    bool is_allowed = false;  ///< as in EditedValues
+  };
+  std::map<std::string, Finding> findings;  ///< also of the steps without differences
+  std::set<std::string> unreached;
+  // As in Evaluation, for the current sources.
+  std::set<std::string> awaited;
+  std::map<std::string, std::string> sources;
+  std::string problem;
+};
+
+class StepComparison {
+ public:
+  /// `source` and `parameters` are the current ones.
+  StepComparison(EngineParts& parts, const RunOptions& options, SourceReader source,
+                 Json parameters, RunVersions versions);
+
+  /// Compares each step with the session in which it finished or was accepted.
+  ComparedSteps compare_with_baselines();
+  /// Compares only the effect of the parameters. The findings include calls of other recipes.
+  ComparedSteps compare_with_parameters(const Json& earlier);
+  /// Returns --rerun for these paths, for the steps that use their results, and for later gates.
+  std::vector<Suggestion::Option> rerun_options(std::set<std::string> paths);
+
+ private:
+  std::vector<EvaluatedRecipe> current_recipes() const;
+  EvaluatedRecipe baseline(EvaluatedRecipe recipe, std::size_t session, bool with_parameters) const;
+  void compare_recipe(const EvaluatedRecipe& recipe, ComparedSteps& result);
+
+  const RunState& state_;
+  const RunOptions& options_;
+  SourceReader source_;
+  Json parameters_;
+  EvaluationContext context_;
+};
+
+}  // namespace runbook

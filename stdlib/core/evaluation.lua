@@ -1,0 +1,273 @@
+-- The host functions with which a recipe is evaluated without I/O (engine/session/edits/evaluation.h). Finished steps
+-- return their recorded results, and everything else returns an unknown value.
+local capture, native = ...
+local pcall, require, unknowns = pcall, require, capture.unknowns
+
+local MOST_UNKNOWN_RESULTS = 1000
+
+local host, replaced = {}, {}
+local scope, on_replay = native.scope, nil
+local unknown_results, has_guessed, is_over = 0, false, false
+
+local function finish(reason)
+  is_over = reason
+  error(reason, 0)
+end
+
+local function unless_over(...)
+  if is_over then
+    finish(is_over)
+  end
+  return ...
+end
+
+local Unknown = {}
+
+local function unknown(...)
+  local value = native.userdata(Unknown)
+  unknowns[value] = { ... }
+  return value
+end
+
+local function derived(...)
+  return unknown(capture.marker_in({ ... }, {}), ...)
+end
+
+for _, event in ipairs { 'index', 'call', 'add', 'sub', 'mul', 'div', 'mod', 'pow', 'unm' } do
+  Unknown['__' .. event] = function(...) return derived(event, ...) end
+end
+function Unknown.__newindex() end
+function Unknown.__len() return 0 end
+function Unknown.__tostring(value) return unknowns[value][1] end
+function Unknown.__concat(left, right) return tostring(left) .. tostring(right) end
+
+local function opaque()
+  has_guessed = true
+  return unknown(native.opaque)
+end
+
+--- Counts what the journal lacks, because a loop may be waiting for a real result.
+local function count_unknown_result()
+  unknown_results, has_guessed = unknown_results + 1, true
+  if unknown_results > MOST_UNKNOWN_RESULTS then
+    finish(('more than %d unfinished steps and calls precede them'):format(MOST_UNKNOWN_RESULTS))
+  end
+end
+
+--- Calls `fn` in the scope `path`, and returns as pcall does.
+local function enter(path, policy, fn, ...)
+  local outer, outer_policy = scope, on_replay
+  local function leave(...)
+    scope, on_replay = outer, outer_policy
+    return unless_over(...)
+  end
+  scope, on_replay = path, policy
+  return leave(pcall(fn, ...))
+end
+
+local function raising(ok, ...)
+  if not ok then
+    error((...), 0)
+  end
+  return ...
+end
+
+--- Returns 'ok' and the step's result, or 'failed' or 'tolerated' and its error.
+local function request(path, options, snapshot, fn, ...)
+  local policy = options and options.on_replay or on_replay
+  local is_wanted, has_wanted_steps = native.wanted(path)
+  if is_wanted and fn and native.report(path, snapshot(), policy) then
+    finish 'done'
+  end
+  if has_wanted_steps and fn then
+    enter(path, policy, fn, ...) -- after an error, its remaining steps are reported as not compared
+  end
+  local status, value = native.result(path)
+  if status == 'changing' then
+    return 'ok', opaque()
+  elseif status == 'pending' then
+    return 'ok', unknown(native.pending), true
+  end
+  return status, value
+end
+
+function host.step(name, options, fn)
+  local status, value, is_pending = request(native.path(scope, name), options, function()
+    return capture.snapshot(fn)
+  end, fn)
+  if is_pending then
+    count_unknown_result()
+  end
+  return raising(status == 'ok', value)
+end
+
+function host.wait_until(name) return host.step(name) end
+function host.question(_, name) return host.step(name) end
+
+function host.group(name, fn)
+  return raising(enter(native.path(scope, name), on_replay, fn))
+end
+
+function host.fan_out(name, options, _, _, keys, items, fn, _, rollout)
+  local loop = native.path(scope, name)
+  local results, tolerated, failure, shared = {}, {}, nil, nil
+  local uses_item = fn and capture.has_parameters(fn)
+  for index, key in ipairs(keys) do
+    local item = items[index]
+    local status, value = request(native.path(loop, key, true), options, function()
+      shared = fn and shared or capture.snapshot(fn or item)
+      return native.node('item', { '*', shared, 'item', capture.snapshot(uses_item and item) })
+    end, fn or item, item, key)
+    if status == 'failed' then
+      failure = failure or value
+    else
+      (status == 'ok' and results or tolerated)[key] = value
+    end
+  end
+  for _, path in ipairs(rollout and rollout.check and native.children(loop, false) or {}) do
+    request(path, options, function() return capture.snapshot(rollout.check) end, rollout.check, opaque())
+  end
+  raising(not failure, failure)
+  return results, rollout and tolerated
+end
+
+function host.select_items(name, keys)
+  local positions = {}
+  for position, key in ipairs(keys) do
+    if not native.has_limit or select(3, native.wanted(native.path(native.path(scope, name), key, true))) then
+      positions[#positions + 1] = position
+    end
+  end
+  return positions
+end
+
+function host.run_recipe(recipe, parameters, options)
+  local path, outputs = native.called_recipe(scope, recipe, options and options.name)
+  if native.wanted(path) and native.report(path, capture.snapshot(parameters), on_replay) then
+    finish 'done'
+  end
+  return outputs or unknown(native.pending)
+end
+
+function host.recipe(header)
+  on_replay = header.on_replay or on_replay
+  return native.parameters
+end
+
+local ordinals = {}
+local function recorded(name, key)
+  local counter = scope .. '\n' .. name
+  if not key then
+    ordinals[counter] = (ordinals[counter] or -1) + 1
+  end
+  local value = native.recorded(scope, name, key and '=' .. key or '#' .. ordinals[counter])
+  if value == nil then
+    return opaque()
+  end
+  return value
+end
+
+function host.env(name) return recorded('env', name) end
+function host.now(name) return recorded('now', name) end
+function host.uuid(name) return recorded('uuid', name) end
+function host.random(low, high)
+  return recorded(low and ('random(%d,%d)'):format(high and low or 1, high or low) or 'random')
+end
+
+function host.secret(name) return native.secret(name) end
+function host.run_id() return native.run_id end
+function host.step_path() return scope end
+function host.situation() return {} end
+function host.skip() error('skipped', 0) end
+
+-- A check of an unknown value proves nothing, and the run has passed it.
+function host.fail(problem)
+  raising(has_guessed, problem)
+end
+
+for _, name in ipairs { 'setup', 'attach', 'scheduled_time' } do
+  host[name] = function() return opaque() end
+end
+for _, name in ipairs { 'check_items', 'sleep', 'output', 'note', 'log', 'finally', 'on_fail', 'target' } do
+  host[name] = function() end
+end
+function native.module_host.edition() return native.edition end
+
+--- Returns a form of `fn` whose result is unknown if it rejects an unknown argument.
+local function tolerant(fn, instead)
+  return function(...)
+    local arguments = { ... }
+    return (function(ok, ...)
+      if not ok and capture.marker_in(arguments, {}) then
+        return instead(arguments)
+      end
+      return raising(ok, ...)
+    end)(pcall(fn, ...))
+  end
+end
+
+for name, iterate in pairs { pairs = pairs, ipairs = ipairs, next = next } do
+  replaced[name] = function(value, key) return iterate(unknowns[value] and {} or value, key) end
+end
+for name, call in pairs { pcall = pcall, xpcall = xpcall } do
+  replaced[name] = function(...) return unless_over(call(...)) end
+end
+replaced.bigint = tolerant(bigint, derived)
+replaced.unpack = tolerant(unpack, function(list) return derived(list, 1), derived(list, 2), derived(list, 3) end)
+
+local required = {}
+function replaced.require(name)
+  local files = native.loaded_files()
+  local module = require(name)
+  if not required[name] and files == native.loaded_files() then
+    capture.label_module(module, (name:gsub('^runbook%.', '')))
+  end
+  required[name] = true
+  return module
+end
+
+-- A library that a step requires is stored only if the step got that far.
+function capture.require(name)
+  local ok, module = enter('(library)', on_replay, replaced.require, name)
+  return ok and module or unknown(native.pending)
+end
+
+--- Returns a primitive as LoaderHost::push_primitive describes it. `compute` is nil unless it is pure.
+local function primitive(is_in_lua, compute)
+  local function answer(value)
+    return select(is_in_lua and 1 or 2, true, value)
+  end
+  local fn = compute and tolerant(compute, function(arguments) return answer(derived(arguments)) end) or function()
+    count_unknown_result()
+    return answer(opaque())
+  end
+  local function call(...) return fn(...) end
+  capture.label(fn, 'primitive')
+  return call
+end
+
+--- Completes the globals that core/globals.lua has made from `host`.
+local function complete(globals)
+  local each = globals.each
+  function replaced.each(name, list, options, fn)
+    if not unknowns[list] then
+      return each(name, list, options, fn)
+    end
+    local items, keys = {}, native.children(native.path(scope, name), true)
+    for index, key in ipairs(keys) do
+      items[index] = unknown(native.pending)
+      keys[index] = key:match '[^/]*$':gsub('%%(%x%x)', function(code) return string.char(tonumber(code, 16)) end)
+    end
+    return host.fan_out(name, fn and options, nil, nil, keys, items, fn or options, nil, fn and options)
+  end
+  for _, functions in ipairs { globals, replaced } do
+    for name, value in pairs(functions) do
+      globals[name] = value
+      capture.label(value, name)
+    end
+  end
+  capture.label(native.module_host, 'host')
+  return globals
+end
+
+return { host = host, primitive = primitive, complete = complete }
