@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/journal/open_call.h"
+#include "engine/journal/records/possible_changes.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/globals/handle_sites.h"
 #include "engine/lua/session_end.h"
@@ -38,6 +39,9 @@ void end_with_error(const DryRun& dry_run, RunReport report, Plan& plan) {
 void note_changed_inputs(Session& session, Plan& plan) {
   for (std::string& note : session.inputs.compare()) {
     plan.notes.push_back(std::move(note));
+  }
+  if (const auto changes = possible_changes(session.state()); !changes.empty()) {
+    plan.notes.push_back(possible_changes_text(changes) + ". This plan keeps that work.");
   }
   for (const InputChange& change : input_changes(session.state(), InputHistory(session.state()))) {
     if (change.evidence == ChangeEvidence::certain && change.cause != InputChange::Cause::code &&

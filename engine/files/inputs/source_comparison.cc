@@ -18,6 +18,7 @@
 #include "engine/files/inputs/source_tracker.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/possible_changes.h"
 
 namespace runbook {
 
@@ -63,6 +64,12 @@ class SourceTracker::Comparison {
   /// Further changes are recorded only if they make another step outdated.
   static constexpr std::size_t kMostChanges = 1'000;
   static constexpr const char* kUntracked = "Git does not track the file";
+
+  static bool contains_all(const std::set<const StepState*>& known,
+                           const InputHistory::Steps& steps) {
+    return std::ranges::all_of(steps,
+                               [&known](const StepState* step) { return known.contains(step); });
+  }
 
   std::int64_t time_of(const std::string& name) const {
     return change_time(link_status(tracker_.root_, name));
@@ -167,25 +174,34 @@ class SourceTracker::Comparison {
     if (!used_.is_compared(name)) {
       return;
     }
+    const auto ancestor = listed_ancestors_.find(name);
+    const std::string directory(ancestor == listed_ancestors_.end() ? parent_path(name)
+                                                                    : ancestor->second);
     ObservedChange change;
     if (!all_reads_.has_read(name)) {  // as by a warm make or rsync, which only lists it
-      const auto ancestor = listed_ancestors_.find(name);
-      change.listed_in = ancestor == listed_ancestors_.end() ? parent_path(name) : ancestor->second;
+      change.listed_in = directory;
     }
     const bool is_known = records::kObservedChange.exists(state_, name);
     if (change.listed_in && present.empty() && !is_known) {
       return;
     }
     InputChange found = readers_.find(name, change);
-    if (count_ > kMostChanges && std::ranges::all_of(found.steps, [this](const StepState* step) {
-          return outdated_.contains(step);
-        })) {
+    const InputHistory::Steps possible =
+        find_possible_users(readers_, name, change, directory).steps;
+    if (count_ > kMostChanges && contains_all(outdated_, found.steps) &&
+        contains_all(possibly_outdated_, possible)) {
       return;
     }
     if (const std::string doubt = doubt_about(name); !doubt.empty()) {
       change.evidence = ChangeEvidence::weak;
-      keep(std::move(found), doubt);
+      keep(readers_.find(name, change), doubt);
     } else {
+      // The read during an unfinished step may have been an editor's.
+      if (!change.listed_in && !present.empty() && !possible.empty() && found.steps.empty() &&
+          history_.users_of(name).empty()) {
+        tracker_.journal_.append(records::kPossiblyListed.event(directory, name));
+      }
+      possibly_outdated_.insert(possible.begin(), possible.end());
       outdated_.insert(found.steps.begin(), found.steps.end());
       std::erase_if(found.steps, [this](const StepState* step) {
         return !history_.usage_of(*step)->keeps_result;
@@ -294,7 +310,7 @@ class SourceTracker::Comparison {
   std::map<std::string, std::string_view> listed_ancestors_;
   std::map<std::string, SizeChange> size_changes_;
   std::size_t count_ = 0;
-  std::set<const StepState*> outdated_;
+  std::set<const StepState*> outdated_, possibly_outdated_;
   std::map<std::string, std::vector<InputChange>> kept_;  ///< by reason
   Notes notes_;
 };

@@ -10,6 +10,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/edited_values.h"
+#include "engine/journal/records/possible_changes.h"
 
 namespace runbook {
 namespace {
@@ -48,6 +49,15 @@ void add_edited_values(const RunState& state, const InputHistory& history,
                        .file = key.second,
                        .steps = std::move(steps)});
   }
+}
+
+InputChange without_current_steps(InputChange change, const InputVersions& versions,
+                                  const RunState& state, const InputHistory& history) {
+  std::erase_if(change.steps, [&](const StepState* step) {
+    return history.usage_of(*step)->keeps_result ||
+           version_at(versions, history.current_at(*step)) == version_at(versions, state.last);
+  });
+  return change;
 }
 
 }  // namespace
@@ -118,13 +128,17 @@ InputChange FileReaders::find(const std::string& file, const ObservedChange& cha
       groups.insert(next->second);
     }
   };
-  add(by_file_, file);
-  add(by_directory_, parent_path(file));
-  add(by_directory_, CommandReads::kEverywhere);
   if (change.listed_in) {
     add(by_listing_, *change.listed_in);
     add(by_listing_, CommandReads::kEverywhere);
+    std::erase_if(groups, [&change](const Group* group) {
+      return change.evidence == ChangeEvidence::certain &&
+             !group->first->reads.has_certainly_listed(*change.listed_in);
+    });
   }
+  add(by_file_, file);
+  add(by_directory_, parent_path(file));
+  add(by_directory_, CommandReads::kEverywhere);
   InputChange found{
       .cause = change.listed_in ? InputChange::Cause::listed : InputChange::Cause::read,
       .evidence = change.evidence,
@@ -145,18 +159,52 @@ std::vector<InputChange> input_changes(const RunState& state, const InputHistory
   }
   const FileReaders readers(history);
   for (const auto& entry : records::kObservedChange.all(state)) {
-    const InputVersions& versions = entry.second.versions;
-    InputChange change = readers.find(entry.first, entry.second);
-    std::erase_if(change.steps, [&](const StepState* step) {
-      return history.usage_of(*step)->keeps_result ||
-             version_at(versions, history.current_at(*step)) == version_at(versions, state.last);
-    });
-    changes.push_back(std::move(change));
+    changes.push_back(without_current_steps(readers.find(entry.first, entry.second),
+                                            entry.second.versions, state, history));
   }
   changes.push_back(edited_steps(state, history));
   add_edited_values(state, history, changes);
   std::erase_if(changes, [](const InputChange& change) { return change.steps.empty(); });
   return changes;
+}
+
+InputChange find_possible_users(const FileReaders& readers, const std::string& file,
+                                const ObservedChange& change, const std::string& directory) {
+  const InputHistory::Steps certain = readers.find(file, change).steps;
+  InputChange found =
+      readers.find(file, {.evidence = ChangeEvidence::weak, .listed_in = directory});
+  std::erase_if(found.steps, [&certain](const StepState* step) {
+    return std::ranges::binary_search(certain, step->index, {}, &StepState::index);
+  });
+  return found;
+}
+
+std::vector<InputChange> possible_changes(const RunState& state) {
+  const auto observed = records::kObservedChange.all(state);
+  if (observed.empty()) {
+    return {};
+  }
+  const InputHistory history(state);
+  const FileReaders readers(history);
+  std::vector<InputChange> changes;
+  for (const auto& [file, change] : observed) {
+    const std::optional<std::string> directory =
+        change.listed_in ? change.listed_in : records::kPossiblyListed.find(state, file);
+    if (directory && change.evidence == ChangeEvidence::certain) {
+      changes.push_back(without_current_steps(
+          find_possible_users(readers, file, change, *directory), change.versions, state, history));
+    }
+  }
+  std::erase_if(changes, [](const InputChange& change) { return change.steps.empty(); });
+  return changes;
+}
+
+std::string possible_changes_text(const std::vector<InputChange>& changes) {
+  return fmt::format(
+      "{} has changed, and {} may depend on it{}: its directory was listed meanwhile, as by make, "
+      "rsync or an editor's git status",
+      one_line(changes.front().file), listed_steps(changes.front().steps),
+      changes.size() == 1 ? "" : fmt::format(" (and {} more such files)", changes.size() - 1));
 }
 
 std::vector<std::string> unobserved_step_notes(const InputHistory& history) {

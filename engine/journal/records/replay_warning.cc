@@ -8,6 +8,7 @@
 #include "engine/journal/journal.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/possible_changes.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
 
@@ -42,6 +43,13 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
   }
   if (std::string text = records::kEditWarning.find(state).value_or(""); !text.empty()) {
     warnings.push_back({.step = {}, .kind = "edited_value", .call = {}, .text = std::move(text)});
+  }
+  if (const auto text = records::kListingWarning.find(state);
+      text && !possible_changes(state).empty()) {
+    warnings.push_back({.step = {},
+                        .kind = std::string(stop_name(StopKind::changed_command_input)),
+                        .call = {},
+                        .text = *text});
   }
   std::ranges::stable_sort(warnings, {}, [&state](const ReplayWarning& warning) {
     const StepState* step = state.find_step(warning.step);

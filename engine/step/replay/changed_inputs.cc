@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
@@ -18,6 +19,7 @@
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/possible_changes.h"
 
 namespace runbook {
 namespace {
@@ -160,6 +162,30 @@ void add_finding_of_changes(Session& session, std::vector<InputChange> changes,
   }
 }
 
+void warn_of_possible_changes(Session& session) {
+  std::vector<InputChange> changes = possible_changes(session.state());
+  accept_reused_steps(session, changes);
+  if (changes.empty()) {
+    return;
+  }
+  std::map<std::uint32_t, const StepState*> steps;
+  for (const InputChange& change : changes) {
+    for (const StepState* step : change.steps) {
+      steps[step->index] = step;
+    }
+  }
+  Suggestion rerun{"resume", session.journal.run()};
+  for (const auto& step : steps) {
+    rerun.options.push_back({"--rerun", step.second->path});
+  }
+  const std::string text = fmt::format(
+      "{}. If that work needs the change, repeat it, and add --rerun for each step that has used "
+      "its output: {}",
+      possible_changes_text(changes), command_with_repeats(session.state(), rerun));
+  session.journal.append(records::kListingWarning.event(session.vault.conceal(text)));
+  session.warn("warning: " + text);
+}
+
 }  // namespace
 
 std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& state,
@@ -197,6 +223,7 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
     }
   }
   add_finding_of_changes(session, std::move(changes), findings);
+  warn_of_possible_changes(session);
 }
 
 void check_edited_values(Session& session) {
