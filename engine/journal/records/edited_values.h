@@ -21,9 +21,9 @@ namespace records {
 
 inline constexpr ScopedRecord<EditedValues> kEditedValues{"later sources", "edited values"};
 /// The warning about all those steps; empty once they are current.
-inline constexpr RunRecord<std::string> kEditWarning{"later sources", "edit warning"};
+inline constexpr RunRecord<std::string> kEditWarning{"later sources", "values warning"};
 /// A fingerprint of the sources and parameters for which a comparison found nothing; else empty.
-inline constexpr RunRecord<std::string> kEditsCompared{"later sources", "edits compared"};
+inline constexpr RunRecord<std::string> kEditsCompared{"later sources", "values compared"};
 
 }  // namespace records
 }  // namespace runbook
