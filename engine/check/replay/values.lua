@@ -14,7 +14,7 @@ local values = {}
 --- @field routine? Routine of a function
 --- @field kind? Kind
 --- @field table? TracedTable
---- @field is_saved? boolean it is from `local old = x`, so `x = old` restores x
+--- @field saved_from? string|false 'x' after `local old = x`, so that `x = old` restores x
 --- @field failure? table of a function's result: see dropped_values.lua
 
 local MOST_BYTES = 4000

@@ -43,6 +43,12 @@ local function key_of(tree)
   return tree.tag ~= 'String' or tree[1]
 end
 
+--- Returns the source text of a variable or a field.
+local function place_of(trace, tree)
+  local is_place = tree ~= nil and (tree.tag == 'Id' or tree.tag == 'Index')
+  return is_place and trace.routine.file.text:sub(tree.offset, tree.end_offset)
+end
+
 local function new_table(name, step)
   return { name = name, step = step, parts = {}, lost = {} }
 end
@@ -84,9 +90,9 @@ end
 --- @param source? table the expression of that value
 function variables.declare(trace, tree, value, source)
   value = value or values.new()
-  local is_copy = source ~= nil and (source.tag == 'Id' or source.tag == 'Index')
+  local identity = value.table or new_table(tree[1], trace.step)
   trace.variables[tree] = {
-    value = values.union(value, { table = value.table or new_table(tree[1], trace.step), is_saved = is_copy }),
+    value = values.union(value, { table = identity, saved_from = place_of(trace, source) }),
     step = trace.step, lost = {}, is_literal = value.fields ~= nil, is_flag = source and source.tag == 'False',
   }
 end
@@ -154,12 +160,12 @@ local function is_cache_miss(trace)
 end
 
 --- Notes a change for the other variables that hold the same table.
-local function assign_in_table(trace, whole, target, name, is_insertion)
+local function assign_in_table(trace, whole, target, name, is_insertion, is_restored)
   local changed = table_at(whole, is_insertion and target or target[1])
   local key = is_insertion or key_of(target[2])
   local lost = note_assignment(trace, changed, key, name, key ~= true)
   if key ~= true or lost then
-    changed.lost[key] = lost
+    changed.lost[key] = not is_restored and lost or nil
   end
 end
 
@@ -179,7 +185,7 @@ function variables.assign(trace, target, value, is_insertion)
   -- `x = x or …` and `if not x then x = … end` may fill a cache, which the next session fills again.
   local is_cache = not is_insertion
     and (value.from[variable] == 'truthy' and not variable.is_flag or trace.conditions[variable] == 'falsy')
-  local is_restored = not is_insertion and value.from[variable] == 'truthy' and value.is_saved
+  local is_restored = not is_insertion and value.saved_from == place_of(trace, target)
   local lost = not is_restored and note_assignment(trace, variable, key, name, is_cache) or nil
   if name == target and not is_insertion then
     variable.value, variable.lost = values.new(nil, value.from), {}
@@ -187,8 +193,8 @@ function variables.assign(trace, target, value, is_insertion)
     local whole = variable.value.table
     variable.value = values.derived({ variable.value, value }, variable.value.text)
     variable.value.table = whole
-    if whole and (not lost or whole.is_item) and not is_cache and not (key == true and is_cache_miss(trace)) then
-      assign_in_table(trace, whole, target, name, is_insertion)
+    if whole and (not lost or whole.is_item) and not (key == true and (is_cache or is_cache_miss(trace))) then
+      assign_in_table(trace, whole, target, name, is_insertion, is_restored)
     end
   end
   if lost or key ~= true and target[1] == name and not is_insertion then

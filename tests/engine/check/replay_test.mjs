@@ -177,7 +177,7 @@ end)
 step('balance', { undo = function() log(old) end }, function()
   scratch = table.concat(ready, ' ')
   old = scratch --! outer variable "old"
-  log(names[1], facts.region, login(), content 'c')
+  print(names[1], facts.region, login(), content 'c')
 end)`,
 };
 

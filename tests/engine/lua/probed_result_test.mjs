@@ -38,7 +38,7 @@ for (const [name, fields, expected] of [
 test('a crash test prints the error of the resumed run, and no guess', async (t) => {
   const project = create(t, `touch made; echo '{"id":1}'`, "stdout = ''", 'value.id');
   project.write('r_test.lua', `local test = require 'test'
-    test('orders', function() test.run('r.lua', { calls = { orders = test.real } }) end)`);
+    test('orders', function() test.run('r.lua', { calls = { process = test.real } }) end)`);
   const output = await project.exits(1, 'test', 'r_test.lua', '--crash', '--cut', '1');
   assert.match(output, /status: expected "ok", found "failed" in step "order"\s+RB\d+: .*attempt to index/);
   assert.doesNotMatch(output, /not restored/);

@@ -21,7 +21,7 @@ test('tables are shown in order, with masks and size limits', async (t) => {
       log { ('x '):rep(495) .. 'correct-horse' .. (' y'):rep(500) }
       log(setmetatable({}, { __tostring = function() return 'its own text' end }))
     end)`);
-  assert.match(await project.exits(0, 'plan', 'r.lua'), /\{ result = /);
+  assert.match(await project.exits(0, 'plan', 'r.lua', '--verbose'), /\{ result = /);
   await project.exits(10, 'run', 'r.lua');
   const output = (await project.exits(0, 'resume', '--approve', 'go')) + (await project.exits(0, 'logs', '@last'));
   for (const text of ['{ "a", 2, [5] = true, ["a b"] = 7, f = function, self = {…} }', '{ db = "[secret db]" }',
