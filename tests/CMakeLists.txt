@@ -110,7 +110,7 @@ endforeach()
 
 foreach(suite modules/chainlink/node_behavior modules/devspace/messages modules/safe/module engine/cli/absent_secrets
     modules/devspace/custom_work modules/text_edit modules/template_partials
-    modules/eth/log_filters engine/cli/written_values support/harness)
+    modules/eth/log_filters engine/cli/written_values engine/cli/guesses support/harness)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
@@ -130,7 +130,7 @@ foreach(suite modules/eth/warnings modules/diff_masking modules/download_encodin
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 foreach(suite modules/eth/deployments modules/eth/lagging_nodes modules/eth/node_signer modules/git/push engine/cli/titles
-    modules/download modules/hardhat/observer modules/http_responses engine/cluster/scheduled_time support/hosted_endpoint)
+    engine/lua/hints modules/download modules/hardhat/observer modules/http_responses engine/cluster/scheduled_time support/hosted_endpoint)
   runbook_extended_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 

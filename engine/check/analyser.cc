@@ -9,7 +9,9 @@
 #include <lua.hpp>
 
 #include "engine/base/embedded.h"
+#include "engine/base/text/synonyms.h"
 #include "engine/check/prose.h"
+#include "engine/lua/habits.h"
 
 namespace runbook {
 
@@ -157,6 +159,22 @@ int lua_prose(lua_State* L) {
   return 1;
 }
 
+/// equivalent(name, list): see equivalent_name().
+int lua_equivalent_name(lua_State* L) {
+  std::vector<std::string_view> names;
+  for (lua_pushnil(L); lua_next(L, 2) != 0; lua_pop(L, 1)) {
+    names.emplace_back(luaL_checkstring(L, -1));
+  }
+  push_text(L, std::string(equivalent_name(luaL_checkstring(L, 1), names)));
+  return 1;
+}
+
+template <lua::Habit kind>
+int lua_habit_hint(lua_State* L) {
+  push_text(L, std::string(lua::habit_hint(kind, luaL_checkstring(L, 1))));
+  return 1;
+}
+
 /// Pushes the list that main.lua returns.
 void push_analysis(lua_State* L, const ProgramText& program, std::string_view wanted) {
   push_required(L, "check.main");
@@ -165,6 +183,12 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
   set_text(L, "root", program.root.native());
   lua_pushcfunction(L, lua_is_file);
   lua_setfield(L, -2, "is_file");
+  lua_pushcfunction(L, lua_equivalent_name);
+  lua_setfield(L, -2, "equivalent");
+  lua_pushcfunction(L, lua_habit_hint<lua::Habit::global>);
+  lua_setfield(L, -2, "global_habit");
+  lua_pushcfunction(L, lua_habit_hint<lua::Habit::member>);
+  lua_setfield(L, -2, "member_habit");
   lua_pushinteger(L, program.edition);
   lua_setfield(L, -2, "edition");
   set_text(L, "recipe", program.recipe);

@@ -161,7 +161,8 @@ function check_table(program, file, tree, class, what, later)
       else
         local nearest = near.best(name, vocabulary:fields(class))
         if nearest or not class.of_record then -- what is written down in passing may be less than all
-          program:report(file, key, 'RB0307', ('%s has no option "%s"'):format(what, name), nearest)
+          program:report_name(file, key, 'RB0307', ('%s has no option "%s"'):format(what, name),
+            vocabulary:fields(class))
         end
       end
     elseif key then

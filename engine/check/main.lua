@@ -34,6 +34,9 @@ local files = {}
 --- @field wanted 'findings'|'effects'
 --- @field root string
 --- @field is_file fun(path: string): boolean
+--- @field equivalent fun(name: string, names: string[]): string the one with the same meaning, or ''
+--- @field global_habit fun(name: string): string what to write instead of this global, or ''
+--- @field member_habit fun(name: string): string the same for a field or method
 --- @field recipe string
 --- @field edition integer
 --- @field files table<string, string> texts by path
@@ -100,12 +103,32 @@ function Program:warn_before_run(file, tree, message, advice)
   end
 end
 
+--- Reports an unknown name with the one that was probably meant, or else with the advice, or else with all names.
+--- @param tree table the name
+--- @param names table<string, any>
+--- @param advice? string
+function Program:report_name(file, tree, code, message, names, advice)
+  local list = {}
+  for name in pairs(names) do
+    list[#list + 1] = tostring(name)
+  end
+  table.sort(list)
+  local equivalent = self.host.equivalent(tree[1], list)
+  local meant = equivalent ~= '' and equivalent or near.best(tree[1], names)
+  if not meant and (advice or '') ~= '' then
+    message = ('%s; %s'):format(message, advice)
+  elseif not meant and #list > 0 then
+    message = ('%s; available: %s'):format(message, table.concat(list, ', '))
+  end
+  self:report(file, tree, code, message, meant)
+end
+
 --- A variable that does not exist; the nearest one that does.
 function Program:report_variable(walker, tree)
   local name = tree[1]
   local is_module = self.host.modules[name]
-  local instead = self.host.absent[name]
-  if instead then
+  local instead = self.host.absent[name] or self.host.global_habit(name)
+  if instead ~= '' and not is_module then
     self:report(walker.file, tree, 'RB0302', ('undefined variable "%s": %s'):format(name, instead))
     return
   end
@@ -161,8 +184,8 @@ function Program:module(name, call)
   end
   shapes.mark(shape, 'unknown')
   if call.place ~= 'guarded' then
-    self:report(call.file, call.trees[1], 'RB0204', ('module "%s" not found'):format(name),
-      near.best(name, self.host.modules))
+    self:report_name(call.file, call.trees[1], 'RB0204', ('module "%s" not found'):format(name), self.host.modules,
+      'to list the modules, run: runbook explain')
   end
   return shape
 end

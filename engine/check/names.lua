@@ -144,7 +144,10 @@ return {
         local nearest = certain and near.best(name, names_of(program, base))
         if certain == true or nearest then
           local message = newer_lua(base, name) or ('%s "%s"'):format(complaint(base, read), name)
-          program:report(read.file, read.tree, 'RB0206', message, nearest)
+          local is_value = base.text or message:find '^the result of'
+          program:report_name(read.file, read.tree, 'RB0206', message,
+            newer_lua(base, name) and not nearest and {} or names_of(program, base),
+            is_value and program.host.member_habit(name) or nil)
         end
       end
     end

@@ -54,7 +54,7 @@ constexpr auto kGuessedOptions = std::to_array<CommandLineGuess>({
      "use --until STEP to end early, or --step to confirm each step\n"
      "to repeat one step of a run: runbook resume --rerun STEP",
      "--until"},
-    {"--from --from-step --start-at --start-at-task --start-from",
+    {"--from-step --start-at --start-at-task --start-from",
      "to repeat a run from a step: runbook resume --from STEP\n"
      "to choose the steps of a new run, use --step",
      "--until"},

@@ -54,10 +54,10 @@ std::string member_call_hint(const FailedFrame& frame, std::string& message) {
       frame.inspect(owner + "." + name).is_project_function) {
     return {};
   }
+  const InspectedValue value = frame.inspect(owner);
+  const bool has_wrong_colon = is_method && value.type == LUA_TTABLE && !value.has_metatable;
   const MessageSubject subject(message);
   for (const std::string& module : {frame.callee_source(), subject.first}) {
-    const bool has_wrong_colon =
-        is_method && owner == module && frame.inspect(owner + ".options").type == LUA_TNONE;
     const bool is_on_handle = is_method && !has_wrong_colon;
     const auto usage = usage_in_loaded_module(frame, module, name, is_on_handle);
     if (!usage) {
@@ -112,7 +112,7 @@ void explain_call(lua_State* thread, Error& error, bool is_text) {
       !(has_default_hint || has_usage)) {
     return;
   }
-  const FailedFrame frame(thread, error);
+  const FailedFrame frame(thread, error, is_text);
   std::string hint = member_call_hint(frame, error.message);
   if (hint.empty() && has_default_hint && !is_not_data) {
     hint = named_call_hint(frame, is_text ? std::string_view() : error.message);

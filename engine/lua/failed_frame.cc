@@ -14,8 +14,19 @@ namespace {
 
 constexpr std::string_view kFieldPathCharacters =
     ".abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
-constexpr std::string_view kRequireCall = "require(";
+constexpr std::string_view kRequireCall = "require";
+constexpr std::string_view kAroundModuleName = " ()'\"";
 constexpr int kDeepestInheritance = 10;
+
+/// Returns "fs" for require('fs') or require 'fs', and "" for any other code.
+std::string_view required_module_name(std::string_view code) {
+  const std::size_t begin = code.find_first_not_of(kAroundModuleName, kRequireCall.size());
+  if (!code.starts_with(kRequireCall) || begin == kRequireCall.size()) {
+    return {};
+  }
+  const std::string_view name = identifier_at(code, begin);
+  return code.find_last_not_of(kAroundModuleName) + 1 == begin + name.size() ? name : "";
+}
 
 /// Replaces the value on top with what its __index metafield holds, if it has one.
 bool replace_with_parent(lua_State* L) {
@@ -64,7 +75,14 @@ InspectedValue inspect_top_value(lua_State* L) {
   }
   std::map<std::string, bool> names;
   if (has_metatable(L, -1, kOutputMetatable)) {
-    names = {{"stdout", false}, {"text", false}};  // computed when they are read
+    // A command's result computes `text`, and hides its watched fields in an inner table.
+    names.emplace("text", false);
+    for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) {
+      if (lua_islightuserdata(L, -2) && lua_istable(L, -1)) {
+        collect_member_names(L, names);
+      }
+    }
+    names.erase("was_read");
   }
   for (int depth = 0; depth < kDeepestInheritance; ++depth) {
     if (lua_istable(L, -1)) {
@@ -73,6 +91,7 @@ InspectedValue inspect_top_value(lua_State* L) {
     if (!replace_with_parent(L)) {
       break;
     }
+    value.has_metatable = true;
   }
   for (const auto& [name, is_function] : names) {
     (is_function ? value.functions : value.fields).push_back(name);
@@ -97,7 +116,7 @@ bool push_required_module(lua_State* L, std::string_view name) {
 
 }  // namespace
 
-FailedFrame::FailedFrame(lua_State* thread, const Error& error) : thread_(thread) {
+FailedFrame::FailedFrame(lua_State* thread, const Error& error, bool is_text) : thread_(thread) {
   lua_Debug called{};
   for (int level = 0; lua_getstack(thread, level, &frame_) != 0; ++level) {
     lua_getinfo(thread, "Sln", &frame_);
@@ -107,12 +126,13 @@ FailedFrame::FailedFrame(lua_State* thread, const Error& error) : thread_(thread
     }
     const std::string file(string_field(error.detail, "file"));
     const Json number = file.empty() ? Json() : error.detail.value("line", Json());
-    if (frame_.source != "@" + file || !number.is_number_integer() ||
-        (level > 0 && number != frame_.currentline)) {
+    const int reported =
+        frame_.source == "@" + file && number.is_number_integer() ? number.get<int>() : 0;
+    line_number_ = level == 0 ? reported : frame_.currentline;
+    if (line_number_ <= 0 || (line_number_ != reported && !is_text)) {
       return;
     }
-    line_number_ = number.get<int>();
-    line_ = State::of(thread).sources().line(file, line_number_);
+    line_ = State::of(thread).sources().line(frame_.source + 1, line_number_);
     if (called.name != nullptr) {
       callee_ = called.name;
       callee_kind_ = called.namewhat;
@@ -129,7 +149,7 @@ std::string FailedFrame::owner_of(std::string_view name) const {
     }
     std::string_view owner = line_.substr(0, at);
     if (const std::size_t call = owner.rfind(kRequireCall);
-        call != std::string_view::npos && owner.find(')', call) == at - 1) {
+        call != std::string_view::npos && !required_module_name(owner.substr(call)).empty()) {
       return std::string(owner.substr(call));
     }
     owner.remove_prefix(owner.find_last_not_of(kFieldPathCharacters) + 1);
@@ -142,8 +162,8 @@ std::string FailedFrame::owner_of(std::string_view name) const {
 }
 
 bool FailedFrame::push_variable(const std::string& name) const {
-  if (name.starts_with(kRequireCall)) {
-    return push_required_module(thread_, identifier_at(name, kRequireCall.size() + 1));
+  if (const std::string_view module = required_module_name(name); !module.empty()) {
+    return push_required_module(thread_, module);
   }
   lua_Debug frame = frame_;
   lua_getinfo(thread_, "f", &frame);

@@ -16,12 +16,14 @@ namespace runbook::lua {
 struct InspectedValue {
   int type = LUA_TNONE;  ///< LUA_TNONE if it was not found
   bool is_project_function = false;
+  bool has_metatable = false;
   std::vector<std::string> functions, fields;  ///< sorted, and including inherited ones
 };
 
 class FailedFrame {
  public:
-  FailedFrame(lua_State* thread, const Error& error);
+  /// `is_text`: the thread has raised a string, so the error cannot come from another thread.
+  FailedFrame(lua_State* thread, const Error& error, bool is_text);
 
   lua_State* thread() const { return thread_; }
   /// Returns the text of the failed line. It is empty if the error arose in another thread, or if

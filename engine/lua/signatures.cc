@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <vector>
 
+#include <boost/algorithm/string/erase.hpp>
+
 #include "engine/lua/comments.h"
 #include "engine/lua/globals/global_names.h"
 #include "engine/lua/loader.h"
@@ -60,19 +62,26 @@ std::string leading_arguments(std::string_view code) {
   return {};
 }
 
-/// Returns the arguments of the first short call in `example` that starts with `callee`.
+/// Returns the arguments of the shortest call in `example` that starts with `callee`.
 std::string example_arguments(std::string_view example, const std::string& callee) {
   constexpr std::size_t kLongest = 130;
+  std::string shortest;
   for (std::size_t at = example.find(callee); at != std::string_view::npos;
        at = example.find(callee, at + 1)) {
     const std::string_view rest = example.substr(at + callee.size());
-    if (rest.starts_with('(') || rest.starts_with(" {") || rest.starts_with(" '")) {
-      if (std::string arguments = leading_arguments(rest); arguments.size() <= kLongest) {
-        return arguments;
-      }
+    if (rest.find_first_of("({'\"") != (rest.starts_with(' ') ? 1U : 0U)) {
+      continue;
+    }
+    std::string arguments = leading_arguments(rest);
+    // Copied to another command, these options would let a resume repeat its side effect.
+    for (const char* claim : {", reads = true", ", idempotent = true"}) {
+      boost::erase_all(arguments, claim);
+    }
+    if (arguments.size() < (shortest.empty() ? kLongest : shortest.size())) {
+      shortest = arguments;
     }
   }
-  return {};
+  return shortest;
 }
 
 /// Looks up "function M.name(", or a method such as "function Chain.name(".
@@ -85,7 +94,7 @@ std::optional<CallUsage> find_documented_usage(const Module& module, std::string
       const Annotations function = read_annotations(comment.lines);
       const std::string callee = fmt::format("{}{}", is_method ? ':' : '.', name);
       return CallUsage{fmt::format("{}{}", module.name, is_method ? "" : callee),
-                       call_form(function), example_arguments(function.example, callee)};
+                       call_form(function), example_arguments(function.example, callee), is_method};
     }
   }
   return std::nullopt;
@@ -126,8 +135,13 @@ std::string call_form(const Annotations& function) {
 }
 
 std::string CallUsage::hint(std::string_view called) const {
+  // A function needs the options that a handle supplies, so an example fits only one of them.
+  std::string callee(is_method_example ? called : topic);
+  if (is_method_example && callee.find(':') == std::string::npos) {
+    callee = "HANDLE:" + callee.substr(callee.find('.') + 1);
+  }
   return fmt::format("usage: {}{}\n{}details: runbook explain {}", called, form,
-                     example.empty() ? "" : fmt::format("example: {}{}\n", called, example), topic);
+                     example.empty() ? "" : fmt::format("example: {}{}\n", callee, example), topic);
 }
 
 std::optional<CallUsage> find_usage(const Module& module, std::string_view name, bool is_method) {
@@ -139,7 +153,8 @@ std::optional<CallUsage> find_usage(const Module& module, std::string_view name,
   const std::string topic = fmt::format("{}.{}", module.name, name);
   const std::string on_handle = example_arguments(primitive->example, fmt::format(":{}", name));
   return CallUsage{topic, call_form(*primitive),
-                   on_handle.empty() ? example_arguments(primitive->example, topic) : on_handle};
+                   on_handle.empty() ? example_arguments(primitive->example, topic) : on_handle,
+                   !on_handle.empty()};
 }
 
 std::optional<CallUsage> find_global_usage(std::string_view name) {

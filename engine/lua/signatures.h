@@ -22,6 +22,7 @@ struct CallUsage {
   std::string topic;    ///< for `runbook explain`
   std::string form;     ///< from call_form()
   std::string example;  ///< the arguments in the function's example; empty if they are long
+  bool is_method_example = false;
 
   /// Returns a hint with the signature and the example under the name `called`.
   std::string hint(std::string_view called) const;

@@ -55,6 +55,8 @@ constexpr auto kForeignSyntax = std::to_array<std::pair<std::string_view, std::s
     {"[',", kTableSyntax},
     {": ", kTableSyntax},
     {"' function", "several arguments need parentheses: step('name', function() … end)"},
+    {"\nif ", kBlockSyntax},
+    {"\nfor ", kBlockSyntax},
     {"step ',", "several arguments need parentheses: step('name', function() … end)"},
 });
 

@@ -65,7 +65,9 @@ std::string missing_function_hint(const FailedFrame& frame, std::string_view nam
     // A tool's module or handle: advice about lists and strings would mislead.
     for (const std::string_view any : {"command", "task", "run"}) {
       if (has_member_name(value.functions, any) && !has_member_name(value.functions, "quote")) {
-        return {};
+        return text.ends_with('?') ? ""
+                                   : fmt::format("for other operations, use {}{}{}", owner,
+                                                 value.has_metatable ? ':' : '.', any);
       }
     }
     return advice;
@@ -127,9 +129,6 @@ std::string wrong_type_hint(const FailedFrame& frame, std::string_view text,
       frame.line().find("for ") != std::string_view::npos) {
     return "write for _, item in ipairs(list) do, or for key, value in pairs(map) do";
   }
-  if (has("global 'param'")) {
-    return std::string(habit_hint(Habit::global, "params"));
-  }
   if (const auto usage = find_global_usage(name); usage && has("global '") && has("a function")) {
     return usage->hint(name);
   }
@@ -148,13 +147,18 @@ std::string wrong_type_hint(const FailedFrame& frame, std::string_view text,
 void explain_value(lua_State* thread, Error& error, std::string_view text) {
   const bool is_attempt = text.starts_with("attempt to ");
   const bool is_nil = text.find(" nil") != std::string_view::npos;
-  const FailedFrame frame(thread, error);
+  const FailedFrame frame(thread, error, true);
   const std::size_t quote = text.find('\'');
   const std::string_view before = text.substr(0, quote);
   const std::string_view name = identifier_at(text, before.size() + 1);
   const bool is_member = before.ends_with(" field ") || before.ends_with(" method ");
   std::string hint;
-  if (is_attempt && !is_nil) {
+  if (text.starts_with("unknown parameter type") || (is_attempt && name == "param") ||
+      text.find(" takes a table of options") != std::string_view::npos) {
+    hint = frame.line().find("param") == std::string_view::npos
+               ? ""
+               : habit_hint(Habit::global, "params");
+  } else if (is_attempt && !is_nil) {
     hint = wrong_type_hint(frame, text, name);
   } else if (is_member && text.starts_with("attempt to call")) {
     std::string message(text);

@@ -41,7 +41,16 @@ class HeaderPass {
       std::rethrow_exception(failure_);
     }
     if (table_) {
-      file_.header = parse_header(*table_);
+      try {
+        file_.header = parse_header(*table_);
+      } catch (Error& error) {
+        if (error.message.starts_with("params.") && error.hint == code_info(error.code).hint) {
+          error.hint =
+              "example: params = { version = param.string { default = '1.0' } }\ndetails: runbook "
+              "explain param";
+        }
+        throw;
+      }
     }
     return std::move(file_);
   }

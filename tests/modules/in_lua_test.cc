@@ -107,7 +107,7 @@ TEST_CASE("A function of a module in Lua takes what its comments declare", "[in_
       std::pair("shelf.put('Emma', { kind = 'novle' })", "did you mean novel?"),
       std::pair("shelf.put('Emma', { for_days = 'two' })", "must be an integer, not string"),
       std::pair("shelf.put()", "option \"title\" is missing: what it is called"),
-      std::pair("shelf.put('Emma', 'a', 'b')", "positional arguments"));
+      std::pair("shelf.put('Emma', 'a', 'b')", "positional argument"));
   const Ran ran = library.run("step('put', function() " + std::string(call) + " end)\n");
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring(said));

@@ -19,6 +19,7 @@ constexpr auto kSynonymRows = std::to_array<SynonymRow>({
     // Options
     {"cwd folder dir directory chdir workdir working_dir working_directory", "cwd|folder"},
     {"url address addr uri endpoint server rpc rpc_url", "url|address"},
+    {"cmd command args", "argv|script"},
     {"args flags arguments extra_args", "args|flags"},
     {"ignore_errors ignore_error allow_failure continue_on_error",
      "check = false|keep_going|expect"},
@@ -35,6 +36,7 @@ constexpr auto kSynonymRows = std::to_array<SynonymRow>({
     {"hostname", "host"},
     {"identity identity_file key_file private_key", "key"},
     {"become", "sudo"},
+    {"ctx kube_context", "context"},
     {"ns", "namespace"},
     {"src source", "from"},
     {"dest dst destination", "to|path|folder"},

@@ -25,18 +25,17 @@ const Option* find_option(const Function& function, std::string_view name) {
 /// process.run "ls -la": it takes a list.
 void refuse_line(const std::string& name, const Function& function, const Json& positional) {
   const auto list = std::ranges::find(function.options, true, &Option::rest);
-  if (list == function.options.end() ||
-      (positional.size() == 1 && !positional.front().is_string())) {
+  if (list == function.options.end()) {
     return;
   }
-  if (positional.size() > 1) {
+  if (positional.size() > 1 || !positional.front().is_string()) {
     refuse(Code::option_invalid, name + " takes one table with all its arguments and options");
   }
   const std::string text = positional.front().get<std::string>();
   if (text.find_first_of("|&;<>$`*?~'\"\\\n") != std::string::npos) {
-    refuse(
-        Code::option_invalid,
-        name + " takes a list of arguments, and uses no shell; for shell syntax, use process.sh");
+    refuse(Code::option_invalid,
+           name + " takes a list of arguments, and uses no shell; for shell syntax, use " +
+               (name == "ssh.run" ? "ssh.sh" : "process.sh"));
   }
   std::string words;
   std::istringstream line(text);
@@ -209,7 +208,9 @@ void place_positional(const std::string& name, const Function& function, const J
   if (next < positional.size()) {
     refuse_line(name, function, positional);
     refuse(Code::option_invalid,
-           fmt::format("{} takes {} positional arguments, not {}", name, next, positional.size()));
+           next == 0 ? name + " takes no positional arguments, only named options"
+                     : fmt::format("{} takes {} positional argument{}, not {}", name, next,
+                                   next == 1 ? "" : "s", positional.size()));
   }
 }
 
