@@ -48,6 +48,7 @@ bool has_begun_finally(const RunState& state) {
 Task<void> check_finished_work(PreparedRun& run) {
   Session& session = run.parts.session;
   if (has_begun_finally(session.state())) {
+    run.after_work_check();
     co_return;
   }
   std::vector<OutdatedWork> findings;
@@ -55,6 +56,7 @@ Task<void> check_finished_work(PreparedRun& run) {
   co_await run.edits.compare();
   find_changed_inputs(session, findings);
   resolve_outdated_work(session, std::move(findings));
+  run.after_work_check();
   run.edits.warn();
 }
 
@@ -179,7 +181,11 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   std::vector<std::string> expected = co_await find_expected(parts, replayed.next);
   const RunState& state = parts.journal.state();
   const StepTitles titles(state);
-  const NextSession next = next_session(state, titles);
+  NextSession next = next_session(state, titles);
+  // A failed command may have been corrected since, so only its recorded progress is worth a note.
+  std::erase_if(next.notes, [](const std::string& note) {
+    return note.ends_with("already made remain") || note.ends_with("have such a call");
+  });
   // Nested steps come first, because a long list is cut. The others are those that the recipe,
   // which may have been edited, has just replayed.
   std::vector<std::string> kept = next.nested_names(parts.loop.clock().now(), titles);

@@ -9,6 +9,7 @@
 #include "engine/advice/suggested_commands.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/permitted_actors.h"
@@ -104,6 +105,14 @@ void print_differences(const std::vector<ContextDifference>& differences, const 
   }
 }
 
+bool is_correction_stop(const RunReport& report) {
+  return report.error &&
+         std::ranges::any_of(conflicts_in_error(*report.error), [](const OpenConflict& one) {
+           return one.row().kind == StopKind::changed_input ||
+                  one.row().kind == StopKind::changed_command_input;
+         });
+}
+
 /// Prepares the run and drives it. Throws Error if it cannot begin or continue.
 SessionResult drive_opened(const RunContext& context, RunOptions& options, OpenedRun opened,
                            const PreviousSession& previous, bool is_first) {
@@ -136,7 +145,19 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     reject_answer_obstacles(
         state, {.differences = differences, .is_elsewhere = is_other_directory(options, state)});
   }
-  print_differences(differences, state, context.reporter);
+  // The question about a correction replaces the general note about uncommitted files.
+  std::vector<ContextDifference> immediate;
+  std::vector<ContextDifference> deferred;
+  for (const ContextDifference& difference : differences) {
+    const bool can_wait = difference.kind == ContextDifference::Kind::files &&
+                          options.purpose == Purpose::run && !state.steps.empty();
+    (can_wait ? deferred : immediate).push_back(difference);
+  }
+  print_differences(immediate, state, context.reporter);
+  const auto print_deferred = [&] {
+    print_differences(std::exchange(deferred, {}), {}, context.reporter);
+  };
+  run->after_work_check = print_deferred;
   for (const std::string& warning : change.warnings) {
     parts.session.warn("warning: " + warning);
   }
@@ -155,7 +176,12 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
       warn_of_ignored_parameters(options, context.reporter);
     }
   }
-  return RunningSession(context, options, std::move(run), change, previous.exit).run(differences);
+  SessionResult result =
+      RunningSession(context, options, std::move(run), change, previous.exit).run(differences);
+  if (!is_correction_stop(result.report)) {
+    print_deferred();
+  }
+  return result;
 }
 
 /// After a restore of the database, only a cancel may proceed. A job relies on the check of its

@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "engine/advice/conflict_answers.h"
+#include "engine/advice/input_answers.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/text/valid_text.h"
@@ -49,6 +50,16 @@ std::string conflict_hint(const RunState& state, const OpenConflict& conflict,
   for (const Suggestion& answer : answer_commands(state, {conflict}, resume, rerun)) {
     hint += fmt::format("{}{}  # {}", hint.empty() ? "" : "\n", render_command(answer),
                         answer.shown_meaning());
+  }
+  return hint;
+}
+
+std::string plan_hint(const RunState& state, const OpenConflict& conflict, const Suggestion& plan) {
+  std::string hint;
+  for (const Suggestion& answer :
+       with_from_answer(state, answer_commands(state, {conflict}, plan, plan))) {
+    hint += fmt::format("{}{}\n  {}", hint.empty() ? "" : "\n", answer.shown_meaning(),
+                        render_command(answer));
   }
   return hint;
 }
@@ -108,7 +119,7 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
     if (!options.run.empty()) {
       const Suggestion plan =
           commands_in(repeated_command(options, parts.run_id, "--dry-run")).front();
-      error.hint = conflict_hint(parts.session.state(), first, plan, plan);
+      error.hint = plan_hint(parts.session.state(), first, plan);
     }
     return conflicts;
   }

@@ -2,6 +2,7 @@
 // The second stage of a session: the journal is loaded, the parameters are known, and the recipe
 // can be run. Nothing of it has run.
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,7 @@ class PreparedRun {
   ChildRecipes children;
   std::vector<std::string> changed_files;  ///< sources that are not what the run loaded before
   EditCheck edits;
+  std::function<void()> after_work_check = [] {};  ///< called if finished work needs no decision
 
  private:
   lua::Globals::Hooks global_hooks(RunReporter& reporter);

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <iterator>
 #include <span>
 
 #include "engine/advice/conflict_answers.h"
@@ -179,7 +181,7 @@ void add_rollback_notes(Card& card, const CardFacts& facts) {
 
 /// The list of steps gets the rows that the answers leave on a small screen.
 std::string correction_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
-                            const Suggestions& steps, const Style& style) {
+                            Suggestions steps, const Style& style) {
   constexpr std::size_t kScreenRows = 29;
   const CorrectionList list = correction_list(facts.state);
   std::string title;
@@ -204,6 +206,12 @@ std::string correction_card(const CardFacts& facts, const std::vector<OpenConfli
     card.next(steps, facts.titles);
     return card.take();
   };
+  // With many outdated steps, `status` alone has the long --rerun that --from can replace.
+  const auto from = std::ranges::find(steps, "--from", &Suggestion::name);
+  if (from != steps.end() && from - steps.begin() > 1 &&
+      screen_rows(render({})) + 2 > kScreenRows) {
+    std::prev(from)->rank = Suggestion::Rank::unlisted;
+  }
   const std::size_t free_rows = kScreenRows - std::min(screen_rows(render({})), kScreenRows);
   return render(free_rows < 2 ? std::vector<std::string>() : list.lines(facts.state, free_rows));
 }

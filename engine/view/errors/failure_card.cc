@@ -32,7 +32,7 @@ constexpr std::size_t kOtherFailures = 20;
 constexpr std::size_t kOpenCalls = 8;
 
 /// "deploy.lua:84" and that line's text; of what came with runbook, the whole path.
-std::string place(const std::string& site, const std::string& root) {
+std::string place(const std::string& site, const std::string& root, bool is_brief) {
   const std::size_t colon = site.rfind(':');
   if (colon == std::string::npos) {
     return site;
@@ -42,7 +42,7 @@ std::string place(const std::string& site, const std::string& root) {
   const std::string shown = is_installed(file) ? file.string() + site.substr(colon) : site;
   const std::string line = number == 0 ? "" : source_line(file.string(), number);
   const bool ends_string = line.starts_with("]]") || line.starts_with("]=");
-  const std::size_t room = shown.size() < 30 ? 61 - shown.size() : 120;  // one row, if possible
+  const std::size_t room = is_brief && shown.size() < 30 ? 61 - shown.size() : 120;  // one row
   return line.empty() || ends_string ? shown : shown + "    " + one_line(line, room);
 }
 
@@ -176,9 +176,11 @@ bool has_redundant_hint(const Error& error) {
                          error.code == Code::run_stopped));
 }
 
-void add_failed_line(Card& card, const Json& detail) {
-  if (const std::string& line = string_field(detail, "failed_line"); !line.empty()) {
-    card.exact("line", first_line(line));
+/// Adds the failed line of a script, unless the message has it as the script's first line.
+void add_failed_line(Card& card, const Error& error) {
+  const std::string line = first_line(string_field(error.detail, "failed_line"));
+  if (!line.empty() && error.message.find("[[" + line + " …") == std::string::npos) {
+    card.exact("line", line);
   }
 }
 
@@ -246,7 +248,8 @@ void add_step(Card& card, const CardFacts& facts, const StepState* step) {
 void add_site(Card& card, const CardFacts& facts, const StepState* step) {
   if (const std::string site = site_of(facts.error.detail, step); !site.empty()) {
     const std::string stored(string_field(facts.error.detail, "stored_line"));
-    card.exact("at", stored.empty() ? place(site, facts.state.created.root)
+    card.exact("at", stored.empty() ? place(site, facts.state.created.root,
+                                            facts.error.detail.contains("command"))
                                     : site + "    " + one_line(stored, 120));
     if (!stored.empty()) {
       card.block("note", "this line is from the stored copy of the file, which has changed since");
@@ -307,7 +310,7 @@ std::string failure_card(const CardFacts& facts, const Style& style) {
   add_site(card, facts, step);
   card.block("why", error.message);
   add_command(card, error);
-  add_failed_line(card, error.detail);
+  add_failed_line(card, error);
   const std::string log = log_of(facts, step);
   const std::vector<std::string> output = last_output_lines(error.detail, log);
   card.quote(output);

@@ -87,10 +87,10 @@ Suggestions printed_steps(Suggestions steps) {
   const std::size_t limit = !is_correction ? 3 : steps.front().has("--reuse") ? 5 : 4;
   Suggestions printed;
   for (const Suggestion& step : steps) {
-    const bool is_minor =
-        step.rank == Suggestion::Rank::main
-            ? is_correction && step.command == "cancel"
-            : printed.size() > 1 || step.has("--reason") || step.command == "cancel";
+    const bool is_minor = step.rank == Suggestion::Rank::main
+                              ? is_correction && step.command == "cancel"
+                              : (step.command == "undo" && printed.size() > 1) ||
+                                    step.has("--reason") || step.command == "cancel";
     if (step.rank != Suggestion::Rank::unlisted && !(can_restart && is_minor && !printed.empty()) &&
         printed.size() < limit) {
       printed.push_back(step);

@@ -11,7 +11,7 @@ const UNDO = `process.sh 'echo v1 >live'`;
 const step = (name, body) => `step('${name}', function() ${body} end)`;
 const guarded = (check, reaction) => `local ok, problem = pcall(function() ${check} end) if not ok then ${reaction} error(problem, 0) end`;
 const RETHROWN = { body: `${DEPLOY} ${guarded('verify()', UNDO)}` };
-const NAMES_BOTH = /`echo v1 >live` may have rolled back `echo v2 >live`/;
+const NAMES_BOTH = /(`echo v1 >live`|step "[^"]+") may have rolled back (`echo v2 >live`|step "[^"]+")/;
 
 const ROLLBACKS = {
   'raised again': RETHROWN,

@@ -121,7 +121,7 @@ test('an interrupted command has an answer for partly done work', async (t) => {
   const report = await type(project, 'touch ready; runbook resume', 11);
   assert.match(report, /sh -c 'test -e ready/);
   assert.doesNotMatch(report, /argv =|did not take effect|idempotent = true/);
-  await finishWith(project, suggestion(report, 'partial changes remain'));
+  await type(project, advice(await type(project, suggestion(report, 'partial changes remain'), 0))[0], 0);
 });
 
 test('a resume shows the progress that a probe has found', async (t) => {
@@ -151,7 +151,7 @@ test('a possible rollback is named, and the suggested rewind deploys again', asy
   assert.match(note, /work v1/);
   assert.ok(report.includes(note), report);
   project.write('healthy', '');
-  await finishWith(project, suggestion(report, 'change was rolled back').replace('#', '--yes #'));
+  await type(project, suggestion(report, 'change was rolled back'), 0);
   assert.equal(project.lines('ledger').at(-1), 'v2');
 });
 

@@ -11,7 +11,7 @@ test('a failed command has three choices, which include call-done, and status ha
   const project = new InputProject(t, `step('a', { undo = function() end }, function() end)
     step('pay', function() return ${PAY}.value end)`);
   const commands = advice(await project.exits(1, 'run', 'r.lua'));
-  assert.deepEqual(commands.map((line) => line.split(' ')[1]), ['resume', 'mark', 'undo']);
+  assert.deepEqual(commands.map((line) => line.split(' ')[1]), ['resume', 'mark', 'run']);
   const { run, next } = await status(project);
   assert.deepEqual(next.map((line) => line.split(' ')[1]), ['resume', 'mark', 'undo', 'skip', 'rewind', 'mark']);
   assert.match(await project.exits(0, 'status'), /Skips the step.\n +runbook skip /);
@@ -68,7 +68,7 @@ test('a rerun that keeps a part of an unfinished item is not recommended', async
     end)`).failAndCorrect();
   assert.doesNotMatch(await project.exits(11, 'resume'), /recommended/);
   const [, rewind] = advice(await project.exits(1, 'resume', '--rerun', 'read'));
-  assert.match(rewind, /--to t\/a .*needs the new result of read/);
+  assert.match(rewind, /--from t\/a .*needs the new result of read/);
   await project.follow(0, rewind);
 });
 
@@ -153,6 +153,6 @@ test('starting an unfinished step over names the backup that it overwrites', asy
     fs.copy('live', 'backup') fs.copy('conf', 'live') process.sh 'echo more >>live' verify()
   end)`, { conf: 'old', live: 'original' });
   await project.failAndCorrect();
-  assert.match(await project.exits(11, 'resume'), /--rerun s .*; overwrites backup, live/);
+  assert.match(await project.exits(11, 'resume'), /; overwrites backup, live.*\n.*--rerun s\n/);
   assert.match(await project.exits(0, 'rewind', '@last', '--to', 's', '--yes'), /copy any backup first: backup, live/);
 });

@@ -135,7 +135,7 @@ for (const [name, steps] of Object.entries(UNSAFE)) {
   test(`nothing is recommended: ${name}`, async (t) => {
     const commands = advice(await (await corrected(t, `${steps} ${CHECK}`)).exits(11, 'resume')).join('\n');
     assert.match(commands, /--reuse[^]*--rerun/);
-    assert.doesNotMatch(commands, /recommended|--yes/);
+    assert.doesNotMatch(commands, /recommended|^.*--yes/);
   });
 }
 

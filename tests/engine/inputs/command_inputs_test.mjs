@@ -120,7 +120,7 @@ test('the recommended rerun applies the correction, and restoring the file also 
 test('--reuse holds for its own step, until the file changes again', async (t) => {
   const project = await corrected(t, `${COPY} step('again', function() change 'cat conf' end)`);
   await project.sh('rm online');
-  assert.match(await project.exits(11, 'resume', '--reuse', 'copy'), /why +conf has changed since "again" read it/);
+  assert.match(await project.exits(11, 'resume', '--reuse', 'copy'), /RB1227 +conf has changed since "again" read it/);
   await project.exits(1, 'resume', '--reuse', 'again');
   await project.exits(1, 'resume');
   project.write('conf', 'newer');

@@ -53,7 +53,7 @@ describe("a failure's report has at most 14 lines besides the command's output",
     'an idempotent script': 'change [[\n  true\n  test -e missing\n]]',
     'a silent script': 'process.sh [[\n  true\n  test -e missing\n]]',
     "a module's call": "fs.read 'missing'",
-    'a missing program': "process.run { 'no-such-program' }",
+    'a failed check': "fail { 'the replica is behind', hint = 'wait for it' }",
     'a Lua error': 'return nil .. 1',
   };
   for (const [name, body] of Object.entries(CASES)) {

@@ -73,7 +73,7 @@ test('the answer to a changed input also passes a rollback', async (t) => {
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
   assert.deepEqual(next(stop).slice(0, 2), ['cancel RUN', 'resume RUN --reuse read --reuse check']);
-  assert.match(stop, /only if nothing was rolled back/);
+  assert.match(stop, /Only if nothing was rolled back/);
   await p.exits(0, 'resume', '--reuse', 'read', '--reuse', 'check');
 });
 
@@ -118,7 +118,7 @@ test('a changed read is a choice in every view, with a condition for each answer
   const { html } = await (await serve(p)).get('page', { run: status.run });
   for (const text of [stop, await p.exits(0, 'status'), await p.exits(0, 'report', status.run, '--format', 'markdown'), html]) {
     assert.match(text, /choose one[^]*if the step needs the value from before its own changes[^]*if the read checks something/i);
-    assert.doesNotMatch(text, /recommended:/);
+    assert.doesNotMatch(text, /recommended:/i);
   }
   assert.match(stop, /set on_replay = 'reuse' or 'repeat' on this step\n +at +r\.lua:\d+ +each\('fund'/);
 
@@ -142,7 +142,7 @@ test("a recipe's hint is unchanged outside runbook's commands, and its repeated 
   p.write('titles.yaml', 'fund: fund transmitters\n');
   const output = (await p.exits(1, 'run', 'r.lua', '--state', 'st')).replace(RUN_ID, 'RUN');
   assert.ok(output.includes(`${hint}; or runbook resume --state st --rerun 'fund transmitters'\n`), output);
-  assert.match(output, /warning +the hint's --rerun repeats "\w+" \(not idempotent\)/);
+  assert.match(output, /warning +the hint's --rerun repeats "fund transmitters" \(not idempotent\)/);
 });
 
 test('a changed input names its steps by their titles, in quotes', async (t) => {
@@ -154,7 +154,7 @@ test('a changed input names its steps by their titles, in quotes', async (t) => 
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
   assert.match(stop, /app\.conf has changed since "validate inputs", "configure" used it/);
-  assert.match(stop, /runs "validate inputs", "configure" again/);
+  assert.match(stop, /repeats "validate inputs", "configure"/);
   assert.doesNotMatch(stop.replace(/.*r\.lua:\d+ .*/, ''), /see what was asked|use it/);
 
   const server = await serve(p);

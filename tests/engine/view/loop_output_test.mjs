@@ -6,7 +6,7 @@ import { waitUntil } from '../../support/wait.mjs';
 
 /** Returns the suggested commands, without the program's name and the run's id. */
 function suggested(output) {
-  const commands = output.slice(output.lastIndexOf('\nNext')).matchAll(/runbook (\w+) \S+(.*?)(?: +#.*)?$/gm);
+  const commands = output.slice(output.lastIndexOf('\nNext')).matchAll(/runbook (\w+) \S+(.*?)$/gm);
   return [...commands].map(([, verb, rest]) => verb + rest.trimEnd());
 }
 
@@ -31,7 +31,7 @@ test('tolerated failures lead to --retry-failed, and to a plain resume once they
     assert.ok(!suggested(text).includes('resume'), text);
   }
   await project.exits(0, 'skip', '@last', 'roll/b', '--reason', 'retired');
-  assert.deepEqual(suggested(await project.exits(0, 'status', '@last')), ['resume']);
+  assert.deepEqual(suggested(await project.exits(0, 'status', '@last')), ['resume', 'run --restart']);
   await project.exits(0, 'resume', '@last');
 });
 
@@ -41,8 +41,8 @@ test('a tolerated failure is not shown as the cause of a later error', async (t)
   project.write('b.down', '');
   const output = await project.exits(1, 'run', 'r.lua');
   assert.match(output, /note +failed earlier within max_failures: all\/roll\/b\n/);
-  assert.deepEqual(suggested(output), ['resume', 'resume --retry-failed']);
-  assert.doesNotMatch(output, /continues at|also +all/);
+  assert.deepEqual(suggested(output), ['resume', 'resume --retry-failed', 'run --restart']);
+  assert.doesNotMatch(output, /Continues at|also +all/);
   project.write('r.lua', `${LOOP}step('all', roll)`);
   await project.sh('rm b.down');
   assert.doesNotMatch(await project.exits(0, 'resume', '@last', '--retry-failed'), /rewind|tolerated/);
@@ -62,11 +62,11 @@ test('errors from a called recipe say what to do before the resume', async (t) =
 step('one', function() end)
 step('two', function() error 'down' end)`);
   project.write('r.lua', "run_recipe('child', {})");
-  assert.match(await project.exits(2, 'run', 'r.lua'), /RB0103[^]*# continues after you correct the parameters/);
+  assert.match(await project.exits(2, 'run', 'r.lua'), /RB0103[^]*Continues after you correct the parameters/);
   project.write('r.lua', "run_recipe('child', { v = 'old' })");
   await project.exits(1, 'resume', '@last');
   project.write('r.lua', "run_recipe('child', { v = 'new' })");
-  assert.match(await project.exits(12, 'resume', '@last'), /RB0108[^]*# continues after you restore the old value/);
+  assert.match(await project.exits(12, 'resume', '@last'), /RB0108[^]*Continues after you restore the old value/);
 });
 
 test('the tree shows the progress of a loop, without the items of an earlier session in its estimate', async (t) => {

@@ -251,7 +251,7 @@ test('the gate prints the whole diff, the commands in the hints work, and local 
   site.write(file, working.replaceAll('cidr_block', 'cidr_blocc'));
   const flags = answers.map((word) => `'${word}'`).join(' ');
   const failed = await exits(2, `${command()} ${flags}`);
-  assert.doesNotMatch(failed, /runbook rewind/);
+  assert.doesNotMatch(failed, /runbook rewind|runbook resume.* --from/);
   site.write(file, working);
   const rerun = typed(failed, /after an edit of the repository, run: runbook (resume .*)/);
   assert.match(await exits(10, rerun), /waiting +approve network/);
