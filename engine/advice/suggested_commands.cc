@@ -243,8 +243,12 @@ std::string render_command(const Suggestion& suggestion, const SuggestionContext
   std::vector<std::string> words{suggestion.run, titled_argument(titles, suggestion.step)};
   std::erase(words, "");
   words.insert(words.end(), suggestion.words.begin(), suggestion.words.end());
-  return command_text(command, words,
-                      options_text(with_kept_options(suggestion, context).options, titles));
+  std::vector<Suggestion::Option> options = with_kept_options(suggestion, context).options;
+  if (context.is_verbose && is_among(suggestion.command, " run resume undo cancel ") &&
+      !suggestion.has("-v")) {
+    options.insert(options.begin(), {"-v"});
+  }
+  return command_text(command, words, options_text(options, titles));
 }
 
 std::string render_suggestions(std::string_view text, const SuggestionContext& context,

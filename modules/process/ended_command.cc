@@ -20,7 +20,23 @@ std::string signal_text(int signal) {
   return name == nullptr ? fmt::format("signal {}", signal) : fmt::format("SIG{}", name);
 }
 
+/// Returns whether the last lines of a local command contain the phrase.
+bool has_printed_locally(const Ended& ended, std::string_view phrase) {
+  return ended.lines != nullptr && !ended.call.flag("remote") && !ended.call.has("start_marker") &&
+         std::ranges::any_of(*ended.lines, [phrase](const std::string& line) {
+           return line.find(phrase) != std::string::npos;
+         });
+}
+
+bool has_sudo_lacked_terminal(const Ended& ended) {
+  return has_printed_locally(ended, "sudo: a terminal is required") ||
+         has_printed_locally(ended, "sudo: no tty present");
+}
+
 std::string hint_for_status(const Ended& ended) {
+  if (has_sudo_lacked_terminal(ended) || has_printed_locally(ended, "/dev/tty: No such device")) {
+    return "the command needs a terminal. Add interactive = true to its call, then runbook resume";
+  }
   constexpr int kClosedPipe = 128 + SIGPIPE;
   if (ended.script != nullptr && ended.result.exit == kClosedPipe) {
     return "a pipe was closed early (SIGPIPE), which process.sh treats as a failure. Make the next "
@@ -126,6 +142,12 @@ void judge(const Ended& ended, std::chrono::milliseconds timeout) {
   const ProcessResult& result = ended.result;
   // A signalled client may exit 0 while its remote command is still running, as docker exec does.
   const bool was_detached = result.signalled && ended.call.flag("remote");
+  if (!is_error_status(ended.call.options(), result.exit.value_or(-1)) &&
+      has_sudo_lacked_terminal(ended)) {
+    ended.call.warn("no terminal",
+                    "sudo did not run its command, because it had no terminal to ask for a "
+                    "password. Add interactive = true to the call");
+  }
   if (result.exit == 0 && !was_detached) {
     return;
   }

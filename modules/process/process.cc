@@ -232,9 +232,9 @@ const Option kUnencrypted{
 const Option kBytes{"bytes", Type::boolean, Required::no,
                     "true: return all of stdout, base64-encoded, in the result's `value` field; "
                     "use this for binary output"};
-const Option kInteractive{
-    "interactive", Type::boolean, Required::no,
-    "true: attach the command to the terminal; its output is not captured or logged"};
+const Option kInteractive{"interactive", Type::boolean, Required::no,
+                          "true: attach the command to the terminal, as sudo needs for a password; "
+                          "its output is not captured, logged or masked"};
 
 const Option kRemote{.name = "remote",
                      .type = Type::boolean,

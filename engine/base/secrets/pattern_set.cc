@@ -63,6 +63,9 @@ void PatternSet::link(State state, Edge edge) {
   if (target.match.length == 0) {
     target.match = nodes_[target.fail].match;
   }
+  if (target.edge.target == kStart) {  // no pattern continues from here
+    target.depth = nodes_[target.fail].depth;
+  }
 }
 
 void PatternSet::build() {

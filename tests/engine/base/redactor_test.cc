@@ -198,6 +198,16 @@ TEST_CASE("A stream holds back no more than may still become a secret", "[redact
   CHECK(stream.write(" end").size() <= 20);
 }
 
+TEST_CASE("A complete secret is held back only if a longer one starts with it", "[redactor]") {
+  Redactor redactor;
+  redactor.add("short", "zq81-hidden-value");
+  CHECK(Redactor::Stream(redactor).write("a=zq81-hidden-value\n") == "a=[secret short]\n");
+  redactor.add("long", "zq81-hidden-value-2");
+  Redactor::Stream stream(redactor);
+  CHECK(stream.write("a=zq81-hidden-value") == "a=");
+  CHECK(stream.write("-2\n") == "[secret long]\n");
+}
+
 TEST_CASE("A secret added while a stream is open is masked in what follows", "[redactor]") {
   Redactor redactor;
   redactor.add("first", "hunter22");
