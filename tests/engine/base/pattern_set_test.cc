@@ -40,7 +40,7 @@ TEST_CASE("A pattern set finds the longest pattern that ends at each byte", "[pa
       const std::string_view read = std::string_view(text).substr(0, end);
       for (const std::string& pattern : patterns) {
         longest = read.ends_with(pattern) ? std::max(longest, pattern.size()) : longest;
-        for (std::size_t size = 1; size <= pattern.size(); ++size) {
+        for (std::size_t size = 1; size < pattern.size(); ++size) {
           depth = read.ends_with(pattern.substr(0, size)) ? std::max(depth, size) : depth;
         }
       }

@@ -47,6 +47,20 @@ describe('submissions', () => {
     assert.ok(JSON.parse(team.node.read('messages')).directory?.startsWith(team.node.root), "a command gets the job's directory");
   });
 
+  test('a follower with -v shows each line once, while the job runs', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout(`secret('token', { env = 'TOKEN' })
+      effect('slow', 'echo "$TOKEN"; until [ -e ${team.node.path('go')} ]; do sleep 0.1; done; echo second')
+      effect('fast', 'echo third')`);
+    const follower = await follow(alice, 'run', 'r.lua', '--on', 'prod', '-v');
+    const job = team.job(follower.run, 1)();
+    await waitUntil(() => follower.output.includes('| [secret token]'), { process: follower });
+    team.node.write('go', '');
+    assert.doesNotMatch((await expectExit(job, 0)).output, /\| third/);
+    const { output } = await expectExit(follower, 0);
+    assert.deepEqual(output.match(/\| .*/g), ['| [secret token]', '| second', '| third']);
+  });
+
   test("a follower shows a job's replay conflict, and the next job gets the answer", async (t) => {
     const team = cluster.team(t);
     team.node.write('count', 'pristine');
