@@ -40,7 +40,9 @@ constexpr auto kGuessedCommands = std::to_array<CommandLineGuess>({
     {"clean cleanup gc purge rm delete remove", "to delete old runs: runbook prune --help"},
     {"ui web dashboard", "to start the web UI: runbook serve"},
     {"doc docs modules", "to list modules, functions and terms: runbook explain"},
-    {"-V", "to print the version: runbook version"},
+    {"-v -V",
+     "to print the version: runbook version\nto show the output of commands: runbook run RECIPE "
+     "-v"},
 });
 
 constexpr auto kGuessedOptions = std::to_array<CommandLineGuess>({
@@ -66,7 +68,7 @@ constexpr auto kGuessedOptions = std::to_array<CommandLineGuess>({
      "--restart"},
     {"-y --yes --auto-approve --approve-all", "to approve a gate in advance, use --approve STEP",
      "--approve"},
-    {"-y -f --force --auto-approve", "to confirm, use --yes", "--yes"},
+    {"-y --force --auto-approve", "to confirm, use --yes", "--yes"},
     {"--non-interactive --batch", "use --no-input", "--no-input"},
     {"-e --env --var --set --arg --extra-vars",
      "to set a parameter of the recipe, use -p NAME=VALUE", "--param"},

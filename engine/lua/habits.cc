@@ -45,6 +45,8 @@ constexpr auto kHabitRows = std::to_array<HabitRow>({
     {Habit::global, "open file read_file write_file exists mkdir",
      "write local fs = require 'fs', then use fs.read, fs.write, fs.exists or fs.make_directory"},
     {Habit::global, "date datetime", "use require('time').format(now(), '%Y-%m-%d')"},
+    {Habit::global, "notify slack",
+     "configure notifications in runbook.yaml, or call http.post in a step"},
     {Habit::global, "len", "use #value for the length of a list or string"},
     {Habit::global, "str int float", "use tostring(value) or tonumber(text)"},
     {Habit::global, "range enumerate", "use for i = 1, 10 do, or for i, item in ipairs(list) do"},
@@ -66,9 +68,10 @@ constexpr auto kHabitRows = std::to_array<HabitRow>({
     {Habit::member, "append push insert", "to add to a list, use table.insert(list, value)"},
     {Habit::member, "join concat", "use table.concat(list, ', ')"},
     {Habit::member, "length", "use #value for the length of a list or string"},
-    {Habit::member, "sleep", "use sleep('name', '30s')"},
-    {Habit::member, "now time", "now() returns the current time"},
-    {Habit::member, "env getenv", "env('NAME') returns an environment variable"},
+
+    {Habit::function, "sleep", "use sleep('name', '30s')"},
+    {Habit::function, "now time", "now() returns the current time"},
+    {Habit::function, "env getenv", "env('NAME') returns an environment variable"},
 
     {Habit::option, "when condition only_if skip_if unless",
      "for a condition, use Lua: if condition then step(…) end"},

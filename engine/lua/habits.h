@@ -7,9 +7,10 @@
 
 namespace runbook::lua {
 
-enum class Habit : std::uint8_t { global, member, option };
+enum class Habit : std::uint8_t { global, member, function, option };
 
-/// Returns advice for a global, a field or method, or an option that does not exist, or "".
+/// Returns advice for a global, a value's field or method, a module's function, or an option that
+/// does not exist, or "".
 std::string_view habit_hint(Habit kind, std::string_view name);
 
 }  // namespace runbook::lua

@@ -27,8 +27,8 @@ bool starts_with_table_argument(const Function& function) {
           first->type == Type::strings);
 }
 
-/// Returns the string or the brackets that `code` starts with, on one line, and without the bodies
-/// of functions.
+/// Returns the string or the brackets that `code` starts with, on one line, without the bodies
+/// of functions, and with the field that is read from the result.
 std::string leading_arguments(std::string_view code) {
   std::string text;
   int depth = 0;
@@ -56,7 +56,9 @@ std::string leading_arguments(std::string_view code) {
       text += c;
     }
     if (c != ' ' && depth == 0 && quote == 0) {
-      return text;
+      const std::string_view after = code.substr(at + 1);
+      return text.append(after.starts_with('.') ? after.substr(0, after.find_first_of(" ,)\n"))
+                                                : "");
     }
   }
   return {};

@@ -48,6 +48,7 @@ constexpr auto kForeignSyntax = std::to_array<std::pair<std::string_view, std::s
     {"\nconst ", kLocalSyntax},
     {"\ntry", "catch an error with local ok, problem = pcall(function() … end)"},
     {"$", "read an environment variable with env('NAME'), and run shell with process.sh 'SCRIPT'"},
+    {"continue", "Lua has no continue: put the rest of the loop's body in if … then … end"},
     {"\nelif ", kBlockSyntax},
     {":\n", kBlockSyntax},
     {"= [", kTableSyntax},

@@ -62,7 +62,7 @@ std::string missing_function_hint(const FailedFrame& frame, std::string_view nam
   if (!value.functions.empty()) {
     text = fmt::format("{} has no function \"{}\"{}", owner, name,
                        did_you_mean_or_all(name, {value.functions.begin(), value.functions.end()}));
-    // A tool's module or handle: advice about lists and strings would mislead.
+    // The modules of tools have a function for any other command. `process` has `quote`.
     for (const std::string_view any : {"command", "task", "run"}) {
       if (has_member_name(value.functions, any) && !has_member_name(value.functions, "quote")) {
         return text.ends_with('?') ? ""
@@ -70,7 +70,9 @@ std::string missing_function_hint(const FailedFrame& frame, std::string_view nam
                                                  value.has_metatable ? ':' : '.', any);
       }
     }
-    return advice;
+    return value.type == LUA_TSTRING || owner == "string"
+               ? advice
+               : std::string(habit_hint(Habit::function, name));
   }
   if (advice.empty() && has_member_name(frame.inspect("string").functions, name)) {
     advice = text_field_hint(owner, value);
@@ -166,6 +168,10 @@ void explain_value(lua_State* thread, Error& error, std::string_view text) {
     error.message.replace(error.message.size() - text.size(), text.size(), message);
   } else if (is_member && is_attempt) {
     hint = missing_field_hint(frame, name);
+  } else if (is_attempt && (name == "ctx" || name == "context")) {
+    hint =
+        "a step's function receives no argument: use globals such as log, and modules such as "
+        "require 'process'";
   } else if (is_nil || frame.callee() == "assert") {
     hint = any_missing_field_hint(frame);
   }

@@ -157,7 +157,10 @@ Json check_value(const std::string& name, const Option& option, Json value,
   if (!fits(value, option.type)) {
     refuse(Code::option_invalid,
            fmt::format("{}: option \"{}\" must be {}, not {}", name, option.name,
-                       type_name(option.type), value.type_name()));
+                       option.type == Type::table && value.is_array()
+                           ? "a table such as { name = 'value' }"
+                           : type_name(option.type),
+                       value.type_name()));
   }
   if (!option.one_of.empty()) {
     check_word(name, option, value.get<std::string>());

@@ -48,7 +48,9 @@ TEST_CASE("A name that stands for nothing is found, with the one that was meant"
            {"step('a', function() log(process.run { 'ls' }.stdot) end)",
             "47: RB0206 the result of process.run has no field \"stdot\"; did you mean stdout?"},
            {"step('a', function() io.open 'b' end)",
-            "22: RB0302 undefined variable \"io\": use require \"fs\" to access files"},
+            "22: RB0302 undefined variable \"io\": use require \"fs\" for fs.read(path) and "
+            "fs.write(path, text), require \"process\" for process.sh(script).text, log(text) to "
+            "print, and ask() for input"},
            {"local ok, e = pcall(step, 'a', function() end) if not ok and e.code == 'RB3690' then "
             "log "
             "'a' end",

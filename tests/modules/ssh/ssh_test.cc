@@ -129,6 +129,7 @@ void names_failures(const Hosts& hosts) {
   CHECK_THAT(
       said_of(hosts, "web:run { 'nowhere', reads = true }"),
       ContainsSubstring("exited with status 127") && ContainsSubstring("is installed on the host"));
+  CHECK_THAT(said_of(hosts, "web:run { 'uptime -p', reads = true }"), ContainsSubstring("use sh"));
   CHECK_THAT(said_of(hosts, "web:run { 'sleep', '60', timeout = '1s', reads = true }"),
              ContainsSubstring("RB0613") && ContainsSubstring("sleep 60 did not finish within 1s"));
   CHECK_THAT(said_of(hosts, "web:copy_to('nothing', 'there')"), ContainsSubstring("RB0801"));
