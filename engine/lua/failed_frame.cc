@@ -5,6 +5,7 @@
 
 #include "engine/base/json.h"
 #include "engine/lua/local_slots.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/source.h"
 #include "engine/lua/state.h"
@@ -40,8 +41,12 @@ bool replace_with_parent(lua_State* L) {
 /// Replaces the value on top with its own or inherited field. Returns false if it has none.
 bool replace_with_field(lua_State* L, std::string_view name) {
   for (int depth = 0; depth < kDeepestInheritance && lua_istable(L, -1); ++depth) {
+    const bool was_watched = unwatch_output(L, -1);
     lua_pushlstring(L, name.data(), name.size());
     lua_rawget(L, -2);
+    if (was_watched) {
+      watch_output(L, -2);
+    }
     if (!lua_isnil(L, -1)) {
       lua_remove(L, -2);
       return true;
@@ -56,11 +61,15 @@ bool replace_with_field(lua_State* L, std::string_view name) {
 
 /// Adds the public names in the table on top, and whether each holds a function.
 void collect_member_names(lua_State* L, std::map<std::string, bool>& names) {
+  const bool was_watched = unwatch_output(L, -1);
   for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) {
     const std::string_view key = lua_type(L, -2) == LUA_TSTRING ? lua_tostring(L, -2) : "";
     if (!key.empty() && key.front() != '_' && identifier_at(key, 0) == key) {
       names.emplace(key, lua_isfunction(L, -1));
     }
+  }
+  if (was_watched) {
+    watch_output(L, -1);
   }
 }
 

@@ -34,6 +34,18 @@ test('lines are sanitized and masked, and name their step if it is concurrent', 
   }
 });
 
+test('an error about a result is the same with -v', async (t) => {
+  for (const mistake of ['result.stder:len()', 'result.value.nme:len()']) {
+    const project = projectWith(t, `local _, problem = pcall(step, 'a', function()
+      local result = sh { [[echo '{"name": "x"}']], decode = 'json' }
+      return ${mistake} end)
+    output { problem = problem.message .. (problem.hint or '') }`);
+    const plain = await project.runbook('run', 'r.lua');
+    assert.match(plain.stdout, /stderr|name/, plain.output);
+    assert.equal((await project.runbook('run', 'r.lua', '-v')).stdout, plain.stdout);
+  }
+});
+
 test('suggested commands keep -v, and run as printed', async (t) => {
   const project = projectWith(t, `finally(function() sh 'echo cleaned' end)
     step('a', function() sh { 'cat input', reads = true } end)`);
