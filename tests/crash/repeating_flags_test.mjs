@@ -58,9 +58,13 @@ for (const { command, hasBegun, effects, firstRepeat } of CASES) {
       // The server may still be executing the last append.
       if (db) await waitUntil(async () => await db.sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'alice'") === '0');
       recovery = { begun: await hasBegun(project), hasRepeated: project.lines('ledger').length > firstRepeat };
-      const again = await project.runbook(...(retypes || !recovery.begun ? command : ['resume']));
-      if (retypes && again.code === 11) await project.exits(0, 'resume');  // only a resume probes an open call
-      else assert.equal(again.code, 0, `point ${point}\n${killed.output}\n${again.output}`);
+      const isTyped = retypes || !recovery.begun;
+      let again = await project.runbook(...(isTyped ? command : ['resume']));
+      if (isTyped && again.code === 11) {  // both flags reject an open call, which a resume probes
+        again = await project.runbook('resume');
+        if (again.code === 143) again = await project.runbook(...command);  // it has finished the cancel
+      }
+      assert.equal(again.code, 0, `point ${point}\n${killed.output}\n${again.output}`);
     } else {
       assert.equal(killed.code, 0, killed.output);
     }

@@ -93,7 +93,7 @@ test('for a tag, a terminal gets a command that moves it', async (t) => {
   assert.equal(await project.sh('git show v1:app'), 'good');
 });
 
-const OWN_COMMIT = `${COMMIT} step('bump', function() sh 'git commit -qm bump --allow-empty' end)`;
+const OWN_COMMIT = `${COMMIT} step('bump', function() sh 'git update-ref HEAD $(git commit-tree -p HEAD -m bump HEAD:)' end)`;
 for (const [name, steps, options, warned] of [
   ['no result names the commit', read('echo v1'), {}, []],
   ['the fix is not committed', COMMIT, { fix: 'echo good >app' }, []],

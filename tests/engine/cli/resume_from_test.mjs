@@ -12,14 +12,15 @@ const REPEATED = [...FIRST_RUN, 'build', 'pay', 'install'];
 
 async function failed(t, { header = '', flags = [], last = '' } = {}) {
   const project = new Project(t);
-  project.write('r.lua', `local p = recipe { edition = 3, ${header} }
+  project.write('r.lua', `local sh = require('process').sh
+    local p = recipe { edition = 3, ${header} }
     step('order', function() sh 'echo order >>effects' end)
     step('build', function() sh { 'echo build$V >>effects', env = { V = ${header.includes('version') ? 'p.version' : "''"} }, idempotent = true } end)
     step('pay', function() sh 'echo pay >>effects' end)
     step('install', function() sh { 'echo install >>effects', idempotent = true } end)
     step('check', function() sh { 'test -e online', reads = true } end)
     ${last}\n`);
-  await project.exits(1, 'run', 'r.lua', ...flags);
+  assert.match(await project.exits(1, 'run', 'r.lua', ...flags), /FAIL +check/);
   project.write('online', '');
   return project;
 }

@@ -19,7 +19,7 @@ async function failed(t, { isLocal = false } = {}) {
     effect 'order'
     effect 'pay'
     step('check', function()
-      sh { 'cd ${team.node.root}; test -e online; touch checking; while test -e hold; do sleep 0.1; done', idempotent = true }
+      require('process').sh { 'cd ${team.node.root}; test -e online; touch checking; while test -e hold; do sleep 0.1; done', idempotent = true }
     end)`);
   await expectExit(isLocal ? project.runbook('run', 'r.lua') : team.job(await project.submit(), 1)(), 1);
   team.node.write('online', '');
@@ -47,7 +47,7 @@ test('the submitter of --from checks and rewinds, and a restarted job does not r
 test('with --on, --from moves a local run to the cluster', async (t) => {
   const { team, project, run } = await failed(t, { isLocal: true });
   await expectExit(project.runbook(...RESTART, '--on', 'prod', '--detach'), 12, /RB0108.*has --on prod/);
-  await expectExit(project.runbook(...FROM, '--on', 'prod'), 0);
+  await expectExit(project.runbook(...FROM, '--on', 'prod', '--may-change', 'KUBECONFIG'), 0);
   await expectExit(team.job(run, 1)(), 0);
   assert.deepEqual(team.effects(), REPEATED);
 });
@@ -84,7 +84,7 @@ test('a restart replaces a run only on its own cluster', async (t) => {
 test('after a committed fix, a job names the step that holds the old commit', async (t) => {
   const team = cluster.team(t);
   const project = await team.checkout(`recipe { edition = 3 }
-    step('commit', function() return sh { 'cat ${team.node.path('head')}', reads = true }.text end)
+    step('commit', function() return require('process').sh { 'cat ${team.node.path('head')}', reads = true }.text end)
     gate 'go'`);
   const commit = () => project.sh(`git -c user.name=a -c user.email=a@b commit -qm x --allow-empty; git rev-parse HEAD >${team.node.path('head')}`);
   await commit();
