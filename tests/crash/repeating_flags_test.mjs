@@ -58,7 +58,8 @@ for (const { command, hasBegun, effects, firstRepeat } of CASES) {
       // The server may still be executing the last append.
       if (db) await waitUntil(async () => await db.sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'alice'") === '0');
       recovery = { begun: await hasBegun(project), hasRepeated: project.lines('ledger').length > firstRepeat };
-      const isTyped = retypes || !recovery.begun;
+      // Events are grouped into commits by timing, so a point can move between two runs.
+      const isTyped = !recovery.begun || (retypes && !recovery.hasRepeated);
       let again = await project.runbook(...(isTyped ? command : ['resume']));
       if (isTyped && again.code === 11) {  // both flags reject an open call, which a resume probes
         again = await project.runbook('resume');
