@@ -28,10 +28,17 @@ std::string size_on_disk(const std::filesystem::path& root, const std::string& n
 Json sizes_of_sources(const std::filesystem::path& root, const Checkout& checkout,
                       const UsedSources& used) {
   std::map<std::string_view, std::string> by_directory;
+  const CommandReads& reads = used.reads();
+  for (const std::string& file : reads.files) {
+    by_directory.try_emplace(parent_path(file));
+  }
+  const bool has_only_files = reads.listings.empty() && reads.directories.empty();
   for (const auto& file : checkout.committed()) {
     const std::string_view directory = parent_path(file.first);
-    const bool is_used = used.reads().has_listed(directory) || used.reads().has_read(file.first);
-    by_directory[directory].append(is_used ? size_on_disk(root, file.first) : "").push_back(',');
+    if (!has_only_files || by_directory.contains(directory)) {
+      const bool is_used = reads.has_listed(directory) || reads.has_read(file.first);
+      by_directory[directory].append(is_used ? size_on_disk(root, file.first) : "").push_back(',');
+    }
   }
   Json sizes = Json::object();
   for (auto& [directory, fields] : by_directory) {

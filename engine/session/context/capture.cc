@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <future>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "engine/files/git/checkout.h"
+#include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/context/kubeconfig.h"
@@ -65,6 +68,12 @@ SessionContext capture_context(const PreparedRun& run, const RunOptions& options
       });
   const std::optional<Submission>& submission = run.parts.journal.state().submission;
   if (options.submission == 0) {
+    // The comparison of the sources shares this listing, or repeats it and reports its failure.
+    std::future<Checkout> listing;
+    if (runs_git && options.purpose == Purpose::run &&
+        records::kSourceSnapshot.exists(run.parts.journal.state())) {
+      listing = std::async([&options] { return Checkout(options.root); });
+    }
     context.git = runs_git ? inspect_git(options.root) : read_git_head(options.root);
   } else if (submission) {
     const Json& request = submission->request;
