@@ -122,3 +122,16 @@ for (const [name, tool] of Object.entries(TOOLS)) {
     }
   });
 }
+
+for (const name of ['warm make', 'warm rsync']) {
+  test(`${name} gets a warning if git status ran meanwhile, and its command applies the correction`, async (t) => {
+    const tool = TOOLS[name];
+    const warm = `git ls-files | xargs touch -d 2001-01-01; git status; ${tool.warm}; git status`;
+    const project = await stopped(t, { ...tool, warm, command: `git status; ${tool.command}` }, STOPS['a failure']);
+    await project.sh(`sed -i s/old/new/ ${tool.source}`);
+    const output = await project.exits(0, 'resume');
+    assert.ok(output.includes(`warning: ${tool.source} has changed, and "work" may depend on it`), output);
+    await project.follow(0, /its output:\s+(runbook resume .*)/.exec(output)[1]);
+    assert.match(await project.sh(tool.result), /new/);
+  });
+}
