@@ -105,11 +105,27 @@ local function path_of(trace, ...)
   return table.concat(patterns, '/'), table.concat(texts, '/')
 end
 
+--- Follows the top level of a library once, because its constants may name steps.
+--- @param trace Trace
+--- @param name string
+--- @param loaded table<Routine, true>
+local function load_library(trace, name, loaded)
+  local path = trace.program.host.libraries[name]
+  for _, routine in ipairs(path and trace.program.routines or {}) do
+    if routine.file.path == path and routine.tree[2] == routine.file.tree and not loaded[routine] then
+      loaded[routine] = true
+      trace:optionally({}, function()
+        trace:enter(routine, {})
+      end)
+    end
+  end
+end
+
 --- @param sites table[] receives the steps, and the places where steps may be hidden
 --- @param followed table<table, true> receives the syntax trees of the calls that create steps
 --- @return TraceObserver
 local function step_observer(sites, followed)
-  local observer, latest = {}, nil
+  local observer, loaded, latest = {}, {}, nil
   local function add(trace, primitive, call, ...)
     local site = { primitive = primitive, site = site_of(call) }
     site.step, site.arguments = path_of(trace, ...)
@@ -126,6 +142,8 @@ local function step_observer(sites, followed)
       return
     elseif name == 'load' or (name == 'require' or name == 'run_recipe') and first:find(COMPUTED) then
       add(trace, '?', call)
+    elseif name == 'require' then
+      load_library(trace, first, loaded)
     elseif name == 'run_recipe' then
       local options = arguments[3] and (arguments[3].fields or { name = values.new() }) or {}
       add(trace, name, call, options.name and options.name.text or '').recipe = first

@@ -98,10 +98,24 @@ bool is_step_after_stop(const EffectSite& site, const Plan& plan, bool is_called
          !is_in_settled_step(site, plan, is_called) && std::ranges::none_of(plan.steps, is_begun);
 }
 
+/// Returns the site of the last top-level step that the plan has begun, or else the first site.
+const EffectSite* last_begun_site(const std::vector<EffectSite>& sites, const Plan& plan) {
+  const EffectSite* last = sites.data();
+  for (const PlanStep& step : plan.steps) {
+    const auto found = std::ranges::find(sites, step.path, &EffectSite::step);
+    if (found != sites.end() && parent_path(step.path).empty() &&
+        step.state != PlanStep::State::kept) {
+      last = &*found;
+    }
+  }
+  return last;
+}
+
 void add_unreached_sites(const std::vector<EffectSite>& sites, bool is_called,
                          const Redactor& redactor, Plan& plan) {
   static const std::set<std::string_view> temporary{"fs.temp", "terraform.plan",
                                                     "kubectl.port_forward", "ssh.forward"};
+  const EffectSite* begun = is_called ? sites.data() : last_begun_site(sites, plan);
   const auto add_step = [&plan](const std::string& step) {
     if (std::ranges::count(plan.remaining_steps, step) == 0) {
       plan.remaining_steps.push_back(step);
@@ -110,7 +124,7 @@ void add_unreached_sites(const std::vector<EffectSite>& sites, bool is_called,
   for (const EffectSite& site : sites) {
     const std::string step = redactor.redact((is_called ? "*/" : "") + site.step);
     if (!site.is_effect()) {
-      if (is_step_after_stop(site, plan, is_called)) {
+      if (&site >= begun && is_step_after_stop(site, plan, is_called)) {
         add_step(step);
       }
       continue;

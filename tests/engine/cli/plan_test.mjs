@@ -64,7 +64,7 @@ test('a plan that stops lists the remaining steps of the last successful run', a
   const project = projectWith(t, `
 local name = step('first', function() return process.run { 'echo', 'x' } end).text
 for word in name:gmatch '%w+' do step('second ' .. word, function() end) end`);
-  assert.match((await exits(project, 0, 'plan', 'r.lua')).stdout, /The plan stops: r\.lua:4: needs "text"[^]*no successful run yet/);
+  assert.match((await exits(project, 0, 'plan', 'r.lua')).stdout, /The plan stops: r\.lua:4: needs "text"[^]*May also run.*\n {2}second \*\n/);
   await exits(project, 0, 'run', 'r.lua');
   const store = readFileSync(project.path('.runbook/state.db'));
   assert.deepEqual((await plan(project)).not_reached, ['second x']);
@@ -277,8 +277,8 @@ test('a check of an unknown or stale value does not hide the call that it guards
   const project = projectWith(t, `if step('a', function() return ${touch('a')} end).text ~= 'ok' then fail 'no backup' end
 step('b', function() assert(fs.exists 'a', 'not drained') process.run { 'reboot' } end)
 step('c', function() while true do fail 'gave up' end end)`);
-  assert.match((await exits(project, 0, 'plan', 'r.lua')).stdout,
-    /check +r\.lua:2.*\n.*no backup[^]*check +r\.lua:3.*\n.*not drained\n +run +reboot[^]*abandoned +r\.lua:4[^]*incomplete/);
+  assert.match((await exits(project, 0, 'plan', 'r.lua', '--verbose')).stdout,
+    /check +r\.lua:2.*\n.*no backup[^]*check +r\.lua:3.*\n.*not drained\n +run +\(assumed\) reboot[^]*abandoned +r\.lua:4[^]*incomplete/);
 });
 
 const unreached = (planned) => planned.may_also_run.map(({ step, site, text }) => `${step} ${site} ${text}`);

@@ -20,7 +20,7 @@ test('show lists the steps of a recipe, its libraries and the recipes that it ca
     each('hosts', { 'a' }, function() step('drain', function() end) end)
     run_recipe 'child'
     later()`);
-  project.write('lib/tasks.lua', "return { dump = function(name) step('dump ' .. name, function() end) end }");
+  project.write('lib/tasks.lua', "local VERB = 'dump ' return { dump = function(name) step(VERB .. name, function() end) end }");
   project.write('child.lua', "recipe { name = 'ops/child' } sleep('settle', '1s')");
   project.write('titles.yaml', 'go: approve the release\n');
   assert.deepEqual(/Steps in the source.*\n([^]*)\n\nNext/.exec(await project.exits(0, 'show', 'r'))[1].split('\n').map((line) => line.trim()),
@@ -60,8 +60,9 @@ test('show, run and doctor suggest the same installed recipe', async (t) => {
 
 test('a plan that stops names each remaining step once, and has the details with --verbose', async (t) => {
   const names = Array.from({ length: 20 }, (_, index) => `step ${index}`);
-  const project = projectWith(t, `local found = step('create', function()
-      state.put('key', 'saved value')
+  const project = projectWith(t, `if env('NEVER', '') ~= '' then gate 'passed' end
+    local found = step('create', function()
+      state.put('note', 'saved value')
       process.sh 'touch file'
       return require('fs').exists 'file' and {} or nil
     end)
