@@ -17,6 +17,17 @@ local CREATES_STEPS = {
   step = true, each = true, parallel = true, wait_until = true, gate = true, ask = true, manual = true, sleep = true,
   run_recipe = true,
 }
+--- The methods of built-in modules that create steps. Each returns the global that it calls, and the name.
+--- @type table<string, fun(arguments: TracedValue[]): string, string>
+local STEP_METHODS = {
+  ['terraform.Workspace.approve'] = function(arguments)
+    local name = arguments[3] and (arguments[3].fields or {}).name
+    return 'gate', name and name.text or 'approve ' .. values.new().text
+  end,
+  ['safe.Account.propose'] = function(arguments)
+    return 'group', (arguments[2] or values.new()).text
+  end,
+}
 
 --- @param value TracedValue
 --- @return string
@@ -147,6 +158,9 @@ local function step_observer(sites, followed)
     elseif name == 'run_recipe' then
       local options = arguments[3] and (arguments[3].fields or { name = values.new() }) or {}
       add(trace, name, call, options.name and options.name.text or '').recipe = first
+    elseif STEP_METHODS[name] then
+      local global, step = STEP_METHODS[name](arguments)
+      add(trace, global, call, step)
     elseif CREATES_STEPS[name] then
       add(trace, name, call, first)
       local branches = shapes.keys(name == 'parallel' and arguments[2] and arguments[2].fields or {})
@@ -184,7 +198,7 @@ return function(program)
   end, step_observer(sites, followed))
   for _, call in ipairs(program.calls) do
     local type = declared.called(call)
-    if type and CREATES_STEPS[type.name] and not followed[call.tree] then
+    if type and (CREATES_STEPS[type.name] or STEP_METHODS[type.name]) and not followed[call.tree] then
       table.insert(sites, { primitive = '?', site = site_of(call) })
     end
   end

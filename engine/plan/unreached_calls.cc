@@ -94,8 +94,10 @@ bool is_step_after_stop(const EffectSite& site, const Plan& plan, bool is_called
   const auto is_begun = [&](const PlanStep& step) {
     return matches_step_pattern(site.step, step.path, is_called);
   };
+  const bool is_computed = site.step.find('*') != std::string::npos;  // more such steps may follow
   return plan.stop && site.primitive != EffectSite::kUnfollowed && site.primitive != "run_recipe" &&
-         !is_in_settled_step(site, plan, is_called) && std::ranges::none_of(plan.steps, is_begun);
+         !is_in_settled_step(site, plan, is_called) &&
+         (is_computed || std::ranges::none_of(plan.steps, is_begun));
 }
 
 /// Returns the site of the last top-level step that the plan has begun, or else the first site.

@@ -4,10 +4,8 @@
 
 #include <algorithm>
 #include <iterator>
-#include <string_view>
 #include <utility>
 
-#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/file_recorder.h"
@@ -269,14 +267,6 @@ Task<void> RunningSession::undo_run() {
 void RunningSession::begin() {
   record_start(parts_, run_->opened, options_, run_->inputs, run_->session_context);
   change_.record();
-  if (!options_.root_warning.empty()) {
-    record_replay_warning(parts_.journal,
-                          {.step = {},
-                           .kind = "project_root",
-                           .call = {},
-                           .text = parts_.vault.conceal(std::string_view(options_.root_warning))},
-                          0);
-  }
   close_calls_of_probed_steps(parts_.session);
   result_.has_begun = true;
 }

@@ -115,6 +115,14 @@ std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunO
       valid_text(shell_word(options.submission == 0 ? recipe : state.created.recipe) + flags));
 }
 
+void record_root_warning(EngineParts& parts, const RunOptions& options) {
+  if (!options.root_warning.empty()) {
+    const std::string text = parts.vault.conceal(options.root_warning);
+    record_replay_warning(parts.journal,
+                          {.step = {}, .kind = "project_root", .call = {}, .text = text}, 0);
+  }
+}
+
 }  // namespace
 
 // A blank run follows today's rules, whether it is new or was killed before it could record them.
@@ -229,6 +237,7 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     journal.append(language_rules_event());
   }
   record_kubeconfig_target(parts);
+  record_root_warning(parts, options);
   record_titles(parts, options, journal.state().created.recipe);
   const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
   if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {

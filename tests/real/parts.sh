@@ -234,7 +234,7 @@ prove_upgrade_bitte() {
 prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_edits() { node --test tests/engine/store/released/saved_edits_test.mjs; }
-prove_upgrade_root() { node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released; }
+prove_upgrade_root() { RUNBOOK_RELEASED=4073d7dc node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released; }
 prove_upgrade_coophive() {
   from_releases node --test tests/recipes/coophive/upgrade_test.mjs &&
     from_releases alone node --test tests/recipes/coophive/production_upgrade_test.mjs

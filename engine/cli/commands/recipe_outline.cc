@@ -58,8 +58,11 @@ class RecipeOutliner {
   }
 
   void add_step(RecipeOutline::Step step) {
-    const bool is_unnamed = last_segment(step.path) == "…";
-    if (listed_.emplace(step.path, is_unnamed ? step.site : step.function).second) {
+    // Computed names that look equal are usually different steps.
+    const bool is_repeated = !outline_.steps.empty() && outline_.steps.back().path == step.path &&
+                             outline_.steps.back().site == step.site;
+    if (listed_.insert(step.path).second ||
+        (last_segment(step.path).find("…") != std::string_view::npos && !is_repeated)) {
       outline_.steps.push_back(std::move(step));
     }
   }
@@ -91,7 +94,7 @@ class RecipeOutliner {
   RecipeOutline& outline_;
   Checker checker_;
   std::set<std::filesystem::path> callers_;
-  std::set<std::pair<std::string, std::string>> listed_;
+  std::set<std::string> listed_;
 };
 
 }  // namespace

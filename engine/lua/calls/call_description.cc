@@ -133,7 +133,8 @@ std::function<Task<void>()> CallPrompts::confirmation(const Scope& scope, ShownC
 
 Task<void> CallPrompts::confirm(const Scope& scope, std::shared_ptr<ShownCall> call,
                                 bool is_enclosing) {
-  if (call->is_confirmed) {
+  // The project state changes nothing outside runbook.
+  if (call->is_confirmed || call->primitive.name.starts_with("state.")) {
     co_return;
   }
   LiveCall live(session_, nullptr, host_, call->options, scope.cancel, {}, {});

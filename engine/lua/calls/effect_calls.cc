@@ -107,11 +107,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   spec.description = name.empty() ? journal_description(session_, host_, primitive, options) : "";
   check_partial_load(session_, scope, spec);
   Json with_numbers = options_with_numbers(vault, function, options);
-  // The project state changes nothing outside runbook, so only a function that uses it is
-  // confirmed.
-  const bool is_bookkeeping = primitive.name.starts_with("state.") && caller.enclosing == nullptr;
-  if (session_.before_call && spec.effect != Effect::read && spec.effect != Effect::pure &&
-      !is_bookkeeping) {
+  if (session_.before_call && spec.effect != Effect::read && spec.effect != Effect::pure) {
     spec.confirm = prompts_.confirmation(scope, {primitive, options}, caller.enclosing);
   }
   allow_literal_masks(session_, host_, primitive, options);

@@ -30,6 +30,14 @@ test('show lists the steps of a recipe, its libraries and the recipes that it ca
   assert.ok(!project.exists('acted') && !project.exists('.runbook'));
 });
 
+test('show lists the steps that modules create', async (t) => {
+  const project = projectWith(t, `local infra = require('terraform').workspace {}
+    infra:approve(step('plan', function() return infra:plan() end))
+    infra:approve({}, { name = 'review' })
+    require('safe').account({}):propose('upgrade', {})`);
+  assert.match(await project.exits(0, 'show', 'r'), /plan\n +approve … +\(gate\)\n +review +\(gate\)\n +upgrade +\(group\)\n\nNext/);
+});
+
 test('show says if it may have missed steps', async (t) => {
   for (const code of [
     "for _, f in ipairs { function() gate 'a' end, function() gate 'b' end } do f() end",
