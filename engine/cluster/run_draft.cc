@@ -145,6 +145,7 @@ void reject_changed_parameters(const RunState& state, const Header& header,
                                const RunOptions& options, const CheckedParameters& typed) {
   const std::set<std::string> allowed = changes_allowed(state, options);
   const Json& recorded = state.created.parameters;
+  std::vector<std::string> changed;
   for (const Parameter& parameter : header.parameters) {
     const std::string& name = parameter.name;
     const bool is_comparable = typed.values.contains(name) && recorded.contains(name) &&
@@ -152,14 +153,24 @@ void reject_changed_parameters(const RunState& state, const Header& header,
                                secret_parts(parameter, typed.values.at(name)).empty();
     if (is_comparable && !parameter.may_change && !allowed.contains(name) &&
         typed.values.at(name) != recorded.at(name)) {
-      refuse(Code::parameters_changed,
-             fmt::format("{} has changed since the run was started", name),
-             fmt::format("keep the old value: {}\nor use the new one: repeat the command with "
-                         "--may-change {} (finished steps are kept)\nor cancel the run:  {}",
-                         repeated_command(options, options.run, ""), name,
-                         command_text("cancel", {options.run})));
+      changed.push_back(name);
     }
   }
+  if (changed.empty()) {
+    return;
+  }
+  RunOptions accepted = options;
+  accepted.may_change.insert(accepted.may_change.end(), changed.begin(), changed.end());
+  const std::string resume =
+      repeated_command(accepted, options.run, parameter_flags(options, header.parameters));
+  refuse(Code::parameters_changed,
+         fmt::format("{} {} changed since the run was started", fmt::join(changed, ", "),
+                     changed.size() == 1 ? "has" : "have"),
+         fmt::format("List the finished steps that used the old value:\n  {0} --dry-run\n"
+                     "Use the new value. Add --rerun for each step that needs it:\n  {0}\n"
+                     "Keep the old value:\n  {1}\nCancel the run:\n  {2}",
+                     resume, repeated_command(options, options.run, ""),
+                     command_text("cancel", {options.run})));
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "engine/cli/start/changed_parameter_prompt.h"
 
+#include <fmt/core.h>
+
 #include <string>
 #include <vector>
 
@@ -15,14 +17,13 @@ bool ask_about_changed_parameters(Context& context, const RunReport& report, Run
     return false;
   }
   const Json& detail = report.error->detail;
-  const bool can_repeat = !detail.at("rerun").empty();
-  const std::string question =
-      std::string("\nContinue with the new value?\n") +
-      (can_repeat ? "[o] repeat the steps that depend on it  [k]eep all finished work"
-                  : "[y]es, and keep all finished work") +
-      "  [x] leave\nyour choice: ";
+  const bool can_rerun = !detail.at("rerun").empty();
+  const std::string& from = string_field(detail, "from");
+  const std::string question = fmt::format(
+      "\nContinue with the new value?\n{}{}[k]eep the finished work  [x] leave\nyour choice: ",
+      can_rerun ? "[o] with --rerun  " : "", from.empty() ? "" : "with --[f]rom  ");
   std::string answer;
-  while (can_repeat ? answer != "o" && answer != "k" : answer != "y" && answer != "yes") {
+  while (answer != "k" && (answer != "o" || !can_rerun) && (answer != "f" || from.empty())) {
     answer = ask_line(context, question).value_or("x");
     if (answer == "x") {
       return false;
@@ -36,6 +37,8 @@ bool ask_about_changed_parameters(Context& context, const RunReport& report, Run
   add(options.may_change, detail.at("parameters"));
   if (answer == "o") {
     add(options.rerun, detail.at("rerun"));
+  } else if (answer == "f") {
+    options.from = from;
   }
   options.seen = detail.at("head").get<Sequence>();  // the run was not locked during the question
   return true;

@@ -1,17 +1,21 @@
 #include "engine/session/edits/changed_parameters.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "engine/advice/repeating_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/rewind.h"
+#include "engine/journal/step_titles.h"
+#include "engine/journal/stops/repeated_steps.h"
 #include "engine/session/edits/step_comparison.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
@@ -20,13 +24,26 @@
 namespace runbook {
 namespace {
 
-InputHistory::Steps finished_steps_in(const RunState& state, const std::set<std::string>& paths) {
+std::string parameter_answer(const RunState& state, std::string resume, const Suggestion& answer) {
+  for (const Suggestion::Option& option : answer.options) {
+    resume += " " + option.flag + (option.step.empty() ? "" : " " + shell_word(option.step));
+  }
+  return fmt::format("{} the new value, which {}:\n  {}\n",
+                     answer.is_recommended ? "Recommended: use" : "Use",
+                     titled_message(StepTitles(state), answer.meaning), resume);
+}
+
+/// Returns the outermost finished steps in these paths that the command does not repeat anyway.
+InputHistory::Steps kept_steps_in(const RunState& state, const RunOptions& options,
+                                  const std::set<std::string>& paths) {
   const std::set<std::string_view> selected(paths.begin(), paths.end());
-  std::set<std::string_view> listed;
+  const std::vector<std::string> rewound =
+      options.from.empty() ? std::vector<std::string>() : forgotten_by_rewind(state, options.from);
+  std::set<std::string_view> listed(options.rerun.begin(), options.rerun.end());
   InputHistory::Steps steps;
   for (const StepState& step : state.steps) {
     if (step.state == State::ok && is_under_any(step.path, selected) &&
-        !is_under_any(step.path, listed)) {
+        !is_under_any(step.path, listed) && std::ranges::count(rewound, step.path) == 0) {
       listed.insert(step.path);
       steps.push_back(&step);
     }
@@ -44,6 +61,13 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
     allowed.may_change.push_back(name);
     earlier[name] = state.created.parameters.at(name);
   }
+  constexpr std::string_view kStartOver = "Start over";
+  error.hint.insert(error.hint.find(kStartOver) + kStartOver.size(),
+                    titled_message(StepTitles(state), new_run_repeats(state)));
+  if (error.hint.ends_with(" --restart") && !run.parts.session.settings.has_terminal() &&
+      !once_steps_text(state, calls_outside_handlers(state)).empty()) {
+    error.hint += " --yes";
+  }
   Header header = run.opened.file.header.value();
   allow_changes(header, state, allowed);
   StepComparison comparison(run.parts, options, {},
@@ -55,8 +79,8 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
       users.insert(path);
     }
   }
-  const InputHistory::Steps used = finished_steps_in(state, users);
-  const InputHistory::Steps unsure = finished_steps_in(state, compared.unreached);
+  const InputHistory::Steps used = kept_steps_in(state, options, users);
+  const InputHistory::Steps unsure = kept_steps_in(state, options, compared.unreached);
   const std::string flags = parameter_flags(options, header.parameters) +
                             (options.dry_run == nullptr ? "" : " --dry-run");
   const std::string resume = repeated_command(allowed, options.run, flags);
@@ -69,30 +93,43 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   }
   error.detail["rerun"] = Json::array();
   error.detail["head"] = state.last;
+  hint = titled_message(StepTitles(state), hint);
   if (hint.empty()) {
     error.hint =
-        fmt::format("No finished step has used the old value. Continue with the new one:\n  {}\n{}",
+        fmt::format("No kept step has used the old value. Continue with the new one:\n  {}\n{}",
                     resume, error.hint);
     return;
   }
-  std::string repair;
-  bool repeats_calls = false;
+  std::vector<std::string> answers{
+      fmt::format("Use the new value only for the remaining steps:\n  {}\n", resume)};
+  bool is_complete = unsure.empty();
   if (!used.empty()) {
-    const Suggestion rerun{.command = "resume",
-                           .run = options.run,
-                           .options = comparison.rerun_options(std::move(users))};
-    repair = "Use the new value, and repeat the steps that depend on it:\n  " + resume;
-    for (const Suggestion::Option& option : rerun.options) {
-      repair += " --rerun " + shell_word(option.step);
+    const EditRepair repair = comparison.repair(users);
+    for (const std::string& note : repair.notes) {
+      hint += titled_message(StepTitles(state), note) + "\n";
+    }
+    for (const Suggestion::Option& option : repair.command.options) {
       error.detail["rerun"].push_back(option.step);
     }
-    const std::string comment = repeats_comment(state, rerun);
-    repeats_calls = !comment.empty();
-    repair += comment + "\n";
+    is_complete = is_complete && repair.kept.empty();
+    Suggestion rerun = repair.command;
+    rerun.meaning += repair.kept.empty() ? "" : "; keeps " + repair.kept;
+    rerun.is_recommended = rerun.is_recommended && is_complete;
+    answers.insert(rerun.is_recommended ? answers.begin() : answers.end(),
+                   parameter_answer(state, resume, rerun));
   }
-  const std::string keep =
-      fmt::format("Use the new value only for the remaining steps:\n  {}\n", resume);
-  error.hint = hint + (repeats_calls ? keep + repair : repair + keep) + error.hint;
+  if (!is_complete && options.from.empty() && !state.finished && state.open_calls.empty()) {
+    users.insert(compared.unreached.begin(), compared.unreached.end());
+    const std::string first = rewind_target(state, kept_steps_in(state, options, users));
+    Suggestion from = with_repeated_work(
+        state, {.command = "resume", .options = {{"--from", first}}, .name = "--from"});
+    if (!run.parts.session.settings.has_terminal() && options.dry_run == nullptr) {
+      from.options.push_back({"--yes"});
+    }
+    answers.push_back(parameter_answer(state, resume, from));
+    error.detail["from"] = first;
+  }
+  error.hint = fmt::format("{}{}{}", hint, fmt::join(answers, ""), error.hint);
 }
 
 }  // namespace runbook

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_name.h"
@@ -19,7 +20,9 @@
 #include "engine/session/edits/same_code.h"
 #include "engine/session/edits/step_comparison.h"
 #include "engine/session/prepared_run.h"
+#include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
+#include "engine/session/start_command.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/edited_code.h"
@@ -196,13 +199,20 @@ std::string EditCheck::summary() {
   if (paths.empty()) {
     return {};
   }
-  const Suggestion rerun{.command = "resume",
-                         .run = run_.parts.run_id,
-                         .options = comparison_->rerun_options(std::move(paths))};
+  EditRepair repair = comparison_->repair(std::move(paths));
+  if (session_.dry_run != nullptr) {  // it has recorded none of its options
+    const std::string typed =
+        parameter_flags(options_, run_.opened.file.header.value_or(Header()).parameters);
+    repair.command = commands_in(repeated_command(options_, run_.parts.run_id, typed))
+                         .front()
+                         .with(repair.command.options);
+  }
   return fmt::format(
-      "{}. {} To apply the change: {}", changes_text(changes),
+      "{}. {}{} To apply the change: {}", changes_text(changes),
       session_.dry_run == nullptr ? "That work is kept." : "This plan keeps that work.",
-      command_with_repeats(state, rerun));
+      repair.kept.empty() ? ""
+                          : fmt::format(" Later steps ({}) may need --rerun too.", repair.kept),
+      command_with_repeats(state, repair.command));
 }
 
 /// Returns whether there is a warning.

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "engine/advice/input_answers.h"
+#include "engine/advice/outdated_work.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
 #include "engine/journal/fold.h"
@@ -12,7 +14,6 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/session/session_record.h"
 
 namespace runbook {
 namespace {
@@ -186,7 +187,7 @@ ComparedSteps StepComparison::compare_with_parameters(const Json& earlier) {
   return result;
 }
 
-std::vector<Suggestion::Option> StepComparison::rerun_options(std::set<std::string> paths) {
+EditRepair StepComparison::repair(std::set<std::string> paths) {
   for (EvaluatedRecipe& recipe : current_recipes()) {
     if (std::ranges::none_of(recipe.wanted,
                              [&](const std::string& path) { return paths.contains(path); })) {
@@ -213,10 +214,16 @@ std::vector<Suggestion::Option> StepComparison::rerun_options(std::set<std::stri
       apply(outdated, std::move(event));
     }
   }
-  std::vector<Suggestion::Option> options =
-      options_to_rerun(outdated, {paths.begin(), paths.end()});
-  std::erase_if(options, [](const Suggestion::Option& option) { return option.flag != "--rerun"; });
-  return options;
+  const std::string& run = context_.parts.run_id;
+  Suggestion command{.command = "resume",
+                     .run = run,
+                     .options = options_to_rerun(outdated, {paths.begin(), paths.end()}),
+                     .is_recommended = std::ranges::any_of(
+                         answers_for_changed_inputs(outdated, run), &Suggestion::is_recommended),
+                     .name = "--rerun"};
+  std::erase_if(command.options, [](const auto& option) { return option.flag != "--rerun"; });
+  return {with_repeated_work(state_, std::move(command)),
+          listed_steps(OutdatedSteps(outdated).later()), correction_list(outdated).notes};
 }
 
 }  // namespace runbook

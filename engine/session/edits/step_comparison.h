@@ -27,6 +27,12 @@ struct ComparedSteps {
   std::string problem;
 };
 
+struct EditRepair {
+  Suggestion command;
+  std::string kept;  ///< lists the later steps that it keeps, although they may need the change
+  std::vector<std::string> notes;  ///< as in CorrectionList
+};
+
 class StepComparison {
  public:
   /// `source` and `parameters` are the current ones.
@@ -38,7 +44,7 @@ class StepComparison {
   /// Compares only the effect of the parameters. The findings include calls of other recipes.
   ComparedSteps compare_with_parameters(const Json& earlier);
   /// Returns --rerun for these paths, for the steps that use their results, and for later gates.
-  std::vector<Suggestion::Option> rerun_options(std::set<std::string> paths);
+  EditRepair repair(std::set<std::string> paths);
 
  private:
   std::vector<EvaluatedRecipe> current_recipes() const;

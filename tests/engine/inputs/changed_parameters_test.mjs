@@ -17,11 +17,11 @@ async function failed(t, steps = STEPS, files = {}) {
 }
 const commands = (output) => output.match(/runbook (resume|run) .*/g);
 
-test('the report names the users of the old value, and its first command finishes the run', async (t) => {
+test('the report names the users of the old value, and its command finishes the run', async (t) => {
   const project = await failed(t);
   const output = await project.exits(12, 'resume', '-p', 'tag=v 2', '-p', 'site=b');
   assert.match(output, /Finished with the old value: "build"\./);
-  assert.doesNotMatch(await project.follow(0, commands(output)[0]), /used it|old result/);
+  assert.doesNotMatch(await project.follow(0, commands(output).find((line) => line.includes('--rerun'))), /used it|old result/);
   assert.deepEqual([project.read('live'), project.read('orders')], ['app:v 2', 'x\n']);
 });
 
@@ -34,9 +34,26 @@ test('a value that no finished step has used repeats nothing', async (t) => {
 
 test('a command that repeats a payment is not the first', async (t) => {
   const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
-  const [first, ...others] = commands(await project.exits(12, 'resume', '-p', 'tag=v2'));
-  assert.doesNotMatch(first, /--rerun/);
-  assert.match(others.join('\n'), /--rerun pay .*# .*repeats/);
+  const output = await project.exits(12, 'resume', '-p', 'tag=v2');
+  assert.doesNotMatch(commands(output)[0], /--rerun/);
+  assert.match(output, /repeats "pay" \(not idempotent\):\n.*--rerun pay\n[^]*a new run repeats "pay"/);
+  await project.follow(0, commands(output).at(-1));
+});
+
+test('a terminal can also repeat the later steps, which may depend on a file', async (t) => {
+  const project = await failed(t, `step('build', function() fs.write('out', p.tag) end)
+    step('upload', function() change 'cp out live' end)`);
+  const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
+  await terminal.answer(/keeps "upload"[^]*--from build\n/, 'f');
+  await terminal.exits(0);
+  assert.equal(project.read('live'), 'v2');
+});
+
+test("a plan's command has the parameter", async (t) => {
+  const project = await failed(t);
+  const output = await project.exits(0, 'resume', '-p', 'tag=v 2', '--may-change', 'tag', '--dry-run');
+  await project.follow(0, commands(output).find((line) => line.includes('--rerun build')));
+  assert.equal(project.read('live'), 'app:v 2');
 });
 
 test('the command covers a called recipe', async (t) => {
