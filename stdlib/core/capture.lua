@@ -141,13 +141,14 @@ function M.snapshot(value)
   return visit(value, {})
 end
 
---- Returns the marker of the first unknown value in `value`, or nil.
+--- Returns the marker of the first unknown value in `value`, or nil. A secret's value is unknown too.
 --- @param value any
 --- @param seen table
 --- @return string?
 function M.marker_in(value, seen)
   if type(value) == 'string' or M.unknowns[value] then
-    return tostring(value):match(native.pending) or tostring(value):match(native.opaque)
+    local text = tostring(value)
+    return text:match(native.pending) or (text:find(native.opaque) or text:find 'rbsecret%-') and native.opaque
   elseif type(value) == 'table' and not seen[value] then
     seen[value] = true
     for _, field in fields(value) do

@@ -241,9 +241,7 @@ void EditCheck::check_new_results(const std::string& next) {
   // No step can use an item's result before its loop has ended.
   const auto is_available = [&](const std::string& path) {
     const StepState* step = state.find_step(path);
-    return step == nullptr
-               ? !is_under(next, path)
-               : has_result(step->state) && !step->value.empty() && step->value.text() != "null";
+    return step == nullptr ? !is_under(next, path) : has_result(step->state);
   };
   if (std::ranges::any_of(started_, is_available)) {
     record(comparison_->compare_with_baselines());

@@ -1,5 +1,7 @@
 // Edits of the values and helpers that finished steps use.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { describe, test } from 'node:test';
 
 import { TerminalRun } from '../../support/terminal_run.mjs';
@@ -12,7 +14,7 @@ const put = (value, name = 's') => `step('${name}', function() change('printf %s
 const PORT = `local PORT = 8080\n${put('PORT')}`;
 const LIBRARY = { 'lib/settings.lua': "return { port = 8080, host = 'a' }" };
 const repair = (output) => output.match(/(?<=To apply the change:\s+)runbook .*/g).at(-1);
-const assertSilent = (output) => assert.doesNotMatch(output, /has changed|could not compare/);
+const assertSilent = (output) => assert.doesNotMatch(output, /has changed since|the code of|old result|could not compare/);
 
 describe('an unattended resume warns, and its command repairs the finished run', { concurrency: 2 }, () => {
   const CASES = {
@@ -29,7 +31,6 @@ describe('an unattended resume warns, and its command repairs the finished run',
     'a metatable': [`local S = setmetatable({}, { __index = { n = 8080 } })\n${put('S.n')}`, 'S'],
     'a bigint': [`local N = bigint '8080'\n${put('tostring(N)')}`, 'N'],
     'a variable that changes later': [`${PORT} PORT = 1`, 'PORT'],
-    'a handle': ["local c = require('vault').server { address = 'http://127.0.0.1:8080' }\n" + put("require('json').encode(c.options):match '808.'"), 'c.options.address'],
     'a string with a value from setup': [`local N = setup(function() return '' end) .. 8080\n${put('N')}`, 'N'],
     'a loop over a value from setup': [`local N = 8080 local list = setup(function() return { 'a/b' } end)
       each('l', list, function() change('printf ' .. N .. ' >out') end)`, 'N'],
@@ -76,12 +77,20 @@ describe('no finding', { concurrency: 2 }, () => {
   }
 });
 
+test('a handle is compared by its own options', async (t) => {
+  const server = createServer((_, response) => response.end('{"initialized": true, "sealed": false, "cluster_id": "a"}'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const handle = (name) => `local ${name} = require('vault').server { address = 'http://127.0.0.1:${server.address().port}', timeout = '1m' }
+    step('use ${name}', function() assert(${name}) end)`;
+  const project = await corrected(t, `${handle('a')}\n${handle('b')}`, "sed -i '/local b/s/1m/2m/' r.lua");
+  assert.match(await project.exits(0, 'resume'), /warning: b.options.timeout has changed since "use b" used it\./);
+});
+
 test('the warning lasts until the edit is reverted or accepted', async (t) => {
   const project = await corrected(t, PORT, `${EDIT}; rm online`);
-  for (const [code, ...command] of [[0, 'resume', '--dry-run'], [1, 'resume'], [1, 'resume']]) {
-    const ended = await project.runbook(...command);
-    assert.match(ended.output, /PORT has changed[^]*--rerun s/);
-    assert.ok(code === 0 || ended.code === code);
+  for (const flags of [['--dry-run'], [], []]) {
+    assert.match(await project.exits(1, 'resume', ...flags), /PORT has changed[^]*--rerun s/);
   }
   assert.match(JSON.stringify((await status(project)).warnings), /PORT has changed/);
   await project.sh('git checkout -q r.lua');
