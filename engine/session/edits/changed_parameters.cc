@@ -51,6 +51,24 @@ InputHistory::Steps kept_steps_in(const RunState& state, const RunOptions& optio
   return steps;
 }
 
+Suggestion rewinding_answer(const Session& session, const std::string& first) {
+  const Suggestion from = with_repeated_work(
+      session.state(), {.command = "resume", .options = {{"--from", first}}, .name = "--from"});
+  return session.settings.has_terminal() || session.dry_run != nullptr ? from : from.with("--yes");
+}
+
+/// Adds what a new run repeats to the hint's last answer.
+void complete_start_over(const Session& session, Error& error) {
+  const RunState& state = session.state();
+  constexpr std::string_view kStartOver = "Start over";
+  error.hint.insert(error.hint.find(kStartOver) + kStartOver.size(),
+                    titled_message(StepTitles(state), new_run_repeats(state)));
+  if (error.hint.ends_with(" --restart") && !session.settings.has_terminal() &&
+      !once_steps_text(state, calls_outside_handlers(state)).empty()) {
+    error.hint += " --yes";
+  }
+}
+
 }  // namespace
 
 void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Error& error) {
@@ -61,13 +79,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
     allowed.may_change.push_back(name);
     earlier[name] = state.created.parameters.at(name);
   }
-  constexpr std::string_view kStartOver = "Start over";
-  error.hint.insert(error.hint.find(kStartOver) + kStartOver.size(),
-                    titled_message(StepTitles(state), new_run_repeats(state)));
-  if (error.hint.ends_with(" --restart") && !run.parts.session.settings.has_terminal() &&
-      !once_steps_text(state, calls_outside_handlers(state)).empty()) {
-    error.hint += " --yes";
-  }
+  complete_start_over(run.parts.session, error);
   Header header = run.opened.file.header.value();
   allow_changes(header, state, allowed);
   StepComparison comparison(run.parts, options, {},
@@ -121,12 +133,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   if (!is_complete && options.from.empty() && !state.finished && state.open_calls.empty()) {
     users.insert(compared.unreached.begin(), compared.unreached.end());
     const std::string first = rewind_target(state, kept_steps_in(state, options, users));
-    Suggestion from = with_repeated_work(
-        state, {.command = "resume", .options = {{"--from", first}}, .name = "--from"});
-    if (!run.parts.session.settings.has_terminal() && options.dry_run == nullptr) {
-      from.options.push_back({"--yes"});
-    }
-    answers.push_back(parameter_answer(state, resume, from));
+    answers.push_back(parameter_answer(state, resume, rewinding_answer(run.parts.session, first)));
     error.detail["from"] = first;
   }
   error.hint = fmt::format("{}{}{}", hint, fmt::join(answers, ""), error.hint);

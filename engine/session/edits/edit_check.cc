@@ -121,23 +121,45 @@ Task<void> EditCheck::compare() {
   comparison_ = std::make_unique<StepComparison>(
       run_.parts, options_, [this](const std::string& path) { return current_text(path); },
       run_.inputs.values, std::move(versions));
-  const bool is_settled = !record(comparison_->compare_with_baselines()) && awaited_.empty();
+  const bool is_settled = !record(comparison_->compare_with_baselines()) && awaited_.empty() &&
+                          records::kEditWarning.find(state).value_or("").empty();
   session_.journal.append(records::kEditsCompared.event(is_settled ? version_if_edited() : ""));
   if (!awaited_.empty() && session_.dry_run == nullptr) {
     watch_new_results();
   }
 }
 
-/// Returns whether any step differs.
-bool EditCheck::record(const ComparedSteps& compared) {
+void EditCheck::print_notes(const ComparedSteps& compared) {
   constexpr std::size_t kMostShownValues = 3;
-  const RunState& state = session_.state();
-  const InputHistory history(state);
   const auto print = [this](const std::string& text) {
     if (notices_.insert(text).second) {
       session_.notice(text);
     }
   };
+  for (const auto& [path, finding] : compared.findings) {
+    for (const auto& [name, values] : finding.differences) {
+      // A constant can be a password, so its value reaches no log.
+      if (session_.settings.has_terminal() && !values.empty() && !finding.is_allowed &&
+          !names_secret(name) && notices_.size() < kMostShownValues) {
+        print(fmt::format("{} has changed from {}", name, values));
+      }
+    }
+  }
+  InputHistory::Steps unreached;
+  for (const StepState& step : session_.state().steps) {
+    if (compared.unreached.contains(step.path)) {
+      unreached.push_back(&step);
+    }
+  }
+  if (!unreached.empty()) {
+    print(not_compared_text(listed_steps(unreached), compared.problem));
+  }
+}
+
+/// Returns whether any step differs.
+bool EditCheck::record(const ComparedSteps& compared) {
+  const RunState& state = session_.state();
+  const InputHistory history(state);
   for (const auto& [path, text] :
        compared.sources) {  // the baseline of the steps that are accepted
     if (record_source(run_.parts, path, text)) {
@@ -153,11 +175,6 @@ bool EditCheck::record(const ComparedSteps& compared) {
       if (!has_edited_function(state, history, step)) {
         edited.names.push_back(valid_text(session_.redactor.redact(name)));
       }
-      // A constant can be a password, so its value reaches no log.
-      if (session_.settings.has_terminal() && !values.empty() && !finding.is_allowed &&
-          !names_secret(name) && notices_.size() < kMostShownValues) {
-        print(fmt::format("{} has changed from {}", name, values));
-      }
     }
     const EditedValues known = records::kEditedValues.find(state, path).value_or(EditedValues());
     const bool is_recorded =
@@ -166,16 +183,8 @@ bool EditCheck::record(const ComparedSteps& compared) {
       session_.journal.append(records::kEditedValues.event(edited), path);
     }
   }
-  InputHistory::Steps unreached;
-  for (const StepState& step : state.steps) {
-    if (compared.unreached.contains(step.path) && step.session < state.sessions) {
-      unreached.push_back(&step);
-    }
-  }
-  is_complete_ = unreached.empty();
-  if (!is_complete_) {
-    print(not_compared_text(listed_steps(unreached), compared.problem));
-  }
+  print_notes(compared);
+  is_complete_ = compared.unreached.empty();
   awaited_ = compared.awaited;
   return differs;
 }

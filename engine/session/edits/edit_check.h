@@ -42,6 +42,7 @@ class EditCheck {
  private:
   const std::optional<std::string>& current_text(const std::string& path);
   std::string version_if_edited();
+  void print_notes(const ComparedSteps& compared);
   bool record(const ComparedSteps& compared);
   bool record_warning(const std::string& text);
   void watch_new_results();

@@ -36,6 +36,33 @@ std::size_t session_of_event(const RunState& state, Sequence event) {
                                   state.starts.begin() - 1);
 }
 
+/// Returns the wanted steps by the sessions in which they finished or were accepted.
+std::map<std::size_t, EvaluatedRecipe> steps_by_baseline(const RunState& state,
+                                                         const EvaluatedRecipe& recipe,
+                                                         const std::set<std::string>& waived) {
+  const InputHistory history(state);
+  std::map<std::size_t, EvaluatedRecipe> by_session;
+  for (const std::string& path : recipe.wanted) {
+    const StepState& step = *state.find_step(path);
+    const StepUsage* usage = history.usage_of(step);
+    if (waived.contains(path) || (usage != nullptr && usage->keeps_result) ||
+        history.current_at(step) >= state.starts.back()) {
+      continue;
+    }
+    for (const Sequence event : {step.finished, history.current_at(step)}) {
+      const auto [entry, is_new] = by_session.try_emplace(session_of_event(state, event));
+      if (is_new) {
+        entry->second = {.scope = recipe.scope,
+                         .file = recipe.file,
+                         .parameters = recipe.parameters,
+                         .results_at = event};
+      }
+      entry->second.wanted.insert(path);
+    }
+  }
+  return by_session;
+}
+
 }  // namespace
 
 StepComparison::StepComparison(EngineParts& parts, const RunOptions& options, SourceReader source,
@@ -92,68 +119,50 @@ EvaluatedRecipe StepComparison::baseline(EvaluatedRecipe recipe, std::size_t ses
   return recipe;
 }
 
-void StepComparison::compare_recipe(const EvaluatedRecipe& recipe, ComparedSteps& result) {
-  const InputHistory history(state_);
-  Evaluation now = evaluate_recipe(context_, recipe);
-  // A step is current if it equals either the version that ran or the one that was accepted.
-  std::map<std::size_t, EvaluatedRecipe> by_session;
-  for (const auto& [path, snapshot] : now.snapshots) {
-    const StepState& step = *state_.find_step(path);
-    const StepUsage* usage = history.usage_of(step);
-    if (now.waived.contains(path) || (usage != nullptr && usage->keeps_result) ||
-        history.current_at(step) >= state_.starts.back()) {
-      result.findings[path] = {};
+// A step is current if it equals either the version that ran or the one that was accepted.
+void StepComparison::compare_baseline(const EvaluatedRecipe& earlier, std::size_t session,
+                                      const Evaluation& now, ComparedSteps& result) {
+  const Evaluation then = evaluate_recipe(context_, baseline(earlier, session, true));
+  const Evaluation edited = records::kMayChange.all(state_).empty()
+                                ? Evaluation()
+                                : evaluate_recipe(context_, baseline(earlier, session, false));
+  if (result.problem.empty()) {
+    result.problem = now.problem.empty() ? then.problem : now.problem;
+  }
+  for (const std::string& path : earlier.wanted) {
+    const auto current = now.snapshots.find(path);
+    const bool may_be_in_recipe =
+        !now.problem.empty() ||
+        context_.parts.session.view.requested.contains(state_.find_step(path), path);
+    if (!then.snapshots.contains(path) || (current == now.snapshots.end() && may_be_in_recipe)) {
+      result.unreached.insert(path);
       continue;
     }
-    for (const Sequence event : {step.finished, history.current_at(step)}) {
-      const auto [entry, is_new] = by_session.try_emplace(session_of_event(state_, event));
-      if (is_new) {
-        entry->second = {.scope = recipe.scope,
-                         .file = recipe.file,
-                         .parameters = recipe.parameters,
-                         .results_at = event};
-      }
-      entry->second.wanted.insert(path);
+    const auto [entry, is_new] = result.findings.try_emplace(path);
+    if (current != now.snapshots.end() && (is_new || !entry->second.differences.empty())) {
+      entry->second = {
+          .differences = context_.graph.compare(then.snapshots.at(path), current->second),
+          .is_allowed = edited.snapshots.contains(path) &&
+                        context_.graph.compare(edited.snapshots.at(path), current->second).empty()};
     }
   }
-  const bool may_change = !records::kMayChange.all(state_).empty();
-  for (const auto& [session, earlier] : by_session) {
-    const Evaluation then = evaluate_recipe(context_, baseline(earlier, session, true));
-    const Evaluation edited =
-        may_change ? evaluate_recipe(context_, baseline(earlier, session, false)) : Evaluation();
-    now.problem = now.problem.empty() ? then.problem : now.problem;
-    for (const auto& [path, snapshot] : then.snapshots) {
-      const auto [entry, is_new] = result.findings.try_emplace(path);
-      const ValueGraph::Id current = now.snapshots.at(path);
-      if (is_new || !entry->second.differences.empty()) {
-        entry->second = {
-            .differences = context_.graph.compare(snapshot, current),
-            .is_allowed = edited.snapshots.contains(path) &&
-                          context_.graph.compare(edited.snapshots.at(path), current).empty()};
-      }
-    }
-  }
-  for (const std::string& path : recipe.wanted) {
-    const bool may_be_in_recipe =
-        !now.problem.empty() || now.snapshots.contains(path) ||
-        context_.parts.session.view.requested.contains(state_.find_step(path), path);
-    if (may_be_in_recipe && !result.findings.contains(path)) {
-      result.unreached.insert(path);
-    } else {
-      result.findings.try_emplace(path);
-    }
-  }
-  result.awaited.merge(now.awaited);
-  result.sources.merge(now.sources);
-  result.problem = result.problem.empty() ? now.problem : result.problem;
 }
 
 ComparedSteps StepComparison::compare_with_baselines() {
   ComparedSteps result;
   for (const EvaluatedRecipe& recipe : current_recipes()) {
-    if (!recipe.wanted.empty()) {
-      compare_recipe(recipe, result);
+    if (recipe.wanted.empty()) {
+      continue;
     }
+    Evaluation now = evaluate_recipe(context_, recipe);
+    for (const auto& [session, earlier] : steps_by_baseline(state_, recipe, now.waived)) {
+      compare_baseline(earlier, session, now, result);
+    }
+    for (const std::string& path : now.waived) {
+      result.findings.try_emplace(path);
+    }
+    result.awaited.merge(now.awaited);
+    result.sources.merge(now.sources);
   }
   return result;
 }

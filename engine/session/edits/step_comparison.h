@@ -49,7 +49,8 @@ class StepComparison {
  private:
   std::vector<EvaluatedRecipe> current_recipes() const;
   EvaluatedRecipe baseline(EvaluatedRecipe recipe, std::size_t session, bool with_parameters) const;
-  void compare_recipe(const EvaluatedRecipe& recipe, ComparedSteps& result);
+  void compare_baseline(const EvaluatedRecipe& earlier, std::size_t session, const Evaluation& now,
+                        ComparedSteps& result);
 
   const RunState& state_;
   const RunOptions& options_;
