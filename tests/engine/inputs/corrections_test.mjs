@@ -1,12 +1,14 @@
-// Generates recipes, fails each, corrects a file, and runs every printed command. Each must repeat exactly the steps that it names.
-// A recommended one must end like a first run with the corrected file, except for the steps that it keeps. CASES sets their number.
+// Generates recipes, fails each, corrects a file, a value or a parameter, and runs every printed command.
+// Each must repeat exactly the steps that it names.
+// A recommended one must end like a first run with the correction, except for the steps that it keeps. CASES sets their number.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
 
 import { Random, seed } from '../../support/random.mjs';
-import { checkout } from './checkout.mjs';
-import { advice, InputProject } from './project.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+import { checkout, COMMIT } from './checkout.mjs';
+import { advice } from './project.mjs';
 import { assertRepeatsAsNamed, workIn } from './repeated_steps.mjs';
 
 const CASES = Number(process.env.CASES ?? 40);
@@ -64,15 +66,36 @@ const OTHERS = [
     step('@', function() ? change('echo ' .. @ .. ' >out/replicas') end)`,
 ];
 
-function generate(random) {
-  const correction = random.pick(...CORRECTIONS);
+// The declaration of a value, and its expression. A correction replaces `old`.
+const VALUES = {
+  constant: ["local VALUE = 'old'", 'VALUE'],
+  table: ["local settings = { app = { value = 'old', other = 1 } }", 'settings.app.value'],
+  helper: ["local function value() return 'old' end", 'value()'],
+  library: ["local library = require 'library'", 'library.value()'],
+  parameter: ['', 'p.value'],
+};
+const LIBRARY = { 'lib/library.lua': "local VALUE = 'old' return { value = function() return VALUE end }" };
+const usersOf = (value) => [
+  hosts(`change('printf ' .. ${value} .. ' >out/@.' .. key)`),
+  `${read(value)} ${hosts("fs.write('out/@.' .. key, @)")}`,
+  `${read(value)} gate('gate @', { show = { @ } }) step('@', function() ? fs.write('out/@', @) end)`,
+  `step('@', function() fs.write('out/live', ${value}) end)`,
+  `step('@', function() change 'cp out/live out/@' fs.write('out/live', ${value}) end)`,
+  `step('upload @', function() fs.write('@', ${value}) end) step('@', function() ? change 'cp @ out/live' end)`,
+  `step('@', function() process.sh('echo paid ' .. ${value} .. ' >>out/@') end)`,
+];
+
+/** `edit` is a key of VALUES, or undefined to correct a file. */
+function generate(random, edit) {
+  const correction = edit ? {} : random.pick(...CORRECTIONS);
+  const users = edit ? usersOf(VALUES[edit][1]) : USERS[Object.keys(correction)[0]];
   const anyBlocks = () => random.sample([...OTHERS, ...OTHERS, ...USERS.conf, ...USERS.list], random.below(3));
   const before = anyBlocks().map((block) => block.replaceAll('?', ''));
-  const blocks = [...before, random.pick(...USERS[Object.keys(correction)[0]]), ...anyBlocks(), "step('@', function() ? end)"];
+  const blocks = [...before, random.pick(...users), ...anyBlocks(), "step('@', function() ? end)"];
   const parts = blocks.map((block, index) => block.replaceAll('@', `s${index}`)).join('\n').split('?');
   parts[random.below(parts.length - 1)] += 'verify()';
-  const steps = parts.join('');
-  return { steps, correction, approvals: (steps.match(/gate s\d/g) ?? []).flatMap((gate) => ['--approve', gate]) };
+  const steps = `${VALUES[edit]?.[0] ?? ''}\n${parts.join('')}`;
+  return { edit, steps, correction, approvals: (steps.match(/gate s\d/g) ?? []).flatMap((gate) => ['--approve', gate]) };
 }
 
 function outputs(project, kept = []) {
@@ -82,14 +105,40 @@ function outputs(project, kept = []) {
 
 const eventsIn = ({ stdout }) => stdout.split('\n').filter(Boolean).map((line) => JSON.parse(line));
 
+async function create(t, steps) {
+  const project = await checkout(t, steps, { ...FILES, ...LIBRARY }, 'edition = 3, params = { value = param.string { default = "old" } }');
+  await project.sh(`sed -i '1s/^/local p = /' r.lua; ${COMMIT} -a`);
+  return project;
+}
+
+/** Makes the correction, and returns the options that it needs. */
+async function correct(project, { edit, correction }) {
+  project.writeAll({ online: '', ...correction });
+  if (edit === 'parameter') return ['-p', 'value=new'];
+  if (edit) await project.sh(`sed -i "s/'old'/'new'/" r.lua lib/library.lua`);
+  return [];
+}
+
+/** Returns the answers as advice() does. Only a terminal asks about an edited value, and its commands lack --yes. */
+async function answersOfResume(project, edit, options) {
+  if (!edit) return advice(await project.exits(11, 'resume'));
+  if (edit === 'parameter') {
+    const answers = (await project.exits(12, 'resume', ...options)).matchAll(/(\S.*):\n +(runbook .*)/g);
+    return [...answers].map(([, text, command]) => `${command}  # ${text.replace('Recommended', 'recommended')}`);
+  }
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.answer(/has changed since/, 'x');
+  return advice(await terminal.expect('exit 11.')).map((line) => (/--(from|restart).*  # /.test(line) ? line.replace('  # ', ' --yes  # ') : line));
+}
+
 /** Returns a project whose resume has stopped for the correction, its work so far, and the printed commands. */
-async function stopForCorrection(t, { steps, correction, approvals }) {
-  const project = await checkout(t, steps, FILES);
+async function stopForCorrection(t, generated) {
+  const { edit, steps, approvals } = generated;
+  const project = await create(t, steps);
   const failed = await project.runbook('run', 'r.lua', '-o', 'json', ...approvals);
   assert.equal(failed.code, 1, failed.output);
-  project.writeAll({ online: '', ...correction });
   const before = outputs(project);
-  const commands = advice(await project.exits(11, 'resume'));
+  const commands = await answersOfResume(project, edit, await correct(project, generated));
   assert.ok(commands.length <= 5, commands.join('\n'));
   assert.deepEqual(outputs(project), before);
   return { project, work: workIn(eventsIn(failed)), commands };
@@ -112,7 +161,7 @@ async function follow({ project, work }, command, { correction, approvals }) {
 
 /** Returns the kind of the first command's outcome. */
 async function correctAndFollow(t, generated) {
-  const { steps, correction, approvals } = generated;
+  const { edit, steps, approvals } = generated;
   const first = await stopForCorrection(t, generated);
   const { project, commands } = first;
   for (let index = 1; index < commands.length; index++) {
@@ -122,13 +171,13 @@ async function correctAndFollow(t, generated) {
   const hasFinished = await follow(first, commands[0], generated);
   for (const content of Object.values(outputs(project))) assert.doesNotMatch(content, /paid[^]*paid/);
   if (!commands[0].includes('# recommended')) {
-    assert.match(commands.join(), /--reuse.*(--rerun|--from)/);
+    assert.match(commands.join(), edit === 'parameter' ? /remaining steps.*--rerun/ : /--reuse.*(--rerun|--from)/);
     return 'no recommendation';
   }
   if (!hasFinished) return 'stopped for a changed key';
 
-  const baseline = new InputProject(t, steps, { ...FILES, online: '', ...correction }, 'edition = 3');
-  await baseline.exits(0, 'run', 'r.lua', ...approvals);
+  const baseline = await create(t, steps);
+  await baseline.exits(0, 'run', 'r.lua', ...approvals, ...await correct(baseline, generated));
   const kept = /keeps (.*)/.exec(commands[0])?.[1].match(/s\d\/\w/g) ?? [];
   assert.deepEqual(outputs(project, kept), outputs(baseline, kept));
   return 'rerun';
@@ -137,7 +186,7 @@ async function correctAndFollow(t, generated) {
 test(`each command repeats what it names, and a recommended one ends as a first run would (seed ${seed})`, async (suite) => {
   const counts = {};
   for (let index = 0; index < CASES; index++) {
-    const generated = generate(new Random(seed, 'corrections', index));
+    const generated = generate(new Random(seed, 'corrections', index), Object.keys(VALUES)[index % 12]);
     await suite.test(`recipe ${index}`, async (t) => {
       const kind = await correctAndFollow(t, generated).catch((error) => {
         t.diagnostic(JSON.stringify(generated));
