@@ -254,10 +254,10 @@ Suggestions with_from_answer(const RunState& state, Suggestions answers) {
     return is_correcting(one) && with_finished_work(state, restarted_steps(state, one)) == repeated;
   };
   std::erase_if(answers, [&](const Suggestion& one) {
-    return one.name == "--rerun-with-later-steps" || one.name == "--rerun-everything" ||
-           (is_correcting(one) && &one != answers.data() &&
-            ((one.name == "--rerun" && has_long_lists) || one.command == "rewind" ||
-             (one.options.size() > 6 && does_the_same(one))));
+    return is_correcting(one) && &one != answers.data() &&
+           (one.name == "--rerun-with-later-steps" || one.name == "--rerun-everything" ||
+            (one.name == "--rerun" && has_long_lists) || one.command == "rewind" ||
+            (one.options.size() > 6 && does_the_same(one)));
   });
   for (const Suggestion& one : with_stops_answered(state, from.run, {from})) {
     if (one.has("--from") && std::ranges::none_of(answers, does_the_same)) {

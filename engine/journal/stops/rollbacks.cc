@@ -26,7 +26,7 @@ constexpr records::ScopedRecord<Rollback> kRollback{"changed", "rollback "};
 std::string Rollback::text() const {
   std::string subject = reacting_steps.empty() ? effects : reacting_steps;
   std::string object = changes;
-  if (failed != step) {
+  if (failed.empty() ? !reacting_steps.empty() : failed != step) {
     constexpr std::string_view kEarlier = " or an earlier step";
     subject += failed.empty() ? "" : fmt::format(" in step \"{}\"", failed);
     object = fmt::format("step \"{}\"{}", step, changes.ends_with(kEarlier) ? kEarlier : "");

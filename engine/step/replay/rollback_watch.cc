@@ -113,6 +113,7 @@ std::vector<Rollback> RollbackWatch::possible_rollback(
     return {};
   }
   rollback->effects = listed_calls(effects);
+  rollback->failed = failed;
   return {*rollback};
 }
 

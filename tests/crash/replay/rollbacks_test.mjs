@@ -49,7 +49,7 @@ for (const [name, situation] of Object.entries(ROLLBACKS)) {
     assertFiles(project, { live: 'v2' });
   });
 
-  test(`a rollback ${name}: an unattended run continues, and names both commands in its last line`, async (t) => {
+  test(`a rollback ${name}: an unattended run continues, and names both sides in its last line`, async (t) => {
     const project = await failed(t, situation, 'ask');
     const { report, warnings } = await exits(project, 0, 'run a.lua --continue');
     assert.match(report.trim().split('\n').at(-1), NAMES_BOTH);
@@ -288,7 +288,7 @@ test('after a kill in a rollback, starting over includes the step that was rolle
   const question = await asks(project, 'changed_read');
   await startOver(project, question);
   assertFiles(project, { live: 'v2' });
-  assert.match(question.report, /may have rolled back `echo v2 >live`/);
+  assert.match(question.report, /in step "\w+" may have rolled back step "deploy"/);
 });
 
 test('after a kill in a rollback, skip() does not hide it', async (t) => {

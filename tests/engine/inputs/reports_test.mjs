@@ -121,6 +121,18 @@ test('cancel comes first if the hint allows nothing else', async (t) => {
   }
 });
 
+test('a lost service offers to start over, although its target cannot be read', async (t) => {
+  const project = await checkout(t, `local service = require 'service'
+    step('start', function() service.start { 'sh', '-c', 'echo $$ >pid; echo up; exec sleep 600', name = 's', ready = { log = 'up' } } end)
+    target('chain', function() return fs.read 'pid' end)
+    step('check', verify)
+    step('stop', function() service.stop { name = 's' } end)`);
+  project.defer(() => project.runbook('cancel', '@last', '--force'));
+  await project.failAndCorrect({});
+  await project.sh('kill -9 $(cat pid); while kill -0 $(cat pid); do sleep 0.02; done; rm pid');
+  await project.follow(0, answer(await project.exits(12, 'resume'), '--restart'));
+});
+
 test('a resume does not announce the old command of a corrected step', async (t) => {
   const project = await corrected(t, "step('s', function() process.sh 'false old' end)", "sed -i 's/false old/true new/' r.lua");
   const output = await project.exits(0, 'resume');
