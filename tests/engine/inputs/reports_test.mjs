@@ -1,7 +1,9 @@
 // The size and content of the reports of a failure and of a correction.
 import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 
+import { top } from '../../support/paths.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { serve, status } from '../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
@@ -69,6 +71,12 @@ describe("a failure's report has at most 14 lines besides the command's output",
       }
     });
   }
+});
+
+test('engine/advice has no more lines than in 0.5.0', () => {
+  const text = readdirSync(`${top}/engine/advice`).map((name) => readFileSync(`${top}/engine/advice/${name}`, 'utf8')).join('');
+  const lines = text.split('\n').length - 1;
+  assert.ok(lines <= 3037, `it has ${lines}`);
 });
 
 test('a failed script shows its failed line, but no part of a secret', async (t) => {
