@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 
+#include "engine/base/text/utf8.h"
 #include "engine/view/text_width.h"
 
 namespace runbook {
@@ -11,21 +13,52 @@ namespace {
 /// A command may ask GitHub's runner to hide a value. The runner never gets that request.
 constexpr std::string_view kMaskRequest = "::add-mask::";
 
-unsigned char needs_cleaning(char byte) {
-  const bool is_printable = static_cast<unsigned char>(byte - ' ') <= '~' - ' ';
-  return static_cast<unsigned char>(!is_printable && byte != '\n');
+constexpr unsigned char kControlByte = 0x01;  ///< also 0xc2, which starts the C1 controls
+constexpr unsigned char kNonAsciiByte = 0x80;
+
+unsigned char output_byte_class(char character) {
+  const auto byte = static_cast<unsigned char>(character);
+  const auto is_space = static_cast<unsigned>(byte == '\n' || byte == '\t');
+  const unsigned is_control = (static_cast<unsigned>(byte < ' ') ^ is_space) |
+                              static_cast<unsigned>(byte == 0x7f) |
+                              static_cast<unsigned>(byte == 0xc2);
+  return static_cast<unsigned char>(is_control | (byte & kNonAsciiByte));
 }
 
-// Compilers vectorize a loop of fixed length.
+// Compilers vectorize a loop that has a fixed length and no branches.
 bool is_clean_output(std::string_view text) {
   constexpr std::size_t kBlock = 64;
-  unsigned char found = text.find(kMaskRequest) == std::string_view::npos ? 0 : 1;
-  for (; text.size() >= kBlock && found == 0; text.remove_prefix(kBlock)) {
+  unsigned char found = 0;
+  std::string_view rest = text;
+  for (; rest.size() >= kBlock; rest.remove_prefix(kBlock)) {
     for (std::size_t at = 0; at < kBlock; ++at) {
-      found |= needs_cleaning(text[at]);
+      found |= output_byte_class(rest[at]);
     }
   }
-  return found == 0 && std::ranges::none_of(text, needs_cleaning);
+  for (const char byte : rest) {
+    found |= output_byte_class(byte);
+  }
+  return (found & kControlByte) == 0 && (found == 0 || is_utf8(text)) &&
+         text.find(kMaskRequest) == std::string_view::npos;
+}
+
+/// A shortcut for the usual escape sequences. Stops at the first other one.
+std::string without_color_codes(std::string_view text) {
+  std::string plain;
+  plain.reserve(text.size());
+  for (std::size_t start = 0; (start = text.find("\x1b[")) != std::string_view::npos;) {
+    std::size_t end = start + 2;
+    while (end < text.size() && text[end] >= '0' && text[end] <= ';') {
+      ++end;
+    }
+    if (end == text.size() || (text[end] != 'm' && text[end] != 'K')) {
+      break;
+    }
+    plain.append(text.substr(0, start));
+    text.remove_prefix(end + 1);
+  }
+  plain.append(text);
+  return plain;
 }
 
 /// Returns the last part between carriage returns that has any text.
@@ -51,11 +84,11 @@ std::string_view take_output_line(std::string_view& lines) {
 }
 
 std::string clean_lines(std::string_view lines, const Redactor& redactor) {
-  if (lines.ends_with('\n') && is_clean_output(lines)) {
-    return std::string(lines);
+  std::string clean = without_color_codes(lines);
+  if (clean.ends_with('\n') && is_clean_output(clean)) {
+    return clean.size() == lines.size() ? std::move(clean) : redactor.redact(clean);
   }
-  std::string clean;
-  clean.reserve(lines.size() + 1);
+  clean.clear();
   while (!lines.empty()) {
     clean.append(visible_part(take_output_line(lines))).push_back('\n');
   }

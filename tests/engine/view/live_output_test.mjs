@@ -1,7 +1,8 @@
 // The output of running commands, at a terminal and with a reader that does not read.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { Project, runbook } from '../../support/project.mjs';
+import { Project, runbook, top } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 
@@ -80,6 +81,20 @@ describe('live output', { concurrency: 4 }, () => {
     const screen = await shows(terminal, /exit 1/);
     assert.doesNotMatch(screen, /undeclared/);
     assert.deepEqual(screen.match(/kept\d$/gm), ['kept1', 'kept2', 'kept3', 'kept4', 'kept5'], screen);
+  });
+
+  test('a command on another host follows the same rules', async (t) => {
+    const project = projectWith(t, `local web = require('ssh').host 'web'
+      step('own', function() web:sh 'echo kept1' web:sh 'printf Waiting; hold go; echo; echo kept2' end)
+      step('read', function() return #web:sh('echo undeclared | tee file').text + #web:read 'file' end)
+      step('decoded', function() web:run { 'cat', 'file', decode = 'lines', reads = true } end)`);
+    project.write('bin/ssh', readFileSync(`${top}/tests/modules/ssh/stand_in/ssh`), 0o755);
+    project.write('bin/recorded', project.root);
+    const terminal = inTree(project);
+    await shows(terminal, /Waiting/);
+    project.write('bin/hosts/web/go', '');
+    const screen = await shows(terminal, /exit 0/);
+    assert.deepEqual(screen.match(/(?<=^ {2}[|│] ).*/gm), ['kept1', 'Waiting', 'kept2'], screen);
   });
 
   test('a long loop keeps the output of ten items, and CI keeps none', async (t) => {

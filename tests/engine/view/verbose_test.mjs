@@ -34,6 +34,15 @@ test('lines are sanitized and masked, and name their step if it is concurrent', 
   }
 });
 
+test('each kind of control character is removed, also from long lines', async (t) => {
+  const cases = [['\x1b[1;31m', ''], ['\x07', ''], ['\x7f', ''], ['\xc2\x9b', ''], ['\xff', '?'], ['\t\xc3\xa9', '\té']];
+  const project = projectWith(t, `step('a', function() for i = 0, ${cases.length - 1} do sh('cat text' .. i) end end)`);
+  const rest = 'x'.repeat(100);
+  cases.forEach(([bytes], index) => project.write(`text${index}`, Buffer.from(`${bytes}${rest}\n`, 'latin1')));
+  const output = await project.exits(0, 'run', 'r.lua', '-v');
+  assert.deepEqual(output.match(/(?<=^ {2}\| ).*/gm), cases.map(([, shown]) => shown + rest));
+});
+
 test('an error about a result is the same with -v', async (t) => {
   for (const mistake of ['result.stder:len()', 'result.value.nme:len()']) {
     const project = projectWith(t, `local _, problem = pcall(step, 'a', function()
@@ -53,8 +62,8 @@ test('suggested commands keep -v, and run as printed', async (t) => {
   assert.doesNotMatch(output, /runbook (logs|status|mark|skip) .* -v|-v -v/);
   const resume = /^Next[^]*?runbook (resume \S+ -v)\b/m.exec(output)[1].split(' ');
   assert.doesNotMatch(await project.exits(1, 'resume'), / -v\b/);
-  assert.match(await project.exits(1, ...resume), /^  \| cat: input/m);
-  assert.match(await project.exits(0, 'cancel', '@last', '-v'), /^  \| cleaned/m);
+  assert.match(await project.exits(1, ...resume), /^ {2}\| cat: input/m);
+  assert.match(await project.exits(0, 'cancel', '@last', '-v'), /^ {2}\| cleaned/m);
 });
 
 test('reading the output of an interactive command warns, but reading its status does not', async (t) => {
