@@ -37,8 +37,9 @@ std::string first_remote_url(const std::filesystem::path& checkout) {
 }
 
 /// Returns whether both roots are the same directory of two clones. Clones have the same remote,
-/// or else the same recipe.
-bool is_other_clone(const std::filesystem::path& root, const RunPlace& other) {
+/// or else the same recipe. The remote of a worktree or submodule counts only with `follows_links`.
+bool is_other_clone(const std::filesystem::path& root, const RunPlace& other,
+                    bool follows_links = false) {
   const std::filesystem::path checkout = git_work_tree(root);
   const std::filesystem::path other_checkout = git_work_tree(other.root);
   if (checkout.empty() || other_checkout.empty() || is_same_location(checkout, other_checkout) ||
@@ -46,11 +47,14 @@ bool is_other_clone(const std::filesystem::path& root, const RunPlace& other) {
     return false;
   }
   const std::string remote = first_remote_url(checkout);
-  if (!remote.empty() && remote == first_remote_url(other_checkout)) {
+  std::error_code absent;
+  const bool has_links = !std::filesystem::is_directory(checkout / ".git", absent) ||
+                         !std::filesystem::is_directory(other_checkout / ".git", absent);
+  if ((follows_links || !has_links) && !remote.empty() &&
+      remote == first_remote_url(other_checkout)) {
     return true;
   }
   const std::filesystem::path recipe = root / other.recipe.lexically_relative(other.root);
-  std::error_code absent;
   return std::filesystem::is_regular_file(recipe, absent) &&
          std::filesystem::is_regular_file(other.recipe, absent) &&
          read_file(recipe) == read_file(other.recipe);
@@ -64,10 +68,15 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
     return;
   }
   const std::string recipe = options.recorded_recipe();
-  const std::optional<RunRow> row =
-      find_newest_run(store, {.states = unfinished_states()}, [&](const RunRow& run) {
-        return run.recipe == recipe && is_other_clone(project.root, place_of(project, store, run));
-      });
+  const auto find = [&](bool follows_links) {
+    return find_newest_run(store, {.states = unfinished_states()}, [&](const RunRow& run) {
+      return run.recipe == recipe &&
+             is_other_clone(project.root, place_of(project, store, run), follows_links);
+    });
+  };
+  // Released versions run another recipe text in a worktree, so that is only a warning.
+  const std::optional<RunRow> stopping = find(false);
+  const std::optional<RunRow> row = stopping ? stopping : find(true);
   if (!row || RecipeRuns(project, store, options.recipe).newest({.states = unfinished_states()})) {
     return;
   }
@@ -75,8 +84,9 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
       "run {} of {} is unfinished, and belongs to {}, another clone that shares this state "
       "directory",
       row->id, recipe, place_of(project, store, *row).root.string());
-  if (!context.arguments.has("continue") &&
-      !must_stop(StopKind::other_clone, command_stop_context(context, options, RunState()))) {
+  if (!stopping ||
+      (!context.arguments.has("continue") &&
+       !must_stop(StopKind::other_clone, command_stop_context(context, options, RunState())))) {
     context.err.write(plain_text("warning: " + problem + ". This run may repeat its work") + "\n");
     return;
   }

@@ -244,6 +244,15 @@ test('--once-for does not guess the project of a run in a shared state directory
   assert.deepEqual(effects(project), ['pay', 'pay']);
 });
 
+test('a worktree with another version of the recipe warns of the unfinished run', async (t) => {
+  const project = projectWith(t, "step('check', function() need 'online' end)");
+  project.env.RUNBOOK_STATE = project.path('state');
+  await project.sh(`cd a; git init -q; git remote add origin ../origin; git add -A; git -c user.name=a -c user.email=a@b commit -qm a
+    git worktree add -q ../b; echo ' -- edited' >>../b/r.lua`);
+  await exits(project, 1, 'a', 'run', 'r.lua', '--continue');
+  assert.match(await exits(project, 1, 'b', 'run', 'r.lua', '--continue'), /warning: .*unfinished, and belongs to \S*\/a, another clone/);
+});
+
 test('a second clone neither repeats nor silently continues a run in a shared state directory', async (t) => {
   const project = projectWith(t, `step('pay', { undo = function() end }, function() did 'pay' end)
     step('check', function() need 'online' end)`);
