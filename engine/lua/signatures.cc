@@ -27,6 +27,19 @@ bool starts_with_table_argument(const Function& function) {
           first->type == Type::strings);
 }
 
+/// Returns the quotation mark that is open after `c`, which is one or is inside a string.
+char open_quote_after(char quote, char c) {
+  if (quote == 0) {
+    return c;
+  }
+  return c == quote ? '\0' : quote;
+}
+
+/// Returns ".name" if the code starts with that.
+std::string_view leading_field(std::string_view code) {
+  return code.starts_with('.') ? code.substr(0, code.find_first_of(" ,)\n")) : "";
+}
+
 /// Returns the string or the brackets that `code` starts with, on one line, without the bodies
 /// of functions, and with the field that is read from the result.
 std::string leading_arguments(std::string_view code) {
@@ -36,10 +49,8 @@ std::string leading_arguments(std::string_view code) {
   char quote = 0;
   for (std::size_t at = 0; at < code.size(); ++at) {
     const char c = code[at] == '\n' ? ' ' : code[at];
-    if (quote != 0) {
-      quote = c == quote ? '\0' : quote;
-    } else if (c == '\'' || c == '"') {
-      quote = c;
+    if (quote != 0 || c == '\'' || c == '"') {
+      quote = open_quote_after(quote, c);
     } else if (code.substr(at).starts_with("--")) {
       at = std::min(code.find('\n', at), code.size()) - 1;
       continue;
@@ -56,9 +67,7 @@ std::string leading_arguments(std::string_view code) {
       text += c;
     }
     if (c != ' ' && depth == 0 && quote == 0) {
-      const std::string_view after = code.substr(at + 1);
-      return text.append(after.starts_with('.') ? after.substr(0, after.find_first_of(" ,)\n"))
-                                                : "");
+      return text.append(leading_field(code.substr(at + 1)));
     }
   }
   return {};
