@@ -247,7 +247,7 @@ test('--once-for does not guess the project of a run in a shared state directory
 test('a worktree with another version of the recipe warns of the unfinished run', async (t) => {
   const project = projectWith(t, "step('check', function() need 'online' end)");
   project.env.RUNBOOK_STATE = project.path('state');
-  await project.sh(`cd a; git init -q; git remote add origin ../origin; git add -A; git -c user.name=a -c user.email=a@b commit -qm a
+  await project.sh(`cd a; rm -r .git; git init -q; git remote add origin ../origin; git add -A; git -c user.name=a -c user.email=a@b commit -qm a
     git worktree add -q ../b; echo ' -- edited' >>../b/r.lua`);
   await exits(project, 1, 'a', 'run', 'r.lua', '--continue');
   assert.match(await exits(project, 1, 'b', 'run', 'r.lua', '--continue'), /warning: .*unfinished, and belongs to \S*\/a, another clone/);
