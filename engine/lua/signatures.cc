@@ -9,7 +9,6 @@
 #include <boost/algorithm/string/erase.hpp>
 
 #include "engine/lua/comments.h"
-#include "engine/lua/globals/global_names.h"
 #include "engine/lua/loader.h"
 #include "engine/module/module.h"
 
@@ -169,11 +168,14 @@ std::optional<CallUsage> find_usage(const Module& module, std::string_view name,
 }
 
 std::optional<CallUsage> find_global_usage(std::string_view name) {
-  if (std::ranges::count(global_names(), name) == 0) {
-    return std::nullopt;
+  const std::string global(name);
+  const std::string_view source = stdlib_source("core/globals").value_or("");
+  if (global.empty() || source.find("G." + global) == std::string_view::npos) {
+    return std::nullopt;  // error() and assert() are frequent, so they skip the parsing
   }
-  for (const LuaComment& comment : lua_comments(stdlib_source("core/globals").value_or(""))) {
-    if (const std::string global = global_defined_by(comment.code); global == name) {
+  for (const LuaComment& comment : lua_comments(source)) {
+    if (comment.code.starts_with("function G." + global + "(") ||
+        comment.code.starts_with("G." + global + " =")) {
       const Annotations function = read_annotations(comment.lines);
       return CallUsage{global, call_form(function), example_arguments(function.example, global)};
     }
