@@ -156,7 +156,7 @@ TEST_CASE("What a function was given wrongly is named with what would be right",
                  "RB0306", "runbook explain process.run"});
   check_refusal({"step('a', function() require('process').run { 'ls', decode = 'jsom' } end)\n",
                  "RB0306", "option \"decode\" cannot be \"jsom\"; did you mean json?"});
-  check_refusal({"step('a', { retries = 3 }, function() end)\n", "RB0307", "available: retry,", 3});
+  check_refusal({"step('a', { colour = 3 }, function() end)\n", "RB0307", "available: retry,", 3});
   check_refusal({"step('a', { undoo = function() end }, function() end)\n", "RB0307",
                  "did you mean undo?", 3});
   check_refusal(

@@ -50,7 +50,7 @@ TEST_CASE("what is not understood is refused, with the nearest known name") {
   CHECK(refused(R"([])") == Code::option_invalid);
   CHECK_THROWS_WITH(read_step_options(Json{{"timout", "1s"}}),
                     ContainsSubstring("did you mean timeout?"));
-  CHECK_THROWS_WITH(read_step_options(Json{{"retries", 3}}),
+  CHECK_THROWS_WITH(read_step_options(Json{{"colour", 3}}),
                     ContainsSubstring("; available: retry, timeout, "));
 }
 
