@@ -195,7 +195,7 @@ local function check(reference, looked, cut, ignored)
     else
       lines[2] = ('%s: expected %s, found %s'):format(path, compare.shown(wanted), compare.shown(is))
     end
-    lines[#lines + 1] = suspects.why(reference.calls, looked.calls, problem and true)
+    lines[#lines + 1] = suspects.why(reference.calls, looked.calls, problem and found.steps)
     error(table.concat(lines, '\n  '), 0)
   end
   return result_warnings(reference.ending, found, ignored)

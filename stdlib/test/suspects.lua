@@ -175,14 +175,15 @@ end
 
 --- @param expected table { of = the run that nobody killed, last = how many of its calls count }
 --- @param found table of the other
---- @param has_failed? boolean the other run ended with an error, which explains the calls that it did not make
+--- @param steps? table of the other run, if it failed. Its error explains the missing calls of unfinished steps
 --- @return string? sentences that name the call and what helps, or all that may be meant
-function M.why(expected, found, has_failed)
+function M.why(expected, found, steps)
   local suspects = {}
   for _, suspect in ipairs(all_unequal(expected, found)) do
-    suspects[#suspects + 1] = (not has_failed or suspect.made > suspect.wanted) and suspect or nil
+    local is_finished = not steps or (steps[compare.step_name(suspect.call.step)] or {}).state == 'ok'
+    suspects[#suspects + 1] = (is_finished or suspect.made > suspect.wanted) and suspect or nil
   end
-  if #suspects == 0 and has_failed then
+  if #suspects == 0 and steps then
     return nil
   elseif #suspects == 0 then
     return 'both runs made the same calls, so a step probably returns a value that is not restored after a crash'
