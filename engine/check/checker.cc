@@ -327,6 +327,7 @@ std::string Mistake::sentence() const {
 
 std::set<StepWarning> Checker::check_before_run(const std::filesystem::path& recipe) {
   ProgramText program = impl_->program_of(recipe);
+  program.is_limited = true;
   std::map<std::string, std::string> loaded;
   const std::optional<Error> unreadable = impl_->read_header(program, recipe, loaded);
   std::set<StepWarning> findings;

@@ -32,6 +32,7 @@ local files = {}
 --- What C++ gives (analyser.h).
 --- @class Host
 --- @field wanted 'findings'|'effects'
+--- @field is_limited boolean a run is waiting for the result
 --- @field root string
 --- @field is_file fun(path: string): boolean
 --- @field equivalent fun(name: string, names: string[]): string the one with the same meaning, or ''
@@ -203,7 +204,7 @@ end
 
 --- @param host Host
 --- @return Finding[]|table[] list findings, or the result of effect_sites.lua
-return function(host)
+local function analyse(host)
   local vocabulary, path = new_vocabulary(), host.recipe
   vocabulary:read(host.standard)
   vocabulary:read(host.annotations[''])
@@ -223,4 +224,26 @@ return function(host)
     check.check(program)
   end
   return program.findings
+end
+
+local MOST_SECONDS, MOST_MEGABYTES = 2, 128
+
+--- @param host Host
+--- @return table list as for `analyse`
+return function(host)
+  if not host.is_limited then
+    return analyse(host)
+  end
+  collectgarbage() -- that of the previous recipe
+  collectgarbage 'stop'
+  local deadline = os.clock() + MOST_SECONDS
+  debug.sethook(function()
+    if os.clock() > deadline or collectgarbage 'count' > MOST_MEGABYTES * 1024 then
+      debug.sethook()
+      error(('the analysis needs more than %d s or %d MB'):format(MOST_SECONDS, MOST_MEGABYTES), 0)
+    end
+  end, '', 100000)
+  local ok, result = pcall(analyse, host)
+  debug.sethook()
+  return ok and result or error(result, 0)
 end

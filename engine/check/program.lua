@@ -24,6 +24,8 @@ Program.__index = Program
 local MOST_ROUNDS = 30
 --- Functions are looked at anew for each call that hands them a function; not in each other without end.
 local DEEPEST = 4
+--- Each copy can add functions to a callee, which are copied in turn. Further calls share the original.
+local MOST_COPIES = 1000
 
 function Program:note(kind, entry)
   local list = self[kind]
@@ -32,7 +34,9 @@ end
 
 --- What the call gives goes into the function, and what that returns comes out.
 local function link_routine(program, call, routine)
-  if routine.tree.calls_parameter and call.routine.depth < DEEPEST and routine.tree ~= call.routine.tree then
+  if routine.tree.calls_parameter and call.routine.depth < DEEPEST and routine.tree ~= call.routine.tree
+    and program.copied < MOST_COPIES then
+    program.copied = program.copied + 1
     routine = program.walker:enter(routine.tree, routine.scope, routine.file, routine.outer, call.routine.depth + 1)
   end
   routine.is_called = true
@@ -272,7 +276,7 @@ end
 --- @return Program
 function Program.new(host, vocabulary)
   local program = {
-    host = host, vocabulary = vocabulary, reads = {}, writes = {}, calls = {}, parts = {}, lookups = {},
+    host = host, vocabulary = vocabulary, reads = {}, writes = {}, calls = {}, parts = {}, lookups = {}, copied = 0,
     copies = {}, sums = {}, comparisons = {}, texts = {}, routines = {}, findings = {}, files = {}, modules = {},
   }
   setmetatable(program, Program)

@@ -74,7 +74,7 @@ std::vector<std::string> run_check_lines(const std::set<StepWarning>& findings,
   return lines;
 }
 
-// Only a clean result is cached, because a finding quotes the source, which may contain a secret.
+// Findings are not cached, because they quote the source, which may contain a secret.
 RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules) {
   if (is_installed(options.recipe)) {
     return {};
@@ -91,16 +91,19 @@ RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules) 
     return {};
   }
   RecipeCheck result;
+  std::string outcome = key;  // also after a failed check, which would only fail again
   try {
     Checker checker(options.root, modules.all(), checker_definitions);
     result.warnings = run_check_lines(run_check_findings(options, modules, checker), recipe);
+    if (!result.warnings.empty()) {
+      outcome = "warnings";
+    }
     if (cached.empty() && options.run.empty() && checker.without_header().contains(recipe)) {
       result.note = fmt::format("{} {}", recipe, kMissingHeaderNote);
     }
   } catch (const Error& error) {
     result.warnings = {fmt::format("{} could not be checked: {}", recipe, one_line(error.message))};
   }
-  const std::string outcome = result.warnings.empty() ? key : "warnings";
   if (options.dry_run == nullptr && outcome != cached) {
     try {
       make_private_directory(cache.parent_path());

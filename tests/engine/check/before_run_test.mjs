@@ -88,3 +88,9 @@ test('only a first run at a terminal notes a missing header', async (t) => {
   assert.doesNotMatch(await atTerminal(), /header/);
   assert.doesNotMatch(await project.exits(0, 'run', 'b.lua'), /header/);
 });
+
+test('a check that exceeds its limits warns once, and the run continues', async (t) => {
+  const project = create(t, `local function unused(x) ${'x.a = { x.b, { x.c } } '.repeat(40_000)} end\nstep('a', function() end)`);
+  assert.match(await project.exits(0, 'run', 'r.lua'), /warning: r.lua could not be checked: .*needs more than/);
+  assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
+});
