@@ -20,7 +20,7 @@ bool ask_about_changed_parameters(Context& context, const RunReport& report, Run
   const bool can_rerun = !detail.at("rerun").empty();
   const std::string& from = string_field(detail, "from");
   const std::string question = fmt::format(
-      "\nContinue with the new value?\n{}{}[k]eep the finished work  [x] leave\nyour choice: ",
+      "Continue with the new value?\n{}{}[k]eep the finished work  [x] leave\nyour choice: ",
       can_rerun ? "[o] with --rerun  " : "", from.empty() ? "" : "with --[f]rom  ");
   std::string answer;
   while (answer != "k" && (answer != "o" || !can_rerun) && (answer != "f" || from.empty())) {

@@ -26,6 +26,7 @@
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/edited_code.h"
+#include "engine/step/replay/finished_work.h"
 
 namespace runbook {
 namespace {
@@ -195,10 +196,14 @@ std::string EditCheck::summary() {
   }
   const RunState& state = session_.state();
   std::vector<InputChange> changes = input_changes(state, InputHistory(state));
-  std::erase_if(changes, [this](const InputChange& change) {
-    return change.cause != InputChange::Cause::value &&
-           (change.cause != InputChange::Cause::code || session_.dry_run == nullptr);
-  });
+  for (InputChange& change : changes) {  // a plan neither stops for edited code nor records --reuse
+    const bool is_edit = change.cause == InputChange::Cause::value ||
+                         (change.cause == InputChange::Cause::code && session_.dry_run != nullptr);
+    std::erase_if(change.steps, [&](const StepState* step) {
+      return !is_edit || reuse_flag_for(session_.settings, step->path) != nullptr;
+    });
+  }
+  std::erase_if(changes, [](const InputChange& change) { return change.steps.empty(); });
   std::set<std::string> paths;
   for (const InputChange& change : changes) {
     for (const StepState* step : change.steps) {

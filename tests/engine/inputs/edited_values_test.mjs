@@ -78,7 +78,8 @@ describe('no finding', { concurrency: 2 }, () => {
 });
 
 test('a handle is compared by its own options', async (t) => {
-  const server = createServer((_, response) => response.end('{"initialized": true, "sealed": false, "cluster_id": "a"}'));
+  const server = createServer((_, response) => response.setHeader('content-type', 'application/json')
+    .end('{"initialized": true, "sealed": false, "cluster_id": "a"}'));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
   const handle = (name) => `local ${name} = require('vault').server { address = 'http://127.0.0.1:${server.address().port}', timeout = '1m' }
@@ -96,6 +97,7 @@ test('the warning lasts until the edit is reverted or accepted', async (t) => {
   await project.sh('git checkout -q r.lua');
   assertSilent(await project.exits(1, 'resume'));
   await project.sh(EDIT);
+  assertSilent(await project.exits(1, 'resume', '--reuse', 's', '--dry-run'));
   await project.exits(1, 'resume', '--reuse', 's');
   await project.sh('echo -- >>r.lua');
   assertSilent(await project.exits(1, 'resume') + JSON.stringify(await status(project)));
@@ -141,6 +143,7 @@ test('an unreached step is compared by its own code, with a note', async (t) => 
   const project = await corrected(t, steps, "sed -i 's/function() change/function()  change/' r.lua; rm online");
   assert.match(await project.exits(1, 'resume'), /could not compare the values and helpers of "s"/);
   await project.sh(`${EDIT}; touch online`);
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /the code of "s" has changed.*--rerun s/);
   await project.follow(0, advice(await project.exits(11, 'resume'))[0]);
   assert.equal(project.read('out'), '8081');
 });
