@@ -9,7 +9,7 @@ local flows = {}
 local function call_field(program, call, whole, name, arguments)
   return program:call_argument({
     arguments = { shapes.field(whole, name) }, trees = {}, routine = call.routine, scope = call.scope, file = call.file,
-    tree = call.tree,
+    tree = call.tree, level = call.level,
   }, 1, arguments, 1)
 end
 

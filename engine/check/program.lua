@@ -24,8 +24,6 @@ Program.__index = Program
 local MOST_ROUNDS = 30
 --- Functions are looked at anew for each call that hands them a function; not in each other without end.
 local DEEPEST = 4
---- Each copy can add functions to a callee, which are copied in turn. Further calls share the original.
-local MOST_COPIES = 1000
 
 function Program:note(kind, entry)
   local list = self[kind]
@@ -34,9 +32,7 @@ end
 
 --- What the call gives goes into the function, and what that returns comes out.
 local function link_routine(program, call, routine)
-  if routine.tree.calls_parameter and call.routine.depth < DEEPEST and routine.tree ~= call.routine.tree
-    and program.copied < MOST_COPIES then
-    program.copied = program.copied + 1
+  if routine.tree.calls_parameter and call.routine.depth < DEEPEST and routine.tree ~= call.routine.tree then
     routine = program.walker:enter(routine.tree, routine.scope, routine.file, routine.outer, call.routine.depth + 1)
   end
   routine.is_called = true
@@ -111,7 +107,8 @@ function Program:call_argument(call, index, arguments, wanted, from, place)
   for result = 1, wanted do
     inner.results[result] = {}
   end
-  return self:call(inner)
+  inner.level = (call.level or 0) + 1
+  return inner.level > DEEPEST and inner or self:call(inner) -- the argument may be the forwarding function itself
 end
 
 --- What a class, or Lua's own strings, say of a name that is read.
@@ -276,7 +273,7 @@ end
 --- @return Program
 function Program.new(host, vocabulary)
   local program = {
-    host = host, vocabulary = vocabulary, reads = {}, writes = {}, calls = {}, parts = {}, lookups = {}, copied = 0,
+    host = host, vocabulary = vocabulary, reads = {}, writes = {}, calls = {}, parts = {}, lookups = {},
     copies = {}, sums = {}, comparisons = {}, texts = {}, routines = {}, findings = {}, files = {}, modules = {},
   }
   setmetatable(program, Program)

@@ -127,3 +127,9 @@ test('recipes without a header get one note, unless the project has an edition',
   project.write('runbook.yaml', 'version: 1\nedition: 3\n');
   assert.doesNotMatch(await project.exits(0, 'check'), /note/);
 });
+
+test('the analysis ends if a callback may be the function that calls it', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', "local any = 'a'\nany = string.gsub\nany('a', 'b', any)\nany = table.sort\nany = { any }\nany(any, any)");
+  assert.doesNotMatch((await project.runbook('check', 'r.lua')).output, /too deeply nested|not enough memory/);
+});
