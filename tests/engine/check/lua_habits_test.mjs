@@ -130,6 +130,6 @@ test('recipes without a header get one note, unless the project has an edition',
 
 test('the analysis ends if a callback may be the function that calls it', async (t) => {
   const project = new Project(t);
-  project.write('r.lua', "local any = 'a'\nany = string.gsub\nany('a', 'b', any)\nany = table.sort\nany = { any }\nany(any, any)");
-  assert.doesNotMatch((await project.runbook('check', 'r.lua')).output, /too deeply nested|not enough memory/);
+  project.write('r.lua', "local f = string.gsub f = function(x) f = x end string.gsub('a', 'b', f)");
+  await project.exits(0, 'check', 'r.lua');
 });
