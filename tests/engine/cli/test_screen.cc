@@ -45,8 +45,9 @@ TEST_CASE("On a terminal finished lines stay and running steps are drawn below t
     CHECK_THAT(shown, ContainsSubstring(stays));
   }
   CHECK_THAT(shown, !ContainsSubstring("running"));
-  CHECK_THAT(shown, !ContainsSubstring("working on"));
-  CHECK_THAT(shown, ContainsSubstring("exit 0\necho"));  // typing is shown again
+  CHECK_THAT(shown, ContainsSubstring("│ working on a"));
+  CHECK(shown.find("working on a") == shown.rfind("working on a"));  // the window is gone
+  CHECK_THAT(shown, ContainsSubstring("exit 0\necho"));              // typing is shown again
 }
 
 TEST_CASE("What is typed while a run is drawn leaves no trace in it", "[screen]") {

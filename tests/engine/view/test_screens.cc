@@ -160,10 +160,11 @@ TEST_CASE("a terminal that changes its size is drawn anew and nothing is left ov
   const Played played("runs", "color", 80, 24);
   const std::string before = settled(played.terminal, false);
   played.terminal.resize(50, 22);
-  REQUIRE(played.terminal.shows("rollout…"));
+  REQUIRE(played.terminal.shows("a service… not fit"));
   const std::string after = settled(played.terminal, false);
   CHECK(after != before);
-  for (const char* once : {"L2OutputOracle", "a service", "cool", "5 running", "✓ preflight"}) {
+  for (const char* once :
+       {"L2OutputOracle", "a service", "3 updated", "cool", "5 running", "✓ preflight"}) {
     INFO(once << " in\n" << after);
     const std::size_t found = after.find(once);
     CHECK(found != std::string::npos);
