@@ -39,7 +39,7 @@ async function markInterruptedCall(project, step) {
 async function takeFirstSuggestion(project, { report }, pattern = /./) {
   const [command, run, ...flags] = suggestions(report).find((line) => pattern.test(line)).trim().split(' ');
   if (command === 'resume') return flags;
-  if (command === 'rewind' && report.includes('after you mark the interrupted call')) {
+  if (command === 'rewind' && report.includes('After you mark the interrupted call')) {
     await markInterruptedCall(project, /unknown +\S+ in (\S+):/.exec(report)[1]);
   }
   await project.exits(0, command, run, ...flags, ...(command === 'rewind' ? ['--yes'] : []));

@@ -23,7 +23,7 @@ test('an ignored build output that is missing leads to --rerun of its step, and 
   const ci = await CiJobs.create(t, `step('build', function() sh { 'echo built >out', idempotent = true } end)
     shell('pay', 'echo paid >>$DONE') gate 'go' shell('ship', 'cat out >>$DONE')`, { setup: 'echo out >.gitignore' });
   await ci.job(10, 'run', 'r.lua');
-  assert.match(await ci.job(1, ...APPROVE), /Next:.* If build created the missing file\. runbook resume \S+ --rerun build/);
+  assert.match(await ci.job(1, ...APPROVE), /Next:.* If build created the missing file\. runbook resume [^.]* --rerun build/);
   await ci.here(0, 'resume', '--rerun', 'build');
   assert.deepEqual(ci.done(), ['paid', 'built']);
 });

@@ -27,11 +27,11 @@ const MODES = {
   CI: (project, args) => project.start('env', 'CI=true', project.program, ...args).ended,
 };
 
-/** Returns the complete commands after `Next:`, or else after `hint:`, without the program's name. */
+/** Returns the complete commands after `Next:`, or else after `hint:`, without the program's name and the --yes of --from. */
 function printedAnswers(output) {
   const advice = output.slice(output.lastIndexOf(output.includes('Next:') ? 'Next:' : 'hint:'));
   const commands = advice.match(/(?<=runbook )(resume|mark|rewind|cancel) [^#\n]*/g) ?? [];
-  return commands.map((command) => command.trim()).filter((command) => !command.includes('PATTERN'));
+  return commands.map((command) => command.trim().replace(/(--from .*) --yes$/, '$1')).filter((command) => !command.includes('PATTERN'));
 }
 
 async function stop(t, row, mode) {
@@ -53,7 +53,7 @@ async function outcomeOf({ project, answers }) {
 async function follow(project, answer) {
   const [command] = answer.split(' ');
   const [run] = RUN_ID.exec(answer);
-  const needsYes = command === 'rewind' && !answer.includes('--yes');
+  const needsYes = (command === 'rewind' || answer.includes('--from')) && !answer.includes('--yes');
   await project.sh(`'${project.program}' ${answer}${needsYes ? ' --yes' : ''}`);
   if (command === 'mark' || command === 'rewind') await project.exits(0, 'resume', run);
   assert.equal((await project.json('status', run)).state, command === 'cancel' ? 'cancelled' : 'ok', answer);

@@ -95,7 +95,7 @@ describe('approvers', { concurrency: 2 }, () => {
     const { project, run, server } = await servedJob(t, 10, "gate 'go live'");
     await exits(project, 0, 'deny', run, 'go live', '--comment', 'not during the <sale>');
     const { output } = await project.runbook('resume');
-    assert.match(output, /asks for approval again/);
+    assert.match(output, /Asks for approval again/);
     assert.doesNotMatch(output, /runbook (mark|skip)/);
     for (const command of ['resume', 'status']) {
       assert.match((await project.runbook(command)).output, /Earlier decisions:\s+denied by [^]*<sale>/);
