@@ -169,6 +169,9 @@ Task<void> PendingQuestions::ask_verdict(std::string step, CancelPtr cancel) {
        remaining_item_lines(loop_progress(parts_.journal.state()), step)) {
     shown.lines.push_back("  " + line);
   }
+  if (parts_.session.before_call) {  // with --step, one y too many must not approve a gate
+    shown.choices.front().is_yes = false;
+  }
   offer_previous_log(parts_.session, shown);
   if (may_only_deny(step)) {
     std::erase_if(shown.choices, [](const Prompt::Choice& choice) { return choice.key == 'a'; });
