@@ -60,7 +60,10 @@ event::ValueRecorded completed_inputs(event::RunCreated created, const Inputs& i
 
 /// Replaces the findings of earlier sessions, so that a warning ends with its repair.
 void record_findings(EngineParts& parts, const RunOptions& options) {
-  const RecipeCheck check = options.check_recipe ? options.check_recipe(options) : RecipeCheck();
+  if (!options.check_recipe) {  // a quiet session cannot tell whether they were repaired
+    return;
+  }
+  const RecipeCheck check = options.check_recipe(options);
   if (!check.note.empty() && parts.session.settings.has_terminal()) {
     parts.session.notice(check.note);
   }

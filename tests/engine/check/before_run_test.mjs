@@ -37,6 +37,13 @@ test('a resume warns of a lost assignment', async (t) => {
   assert.match(await project.exits(0, 'resume', '--approve', 'go'), lost);
 });
 
+test('a quiet resume keeps the recorded findings', async (t) => {
+  const project = create(t, "step('a', function() return p.keepdata end) gate 'go'");
+  await project.exits(10, 'run', 'r.lua');
+  await project.exits(0, 'resume', '--approve', 'go', '--output', 'quiet');
+  assert.deepEqual(await warnings(project), [WARNING]);
+});
+
 test('a repair ends the warning, and the failed step is retried', async (t) => {
   const project = create(t, "step('a', function() assert(p.keepdata) end)");
   await project.exits(1, 'run', 'r.lua');
