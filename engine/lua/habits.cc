@@ -73,6 +73,10 @@ constexpr auto kHabitRows = std::to_array<HabitRow>({
     {Habit::function, "now time", "now() returns the current time"},
     {Habit::function, "env getenv", "env('NAME') returns an environment variable"},
 
+    {Habit::suggested, "workspace",
+     "write local infra = require('terraform').workspace { cwd = 'infra' }, which runs init, and "
+     "then call infra:plan() in a step"},
+
     {Habit::option, "when condition only_if skip_if unless",
      "for a condition, use Lua: if condition then step(…) end"},
     {Habit::option, "depends_on depends deps needs after",

@@ -7,10 +7,10 @@
 
 namespace runbook::lua {
 
-enum class Habit : std::uint8_t { global, member, function, option };
+enum class Habit : std::uint8_t { global, member, function, option, suggested };
 
 /// Returns advice for a global, a value's field or method, a module's function, or an option that
-/// does not exist, or "".
+/// does not exist, or for the function that is suggested in its place, or "".
 std::string_view habit_hint(Habit kind, std::string_view name);
 
 }  // namespace runbook::lua

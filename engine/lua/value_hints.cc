@@ -12,6 +12,7 @@
 #include <luajit-2.1/lua.hpp>
 
 #include "engine/base/text/suggestion.h"
+#include "engine/base/text/synonyms.h"
 #include "engine/lua/failed_frame.h"
 #include "engine/lua/habits.h"
 #include "engine/lua/signatures.h"
@@ -62,6 +63,11 @@ std::string missing_function_hint(const FailedFrame& frame, std::string_view nam
   if (!value.functions.empty()) {
     text = fmt::format("{} has no function \"{}\"{}", owner, name,
                        did_you_mean_or_all(name, {value.functions.begin(), value.functions.end()}));
+    const std::string_view meant =
+        equivalent_name(name, {value.functions.begin(), value.functions.end()});
+    if (const std::string_view usage = habit_hint(Habit::suggested, meant); !usage.empty()) {
+      return std::string(usage);
+    }
     // The modules of tools have a function for any other command. `process` has `quote`.
     for (const std::string_view any : {"command", "task", "run"}) {
       if (has_member_name(value.functions, any) && !has_member_name(value.functions, "quote")) {

@@ -90,6 +90,10 @@ void tell_item(StepOptions& options, const FanOutListsPtr& lists, int index) {
 
 int global_step(Globals& globals, lua_State* L) {
   Json data;
+  if (lua_type(L, lua_isnoneornil(L, 3) ? 2 : 3) == LUA_TSTRING) {
+    refuse(Code::option_invalid, "step needs a function, not a string",
+           "to run a command, write step('name', function() require('process').sh 'COMMAND' end)");
+  }
   require_function(L, 3, "step");
   StepSpec spec = read_step(globals, L, 1, 2, 3, {}, data);
   if (std::optional<RawJson> recorded =

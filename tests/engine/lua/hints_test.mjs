@@ -75,6 +75,8 @@ testErrors('the name or habit of another module or tool gets the right one', [
   [`fs.append('a', 'b')`, /available: .*write/, /table\.insert/],
   [`step('inner', function(context) context.log 'a' end)`, /receives no argument/],
   [`require('terraform').output 'name'`, /example: HANDLE:output\(\)\.address/],
+  [`require('terraform').init { dir = '.' }`, /workspace \{ cwd = 'infra' \}/],
+  [`step('inner', 'echo hi')`, /not a string[^]*require\('process'\)\.sh/],
   [`os.date()`, /time\.format/],
   [`process.sh [[ if [[ -f x ]]; then true; fi ]]`, /\[==\[/],
   [`process.sh('true', cwd = 'a')`, /named arguments go in a table/],
