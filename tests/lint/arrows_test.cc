@@ -60,7 +60,8 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/journal/stops", {"engine/journal"}},
     {"engine/journal/waits", {"engine/journal"}},
     // One layer: error reports use the shared wording, and a run's page includes their advice.
-    {"engine/view", {"engine/view/errors"}},
+    {"engine/view", {"engine/view/errors", "engine/view/output"}},
+    {"engine/view/output", {"engine/view"}},
     {"engine/view/errors", {"engine/view"}},
     {"engine/view/formats", {"engine/view"}},
     {"engine/io/terminal", {"engine/io"}},
@@ -80,7 +81,9 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/lua/calls/secrets", {"engine/lua/calls"}},
     {"engine/lua/globals", {"engine/lua/calls"}},
     // One layer: the stages of a session call the subfolders, which use its options.
-    {"engine/session", {"engine/session/context", "engine/session/location"}},
+    {"engine/session",
+     {"engine/session/context", "engine/session/edits", "engine/session/location"}},
+    {"engine/session/edits", {"engine/session"}},
     {"engine/session/context", {"engine/session"}},
     {"engine/session/location", {"engine/session"}},
     {"engine/web/http", {}},
@@ -118,7 +121,7 @@ const std::map<std::string, Folders> kLibraries = {
     {"<secp256k1", {"modules/eth/keys"}},
     {"<lua.hpp",
      {"engine/lua", "engine/lua/calls", "engine/lua/calls/secrets", "engine/lua/globals",
-      "engine/recipe", "engine/session", "engine/check"}},
+      "engine/recipe", "engine/session", "engine/session/edits", "engine/check"}},
     {"<luajit", {"engine/lua"}},
     {"<boost/multiprecision", {"engine/base/numbers"}},
 };

@@ -9,15 +9,10 @@
 #include "engine/base/path.h"
 #include "engine/files/git/git_work.h"
 #include "engine/files/git/tracked_files.h"
-#include "engine/journal/records/record.h"
+#include "engine/journal/records/source_sizes_record.h"
 
 namespace runbook {
 namespace {
-
-/// `sizes` has a string for each directory, with a comma-separated field for each of its committed
-/// files in order. A field is empty for a file that is not a source. `absent` maps each missing
-/// path to the listed directory that has lacked it.
-constexpr records::RunRecord<Json> kSourceSizes{"later sources", "source sizes"};
 
 /// Returns an empty string for an absent file.
 std::string size_on_disk(const std::filesystem::path& root, const std::string& name) {
@@ -89,9 +84,10 @@ void record_source_snapshot(Journal& journal, const std::filesystem::path& root,
                             const UsedSources& used) {
   journal.append(records::kSourceSnapshot.event(snapshot));
   if (!checkout.commit().empty()) {
-    journal.append(kSourceSizes.event(Json{{"sequence", snapshot.sequence},
-                                           {"sizes", sizes_of_sources(root, checkout, used)},
-                                           {"absent", absent_sources(root, checkout, used)}}));
+    journal.append(
+        records::kSourceSizes.event(Json{{"sequence", snapshot.sequence},
+                                         {"sizes", sizes_of_sources(root, checkout, used)},
+                                         {"absent", absent_sources(root, checkout, used)}}));
   }
 }
 
@@ -99,7 +95,7 @@ std::map<std::string, SizeChange> find_size_changes(const RunState& state,
                                                     const std::filesystem::path& root,
                                                     const SourceSnapshot& snapshot,
                                                     const SourceVersions& committed) {
-  const Json* recorded = kSourceSizes.find(state);
+  const Json* recorded = records::kSourceSizes.find(state);
   if (recorded == nullptr || recorded->at("sequence") != snapshot.sequence) {
     return {};  // its session was killed, or was that of an older version
   }

@@ -223,7 +223,7 @@ TEST_CASE("A resume with another parameter, or without its service, needs a choi
   CHECK(gone.exit == 12);
   CHECK_THAT(gone.err, ContainsSubstring("RB0902"));
   CHECK_THAT(gone.err, ContainsSubstring("server"));
-  CHECK_THAT(gone.err, ContainsSubstring(" --rerun start "));
+  CHECK_THAT(gone.err, ContainsSubstring(" --rerun start\n"));
   const Ran again = run_runbook({"resume", "--rerun", "start"}, folder.path());
   INFO(again.err);
   CHECK_THAT(again.err, ContainsSubstring("start (attempt 2)"));

@@ -66,7 +66,7 @@ TEST_CASE("A mistyped recipe is suggested, where it is run, shown or filtered by
   CHECK(run.exit == 3);
   CHECK_THAT(run.err, ContainsSubstring("did you mean deploy.lua?"));
   check_suggestion({"show", "recipes/deplyo.lua"}, "recipes/deploy.lua");
-  check_suggestion({"show", "deplyo"}, "deploy");
+  check_suggestion({"show", "deplyo"}, "deploy.lua");
   folder.write("sites/publish.lua", "step('a', function() end)\n");
   for (const char* command : {"run", "show"}) {
     const Ran elsewhere = run_runbook({command, "publish"}, folder.path());
