@@ -346,7 +346,7 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
   add_waits_and_requests(page, state, facts.now, titles);
   std::string warnings;
   for (const std::string& line : warning_lines(state)) {
-    warnings += "  " + titled_message(titles, line) + "\n";
+    warnings += "  " + facts.state_option.put_into(titled_message(titles, line)) + "\n";
   }
   add_section(page, "Ticks that this run has blocked", tick_lines(facts.blocked_ticks));
   add_section(page, "Warnings", warnings);

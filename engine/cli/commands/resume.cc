@@ -32,6 +32,7 @@
 #include "engine/cli/start/outdated_run.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
+#include "engine/journal/stops/repeat_from.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/parameters.h"
 #include "engine/session/admission.h"
@@ -155,12 +156,18 @@ std::string restart_command(const Context& context, const Project& project, Stor
          (repeats.empty() ? "" : "\nnote:" + repeats.substr(1));
 }
 
-[[noreturn]] void reject_ended_run(const Context& context, const Project& project, Store& store,
-                                   const RunRow& row) {
+[[noreturn]] void reject_ended_run(Context& context, const Project& project, Store& store,
+                                   const RunRow& row, const std::string& from = {}) {
   const auto phase = static_cast<RunPhase>(row.state);
   std::string hint = "start a new run: " + restart_command(context, project, store, row);
   if (phase == RunPhase::ok) {
-    hint += "\nor replace --from with one --rerun for each step to repeat";
+    const RunState state = read_run_state(store, row.id);
+    show_secret_names(context, project, row.id, state);
+    const std::string reruns = options_to_repeat_from(state, from);
+    hint += reruns.empty() ? "\nor replace --from with one --rerun for each step to repeat"
+                           : "\nor repeat that step and all later ones:\n  " +
+                                 command_text("resume", {row.id}) +
+                                 (context.arguments.has("dry-run") ? " --dry-run" : "") + reruns;
   }
   throw Error(Code::run_finished,
               fmt::format("run {} has already ended: {}", row.id, phase_name(phase)), hint);
@@ -209,7 +216,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   require_head(*store, row.id, options.seen);  // checked again under the lock
   resolve_step_titles(options, context, *store, &row);
   if (!options.from.empty() && !is_unfinished(row)) {
-    reject_ended_run(context, project, *store, row);
+    reject_ended_run(context, project, *store, row, options.from);
   }
   if (is_dry_run) {
     return plan_resume(context, project, *store, row, std::move(options));

@@ -9,6 +9,7 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/possible_changes.h"
+#include "engine/journal/stops/repeat_from.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
 
@@ -40,6 +41,9 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
   std::vector<ReplayWarning> warnings;
   for (const auto& [step, key, value] : records::kReplayWarning.all(state)) {
     warnings.push_back({.step = step, .kind = value.kind, .call = value.call, .text = value.text});
+    if (value.kind == kOutdatedCommit) {
+      warnings.back().text = completed_commit_warning(state, step, value.text);
+    }
   }
   if (std::string text = records::kEditWarning.find(state).value_or(""); !text.empty()) {
     warnings.push_back({.step = {}, .kind = "edited_value", .call = {}, .text = std::move(text)});

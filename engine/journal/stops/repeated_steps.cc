@@ -11,7 +11,9 @@
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/stops/repeat_from.h"
 
 namespace runbook {
 namespace {
@@ -145,11 +147,19 @@ std::vector<const CallState*> calls_outside_handlers(const RunState& state) {
 }
 
 std::string rewind_target(const RunState& state, const std::vector<const StepState*>& steps) {
-  std::string_view path = steps.front()->path;
+  std::vector<const StepState*> all = steps;
+  // Otherwise the repeated steps would label the corrected content with the old commit.
+  for (const auto& [name, key, warning] : records::kReplayWarning.all(state)) {
+    if (const StepState* step = state.find_step(name);
+        step != nullptr && warning.kind == kOutdatedCommit) {
+      all.insert(step->index < all.front()->index ? all.begin() : all.end(), step);
+    }
+  }
+  std::string_view path = all.front()->path;
   for (; !parent_path(path).empty(); path = parent_path(path)) {
     const std::vector<std::string> forgotten = forgotten_by_rewind(state, path);
     const std::set<std::string_view> paths(forgotten.begin(), forgotten.end());
-    if (std::ranges::all_of(steps, [&](const auto* step) { return paths.contains(step->path); })) {
+    if (std::ranges::all_of(all, [&](const auto* step) { return paths.contains(step->path); })) {
       break;
     }
   }

@@ -19,6 +19,7 @@ std::string once_steps_text(const RunState& state, const std::vector<const CallS
 /// Returns the once calls that a new run would make again, including the failed ones.
 std::vector<const CallState*> calls_outside_handlers(const RunState& state);
 /// Returns the first of these steps, or the loop around it if a rewind would keep another of them.
+/// A step whose result names an old commit counts as one of them.
 std::string rewind_target(const RunState& state, const std::vector<const StepState*>& steps);
 /// Returns a step whose unfinished call reads the changed files of an outdated step again, whatever
 /// the answer is, as a partial Terraform apply does; nothing if there is none.

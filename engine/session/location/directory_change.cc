@@ -10,6 +10,7 @@
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
+#include "engine/journal/stops/repeat_from.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/session/location/uncommitted_changes.h"
 #include "engine/session/location/working_directory.h"
@@ -91,7 +92,9 @@ void DirectoryChange::check_commit() {
   }
   old_commit_ = find_old_commit(store_, state_, options_);
   if (old_commit_) {
-    warnings.push_back(old_commit_->step + ": " + old_commit_->warning(options_.run));
+    warnings.push_back(
+        old_commit_->step + ": " +
+        completed_commit_warning(state_, old_commit_->step, old_commit_->warning(options_.run)));
   }
 }
 

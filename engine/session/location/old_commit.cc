@@ -9,12 +9,13 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/advice/suggested_commands.h"
+#include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/stops/repeat_from.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/location/run_commits.h"
 
@@ -82,10 +83,8 @@ class SupersededCommits {
 }  // namespace
 
 std::string OldCommit::warning(const std::string& run) const {
-  return fmt::format(
-      "its result still names commit {:.12}, although HEAD has moved to {:.12}. To use the new "
-      "commit, start a new run or, while this one is unfinished: {}",
-      commit, head, render_command(Suggestion{"resume", run}.with("--from", step)));
+  return fmt::format("its result still names commit {:.12}, although HEAD has moved to {:.12}.{}{}",
+                     commit, head, kUseNewCommit, command_text("resume", {run}));
 }
 
 std::string latest_start_commit(const RunState& state) {

@@ -10,12 +10,10 @@
 
 namespace runbook {
 
-/// The kind of the recorded warning.
-inline constexpr const char* kOutdatedCommit = "outdated_commit";
-
 struct OldCommit {
   std::string step, commit, head;
 
+  /// Returns the text to record; see completed_commit_warning().
   std::string warning(const std::string& run) const;
 };
 

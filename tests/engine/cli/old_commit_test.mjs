@@ -40,8 +40,47 @@ test('the warning follows the old commit to later steps, and its command ends it
   await project.exits(0, 'resume', '--until', 'test');
   const output = await project.exits(0, 'resume', '--rerun', 'commit', '--until', 'test');
   assert.deepEqual(await warnedSteps(project), ['image']);
-  await project.exits(0, .../is unfinished: runbook (.*)/.exec(output)[1].split(' '));
+  await project.exits(0, .../later ones: runbook (.*)/.exec(output)[1].split(' '));
   assert.deepEqual(await warnedSteps(project), []);
+  await assertLive(project, 'HEAD');
+});
+
+const PAY = "step('pay', function() sh { 'echo $SHA >>ledger', env = { SHA = sha } } end)";
+const follow = (project, output) => project.sh(`${runbook} ${[...output.matchAll(/later ones:\s+runbook (.*)/g)].at(-1)[1]}`);
+
+test('the command of the warning works unattended, and names the payment that it repeats', async (t) => {
+  const project = await fixed(t, `${COMMIT} ${PAY} ${DEPLOY}`);
+  const output = await project.exits(0, 'resume', '--until', 'test');
+  assert.match(output, /--from commit --yes +# repeats "pay"/);
+  await follow(project, output);
+  await assertLive(project, 'HEAD');
+});
+
+test('once the run has succeeded, its last lines, status and a rejected --from list every later step', async (t) => {
+  const project = await fixed(t, `step('first', function() end) ${COMMIT} ${DEPLOY} each('all hosts', { 'a', 'b' }, function() ${PAY} end)`);
+  const command = /resume \S+ --rerun commit --rerun test --rerun deploy --rerun 'all hosts' +# repeats "deploy"/;
+  const output = await project.exits(0, 'resume');
+  assert.match(output, command);
+  assert.match(await project.exits(0, 'status'), command);
+  assert.match((await project.runbook('resume', '--from', 'commit', '--yes')).output, command);
+  await follow(project, output);
+  await assertLive(project, 'HEAD');
+  assert.deepEqual(project.lines('ledger'), (await project.sh('git rev-parse HEAD~ HEAD~ HEAD HEAD')).split('\n'));
+  assert.deepEqual(await warnedSteps(project), []);
+});
+
+test('a cancelled run keeps the warning without a command', async (t) => {
+  const project = await fixed(t, `${COMMIT} ${DEPLOY}`);
+  await project.exits(0, 'resume', '--until', 'test');
+  await project.runbook('cancel', '@last');
+  assert.match((await project.runbook('status')).output, /HEAD has moved to \w{12}\.\n/);
+});
+
+test('the --from answer of a correction starts at the step that holds the old commit', async (t) => {
+  const project = await fixed(t, `${COMMIT} step('build', function() sh 'cp app built' end) ${PAY} ${DEPLOY}`);
+  const output = await project.exits(12, 'resume');
+  await project.exits(0, .../Next:[^]*runbook (resume \S+ --from .*)/.exec(output)[1].split(' '));
+  assert.equal(project.read('built'), 'good\n');
   await assertLive(project, 'HEAD');
 });
 

@@ -1,0 +1,24 @@
+#pragma once
+// The options of `resume` that repeat a step and all later ones, and the warning that offers them.
+
+#include <string>
+
+#include "engine/journal/run_state.h"
+
+namespace runbook {
+
+/// The kind of the warning about a step whose result names an old commit. Its recorded text ends
+/// with kUseNewCommit and `runbook resume RUN`, because the options change as the run continues.
+inline constexpr const char* kOutdatedCommit = "outdated_commit";
+inline constexpr const char* kUseNewCommit =
+    " To use the new commit, repeat this step and all later ones: ";
+
+/// Returns " --from STEP --yes" or, once the run has succeeded, a --rerun for each step. A shell
+/// comment names the non-idempotent ones. Empty if the run lacks the step, or cannot continue.
+std::string options_to_repeat_from(const RunState& state, const std::string& step);
+
+/// Completes the command in the recorded text, or removes it if none would work.
+std::string completed_commit_warning(const RunState& state, const std::string& step,
+                                     const std::string& text);
+
+}  // namespace runbook
