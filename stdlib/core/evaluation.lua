@@ -1,7 +1,7 @@
 -- The host functions with which a recipe is evaluated without I/O (engine/session/edits/evaluation.h). Finished steps
 -- return their recorded results, and everything else returns an unknown value.
 local capture, native = ...
-local pcall, require, unknowns = pcall, require, capture.unknowns
+local error, pcall, require, unknowns = error, pcall, require, capture.unknowns
 
 local MOST_UNKNOWN_RESULTS = 1000
 
@@ -155,12 +155,23 @@ function host.recipe(header)
 end
 
 local ordinals = {}
-local function recorded(name, key)
+local function ordinal(name)
   local counter = scope .. '\n' .. name
-  if not key then
-    ordinals[counter] = (ordinals[counter] or -1) + 1
+  ordinals[counter] = (ordinals[counter] or -1) + 1
+  return ordinals[counter]
+end
+
+function host.setup(fn)
+  local identity = scope .. '\n' .. capture.snapshot(fn)
+  local is_known, value = native.setup(scope, ordinal 'setup' + 1, identity .. ' ' .. ordinal(identity))
+  if is_known then
+    return value
   end
-  local value = native.recorded(scope, name, key and '=' .. key or '#' .. ordinals[counter])
+  return opaque()
+end
+
+local function recorded(name, key)
+  local value = native.recorded(scope, name, key and '=' .. key or '#' .. ordinal(name))
   if value == nil then
     return opaque()
   end
@@ -185,7 +196,7 @@ function host.fail(problem)
   raising(has_guessed, problem)
 end
 
-for _, name in ipairs { 'setup', 'attach', 'scheduled_time' } do
+for _, name in ipairs { 'attach', 'scheduled_time' } do
   host[name] = function() return opaque() end
 end
 for _, name in ipairs { 'check_items', 'sleep', 'output', 'note', 'log', 'finally', 'on_fail', 'target' } do
@@ -211,6 +222,9 @@ for name, iterate in pairs { pairs = pairs, ipairs = ipairs, next = next } do
 end
 for name, call in pairs { pcall = pcall, xpcall = xpcall } do
   replaced[name] = function(...) return unless_over(call(...)) end
+end
+function replaced.error(problem)
+  raising(unknowns[problem], problem) -- as in `if found.problem then error(found.problem) end`
 end
 replaced.bigint = tolerant(bigint, derived)
 replaced.unpack = tolerant(unpack, function(list) return derived(list, 1), derived(list, 2), derived(list, 3) end)

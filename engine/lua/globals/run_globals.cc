@@ -11,9 +11,11 @@
 #include "engine/lua/globals/misspelled_options.h"
 #include "engine/lua/globals/note_options.h"
 #include "engine/lua/globals/on_fail.h"
+#include "engine/lua/globals/setup_results.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/shown_value.h"
+#include "engine/lua/source.h"
 #include "engine/lua/state.h"
 #include "engine/lua/unknown.h"
 #include "engine/lua/values.h"
@@ -146,9 +148,14 @@ int global_target(Globals& globals, lua_State* L) {
 // setup(fn): runs at every start and resume; may only look.
 int global_setup(Globals& globals, lua_State* L) {
   require_function(L, 1, "setup");
+  const bool is_kept = globals.session.settings.resumed && !globals.scheduler.scope().in_step() &&
+                       !State::of(L).sources().of(L, 1).position.empty();
   return globals.scheduler.await(
-      L, [&globals, function = globals.ref(L, 1)](Scope& scope) -> Task<Scheduler::Push> {
+      L, [&globals, is_kept, function = globals.ref(L, 1)](Scope& scope) -> Task<Scheduler::Push> {
         const Json result = co_await globals.look(function, scope);
+        if (is_kept) {
+          keep_setup_result(globals.scheduler.state().main(), scope.path, result);
+        }
         // Recipes of earlier editions may compare the result with data.null.
         const bool is_nil = result.is_null() && globals.hooks.edition >= 3;
         co_return [result, is_nil](lua_State* state) {

@@ -45,7 +45,9 @@ std::string not_compared_text(const std::string& steps, const std::string& probl
   return fmt::format(
       "could not compare the values and helpers of {}, only their own code. If an edit affects "
       "one, use --rerun STEP. Cause: {}",
-      steps, problem.empty() ? "they were renamed, or depend on setup()" : one_line(problem));
+      steps,
+      problem.empty() ? "they were renamed, or depend on a value that needs I/O"
+                      : one_line(problem));
 }
 
 /// The record of a step's function, which stops unattended sessions too, takes precedence.

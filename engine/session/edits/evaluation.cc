@@ -12,6 +12,7 @@
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/error_value.h"
+#include "engine/lua/globals/setup_results.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/loader.h"
 #include "engine/lua/registry.h"
@@ -128,6 +129,7 @@ class EvaluationPass {
           {"result", lua::guarded<call<&EvaluationPass::result>>},
           {"children", lua::guarded<call<&EvaluationPass::children>>},
           {"recorded", lua::guarded<call<&EvaluationPass::recorded>>},
+          {"setup", lua::guarded<call<&EvaluationPass::setup>>},
           {"secret", lua::guarded<call<&EvaluationPass::secret>>},
           {"called_recipe", lua::guarded<call<&EvaluationPass::called_recipe>>},
           {"loaded_files", call<&EvaluationPass::loaded_files>}}) {
@@ -207,7 +209,6 @@ class EvaluationPass {
       changing_.insert(path);
     }
     result_.snapshots.emplace(path, snapshot);
-    result_.awaited.merge(unfinished_);
     lua_pushboolean(L, result_.snapshots.size() == recipe_.wanted.size() ? 1 : 0);
     return 1;
   }
@@ -219,7 +220,7 @@ class EvaluationPass {
     const StepState* step = context_.versions.step_at(state, path, recipe_.results_at);
     if (const StepState* now = state.find_step(path);
         now == nullptr || !has_recorded_end(state, *now)) {
-      unfinished_.insert(path);
+      result_.awaited.insert(path);
     }
     if (step != nullptr && has_result(step->state)) {
       lua::push_lazy(L, session_.locations.result_of(*step));
@@ -260,6 +261,25 @@ class EvaluationPass {
     return value == nullptr ? 0 : 1;
   }
 
+  // setup(scope, position, identity): whether this session has a result, and that result
+  int setup(lua_State* L) const {
+    const std::string identity = lua::text_at(L, 3);
+    if (auto kept = lua::kept_setup_result(context_.parts.state.main(), lua::text_at(L, 1),
+                                           luaL_checkint(L, 2))) {
+      context_.setup_results.try_emplace(identity, std::move(*kept));
+    }
+    const auto found = context_.setup_results.find(identity);
+    if (found == context_.setup_results.end()) {
+      return 0;
+    }
+    lua_pushboolean(L, 1);
+    if (found->second.is_null() && context_.parts.host.edition >= 3) {
+      return 1;
+    }
+    lua::push(L, found->second);
+    return 2;
+  }
+
   int secret(lua_State* L) const {
     lua::push(L, session_.vault.placeholder(lua::text_at(L, 1)));
     return 1;
@@ -295,7 +315,7 @@ class EvaluationPass {
   const EvaluatedRecipe& recipe_;
   Evaluation& result_;
   const Session& session_;
-  std::set<std::string> unfinished_, changing_, called_;
+  std::set<std::string> changing_, called_;
   SystemClock clock_;
   Loop loop_;  ///< never runs
   PurePrimitives pure_;

@@ -31,7 +31,7 @@ struct EvaluatedRecipe {
 struct Evaluation {
   std::map<std::string, ValueGraph::Id> snapshots;  ///< of the wanted paths that it has reached
   std::set<std::string> waived;                ///< those whose `on_replay` turns the comparison off
-  std::set<std::string> awaited;               ///< the unfinished steps that precede one of them
+  std::set<std::string> awaited;               ///< the unfinished steps that it has passed
   std::map<std::string, std::string> sources;  ///< the loaded files
   std::string problem;                         ///< why it has ended early
 };
@@ -41,6 +41,8 @@ struct EvaluationContext {
   std::filesystem::path root;
   RunVersions versions{};
   ValueGraph graph{};
+  /// By scope, snapshot of the function and occurrence: an edit may shift the positions.
+  std::map<std::string, Json> setup_results{};
   std::chrono::milliseconds time_left{5'000};  ///< processor time for all evaluations
 };
 

@@ -34,6 +34,9 @@ describe('an unattended resume warns, and its command repairs the finished run',
     'a string with a value from setup': [`local N = setup(function() return '' end) .. 8080\n${put('N')}`, 'N'],
     'a loop over a value from setup': [`local N = 8080 local list = setup(function() return { 'a/b' } end)
       each('l', list, function() change('printf ' .. N .. ' >out') end)`, 'N'],
+    'a decision about a value from setup': [`if setup(function() return 1 end) > 0 then ${PORT} end`, 'PORT'],
+    'a loop over a read inside the failed step': [`local N = 8080 step('outer', function()
+      each('l', fs.glob 'con*', function() change('printf ' .. N .. ' >out') end) verify() end)`, 'N'],
     'the field of an item': ["each('l', { a = { port = 8080 } }, function(host) change('printf ' .. host.port .. ' >out') end)", 'item.port'],
     'a step inside the failed one': [`step('outer', function() ${PORT} verify() end)`, 'PORT'],
     'a step after a handled failure': [`if not pcall(step, 'try', function() fail 'no' end) then ${PORT} end`, 'PORT'],
@@ -65,6 +68,8 @@ describe('no finding', { concurrency: 2 }, () => {
     'a new item': ["each('l', { 'a' }, function(key) log(key) end)", `sed -i "s/{ 'a' }/{ 'b', 'a' }/" r.lua`],
     'a helper that now also runs outside the step': [`local function f() for _ in pairs { a = 1, b = 2 } do end return 1 end
       if 8080 % 2 == 1 then f() end ${put('f()')}`],
+    'a new call of setup': [`if 8080 % 2 == 1 then setup(function() return 'a' end) end
+      local v = setup(function() return tostring(fs.exists 'online') end)\n${put('v')}`],
     'recorded values': [`local v = uuid() .. now() .. random(9) .. env('NONE', 'x') -- 8080\n${put('v')}`],
     "on_replay = 'reuse'": ["local N = 8080 step('s', { on_replay = 'reuse', inputs = N }, function() log(N) end)"],
   };
@@ -139,7 +144,7 @@ test('a new result stops a terminal before the next step', async (t) => {
 });
 
 test('an unreached step is compared by its own code, with a note', async (t) => {
-  const steps = `local n = setup(function() return 1 end)\nif n > 0 then ${put("'8080'")} end`;
+  const steps = `local n = attach('conf').size\nif n > 0 then ${put("'8080'")} end`;
   const project = await corrected(t, steps, "sed -i 's/function() change/function()  change/' r.lua; rm online");
   assert.match(await project.exits(1, 'resume'), /could not compare the values and helpers of "s"/);
   await project.sh(`${EDIT}; touch online`);
@@ -148,9 +153,9 @@ test('an unreached step is compared by its own code, with a note', async (t) => 
   assert.equal(project.read('out'), '8081');
 });
 
-for (const [body, cause] of [['setup(log)', /takes too long/], ["n = n + 1 pcall(step, 'n' .. n, log)", /more than 1000/]]) {
+for (const [body, cause] of [['n = 1', /takes too long/], ["n = n + 1 pcall(step, 'n' .. n, log)", /more than 1000/]]) {
   test(`an endless evaluation ends: ${body}`, async (t) => {
-    const project = await corrected(t, `local n = 0 while setup(function() return false end) do ${body} end ${PORT}`, EDIT);
+    const project = await corrected(t, `local n = 0 while attach('conf').absent do ${body} end ${PORT}`, EDIT);
     assert.match(await project.exits(0, 'resume'), cause);
   });
 }
