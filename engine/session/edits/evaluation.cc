@@ -209,6 +209,7 @@ class EvaluationPass {
       changing_.insert(path);
     }
     result_.snapshots.emplace(path, snapshot);
+    result_.awaited.merge(unfinished_);
     lua_pushboolean(L, result_.snapshots.size() == recipe_.wanted.size() ? 1 : 0);
     return 1;
   }
@@ -220,7 +221,7 @@ class EvaluationPass {
     const StepState* step = context_.versions.step_at(state, path, recipe_.results_at);
     if (const StepState* now = state.find_step(path);
         now == nullptr || !has_recorded_end(state, *now)) {
-      result_.awaited.insert(path);
+      (step == now ? unfinished_ : result_.awaited).insert(path);
     }
     if (step != nullptr && has_result(step->state)) {
       lua::push_lazy(L, session_.locations.result_of(*step));
@@ -315,7 +316,7 @@ class EvaluationPass {
   const EvaluatedRecipe& recipe_;
   Evaluation& result_;
   const Session& session_;
-  std::set<std::string> changing_, called_;
+  std::set<std::string> unfinished_, changing_, called_;
   SystemClock clock_;
   Loop loop_;  ///< never runs
   PurePrimitives pure_;

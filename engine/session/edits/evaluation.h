@@ -31,7 +31,7 @@ struct EvaluatedRecipe {
 struct Evaluation {
   std::map<std::string, ValueGraph::Id> snapshots;  ///< of the wanted paths that it has reached
   std::set<std::string> waived;                ///< those whose `on_replay` turns the comparison off
-  std::set<std::string> awaited;               ///< the unfinished steps that it has passed
+  std::set<std::string> awaited;               ///< the reruns, and new steps before a wanted one
   std::map<std::string, std::string> sources;  ///< the loaded files
   std::string problem;                         ///< why it has ended early
 };
