@@ -166,7 +166,7 @@ local function new_request(link, options, words, input_kind)
       request.discarded[#request.discarded + 1] = record
     end
   end
-  local sudo, limit = 'no', '-'
+  local sudo = 'no'
   if type(options.sudo) == 'string' then
     sudo, request.password = 'password', options.sudo .. '\n'
   elseif options.sudo then
@@ -175,9 +175,7 @@ local function new_request(link, options, words, input_kind)
   if input_kind == 'no' or tonumber(input_kind) then -- so no secret passes through a shell variable
     request.channel = pool.channel(link)
   end
-  if options.timeout then
-    limit = tostring(math.ceil(time.duration(options.timeout)))
-  end
+  local limit = options.timeout and tostring(math.ceil(time.duration(options.timeout))) or '-'
   request.words = pool.script_words(link, handles.shell_line {
     'run', effect, kind_of_command(options, words), request.record or '-', request.step or '-',
     table.concat(request.discarded, ' '), sudo, limit, accepted_statuses(options), input_kind,
@@ -185,11 +183,11 @@ local function new_request(link, options, words, input_kind)
   return request
 end
 
---- Returns false for the result of a call that an operator has marked as done, which may be anything.
+--- Returns false for the result of a call that an operator has marked as done, which may be anything. A result with
+--- `ms` has both streams, and reading its stdout would remove that from the screen.
 --- @param result any
 --- @return boolean
 local function has_streams(result)
-  -- A result with `ms` has both. Reading its stdout would remove that from the screen.
   return type(result) == 'table' and type(result.stderr) == 'string'
     and (result.ms ~= nil or type(result.stdout) == 'string')
 end

@@ -260,8 +260,7 @@ TEST_CASE("undo lists what it will do and asks, no changes nothing") {
 TEST_CASE("an undo that fails keeps what it did, resume refuses to go on, undo goes on there") {
   const Folder folder;
   folder.write("r.lua", R"(
-local process = require 'process'
-local function sh(text) process.run { 'sh', '-c', text } end
+local function sh(text) require('process').run { 'sh', '-c', text } end
 step('one', { undo = function() sh 'echo one >> log' end }, function() end)
 step('two', { undo = function() sh 'test -e mended && echo two >> log' end }, function() end)
 step('three', { undo = function() sh 'echo three >> log' end }, function() end)
