@@ -42,7 +42,7 @@ class GithubView final : public PlainView {
   }
 
   void warning(const std::string& text, const std::string& details) override {
-    notice(text + details);
+    PlainView::warning(text, details);
     err_.write_command(
         github_command("warning", "title=runbook", plain_text(titled_message(titles_, text))));
   }

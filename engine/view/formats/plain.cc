@@ -61,6 +61,10 @@ void PlainView::notice(const std::string& sentence) {
   print_message("note", titled_message(titles_, sentence));
 }
 
+void PlainView::warning(const std::string& text, const std::string& details) {
+  notice(output_.state_option.put_into(text) + details);
+}
+
 void PlainView::log(const std::string& step, const std::string& text) {
   print_message("log", step.empty() ? text : titles_.shown(step) + ": " + text);
 }

@@ -50,6 +50,7 @@ class TreeView final : public View {
         screen_(output.err),
         ending_(output),
         transitions_(output.state_option, titles_),
+        state_option_(output.state_option),
         output_(output, *redactor),
         backlog_directory_(output.backlog_directory) {
     if (output.is_verbose) {
@@ -95,6 +96,10 @@ class TreeView final : public View {
       screen_.keep(paint(screen_text(line, style_.unicode), Color::wait, style_) + "\n");
     }
     draw();
+  }
+
+  void warning(const std::string& text, const std::string& details) override {
+    notice(state_option_.put_into(text) + details);
   }
 
   void output(const CommandOutput& output) override {
@@ -322,6 +327,7 @@ class TreeView final : public View {
   TreeScreen screen_;
   EndingPrinter ending_;
   Transitions transitions_;
+  StateOption state_option_;
   TreeOutput output_;
   std::optional<VerboseLines> verbose_;
   std::string backlog_directory_;

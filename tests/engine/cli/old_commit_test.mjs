@@ -50,7 +50,8 @@ const follow = (project, output) => project.sh(`${runbook} ${[...output.matchAll
 
 test('the command of the warning works unattended, and names the payment that it repeats', async (t) => {
   const project = await fixed(t, `${COMMIT} ${PAY} ${DEPLOY}`);
-  const output = await project.exits(0, 'resume', '--until', 'test');
+  await project.sh('mv .runbook .git/store');
+  const output = await project.exits(0, 'resume', '--state', '.git/store', '--until', 'test');
   assert.match(output, /--from commit --yes +# repeats "pay"/);
   await follow(project, output);
   await assertLive(project, 'HEAD');
