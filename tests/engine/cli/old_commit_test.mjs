@@ -12,11 +12,11 @@ const DEPLOY = `step('test', function() ${TEST} end)
   step('deploy', function() sh { 'echo $SHA >live', env = { SHA = sha } } end)`;
 const FIX = 'echo good >app; git commit -qam fix';
 
-async function fixed(t, steps, { fix = FIX, edition = 3 } = {}) {
+async function fixed(t, steps, { fix = FIX, edition = 3, flags = [] } = {}) {
   const project = new Project(t);
   project.write('r.lua', `local sh = require('process').sh\nrecipe { edition = ${edition} }\n${steps}\n`);
   await project.sh('git init -q; git config user.name a; git config user.email a@b; echo bad >app; git add .; git commit -qm one');
-  await project.exits(1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua', ...flags);
   await project.sh(fix);
   return project;
 }
@@ -49,8 +49,7 @@ const PAY = "step('pay', function() sh { 'echo $SHA >>ledger', env = { SHA = sha
 const follow = (project, output) => project.sh(`${runbook} ${[...output.matchAll(/later ones:\s+runbook (.*)/g)].at(-1)[1]}`);
 
 test('the command of the warning works unattended, and names the payment that it repeats', async (t) => {
-  const project = await fixed(t, `${COMMIT} ${PAY} ${DEPLOY}`);
-  await project.sh('mv .runbook .git/store');
+  const project = await fixed(t, `${COMMIT} ${PAY} ${DEPLOY}`, { flags: ['--state', '.git/store'] });
   const output = await project.exits(0, 'resume', '--state', '.git/store', '--until', 'test');
   assert.match(output, /--from commit --yes +# repeats "pay"/);
   await follow(project, output);
