@@ -66,7 +66,7 @@ for (const [script, warning, steps = TWICE] of SOURCED) {
 test('a silent failure in a function names set -e', async (t) => {
   const project = new Project(t);
   project.write('r.lua', "step('s', function() require('process').sh 'f() { false; echo $?; }; f' end)");
-  assert.match(await project.exits(1, 'run', 'r.lua'), /set -e,/);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /set -e\. Add/);
 });
 
 test("a script's arguments do not hide the guide", async (t) => {

@@ -14,7 +14,7 @@ function withRecipe(t, recipe) {
 
 test('the help starts with the everyday options, and hides internals', async (t) => {
   const project = new Project(t);
-  const { output } = await expectExit(project.runbook('resume', '-h'), 0, /\nOptions\n[^]*--param[^]*\nRecovery\n +--rerun/);
+  const { output } = await expectExit(project.runbook('resume', '-h'), 0, /\nOptions\n[^]*--param[^]*\nRecovery\n +--from.*\n(?: {10}.*\n)* +--rerun/);
   assert.ok(output.split('\nRecovery\n')[0].match(/^ {2}-/gm).length <= 10, output);
   assert.doesNotMatch(output, /--mocks|--if-head|.{101}/);
   assert.doesNotMatch((await project.runbook('--help')).output, /^ +job /m);

@@ -43,7 +43,7 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
       await ci.job(10, 'run', 'r.lua');
       assert.notDeepEqual(await holders(ci), []);
       if (CI) await ci.clone();
-      assert.doesNotMatch(await ci.here(0, ...APPROVE), /stores a secret|warning(?!: secret "b" ignores the option may_change)/);
+      assert.doesNotMatch(await ci.here(0, ...APPROVE), /stores a secret|warning(?!: secret "b" ignores the option may_change|: r.lua:6: secret has no option "may_change")/);
       assert.deepEqual(await holders(ci), []);
       assert.match(await ci.here(0, 'logs', '@last', 'diagnose'), /B=\[secret b\]/);
       for (const step of ['trace', 'diagnose']) assert.doesNotMatch(await ci.here(0, 'show', '@last', step), /rbsecret/);
