@@ -17,12 +17,14 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/repeated_steps.h"
+#include "engine/journal/waits/gate_evidence.h"
 
 namespace runbook {
 namespace {
 
 using Steps = OutdatedSteps::Steps;
 using Options = std::vector<Suggestion::Option>;
+constexpr const char* kOthersKeepContent = ". The others keep the old content";
 
 std::set<std::string_view> paths_of_steps(const Steps& steps) {
   std::set<std::string_view> paths;
@@ -185,7 +187,7 @@ class InputAdvisor {
     Suggestion answer{
         .command = "resume", .run = run, .options = rerun_options(steps), .name = name};
     if (steps.size() < everything().size()) {
-      answer.meaning = std::string(". The others keep the old content") + kAddRerun;
+      answer.meaning = std::string(kOthersKeepContent) + kAddRerun;
     }
     if (answer.options.size() > kMostOptions && steps.size() == everything().size()) {
       answer = rewind_suggestion(state_, run, std::string(path_segments(steps[0]->path).front()),
@@ -253,6 +255,15 @@ Suggestions with_from_answer(const RunState& state, Suggestions answers) {
   const auto does_the_same = [&](const Suggestion& one) {
     return is_correcting(one) && with_finished_work(state, restarted_steps(state, one)) == repeated;
   };
+  for (Suggestion& one : answers) {
+    if (one.meaning.ends_with(kAddRerun)) {
+      for (const std::string& read : reads_for_gates(state, restarted_steps(state, one))) {
+        one = one.with("--rerun", read);
+      }
+      one.meaning = does_the_same(one) ? "" : std::string(kOthersKeepContent) + kAddRerun;
+      one = with_repeated_work(state, one);
+    }
+  }
   std::erase_if(answers, [&](const Suggestion& one) {
     return is_correcting(one) && &one != answers.data() &&
            (one.name == "--rerun-with-later-steps" || one.name == "--rerun-everything" ||

@@ -10,5 +10,5 @@ runbook_library(runbook_journal HOT
     records/input_records.cc records/input_changes.cc
     stops/rollbacks.cc waits/expired_questions.cc stops/other_commit.cc step_titles.cc
     stops/stop_table.cc stops/failed_command.cc stops/correction_list.cc stops/repeated_steps.cc records/start_arguments.cc
-    stops/repeat_from.cc
+    stops/repeat_from.cc waits/gate_evidence.cc
   LINK runbook_store runbook_io)

@@ -14,6 +14,7 @@
 #include "engine/journal/loops/loop_progress.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/earlier_decisions.h"
+#include "engine/journal/waits/gate_evidence.h"
 #include "engine/journal/waits/self_approval.h"
 #include "engine/operator/prompts.h"
 #include "engine/operator/typed_answer.h"
@@ -150,7 +151,12 @@ bool PendingQuestions::answer_by_flags(const std::string& step, const Question& 
         "{} needs a second person, so a cluster job ignores --approve and --answer for it", step));
     return false;
   }
-  const std::vector<std::string> earlier = earlier_decision_lines(question);
+  std::vector<std::string> earlier = earlier_decision_lines(question);
+  const RunState& state = parts_.journal.state();
+  if (const auto stale = stale_evidence(state, parts_.run_id, *state.find_step(step));
+      !stale.warning.empty()) {
+    earlier.push_back("Warning: " + stale.warning);
+  }
   try {
     dialog_.take(said);
   } catch (const Error& error) {
@@ -168,6 +174,12 @@ Task<void> PendingQuestions::ask_verdict(std::string step, CancelPtr cancel) {
   for (const std::string& line :
        remaining_item_lines(loop_progress(parts_.journal.state()), step)) {
     shown.lines.push_back("  " + line);
+  }
+  const RunState& state = parts_.journal.state();
+  if (const auto stale = stale_evidence(state, parts_.run_id, *state.find_step(step));
+      !stale.warning.empty()) {
+    shown.lines.push_back("Warning: " + stale.warning + " To refresh it, leave and run:");
+    shown.lines.push_back("  " + stale.command);
   }
   if (parts_.session.before_call) {  // with --step, one y too many must not approve a gate
     shown.choices.front().is_yes = false;

@@ -56,8 +56,8 @@ Task<void> check_finished_work(PreparedRun& run) {
   co_await run.edits.compare();
   find_changed_inputs(session, findings);
   resolve_outdated_work(session, std::move(findings));
-  run.after_work_check();
   run.edits.warn();
+  run.after_work_check();
 }
 
 constexpr Sequence kLongestRun = 5'000;

@@ -13,6 +13,7 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/view/errors/decision_cards.h"
 #include "engine/view/errors/failure_card.h"
+#include "engine/view/errors/parameter_card.h"
 #include "engine/view/undo_remainder.h"
 
 namespace runbook {
@@ -146,6 +147,10 @@ void EndingPrinter::print_results() {
 std::string EndingPrinter::failure(const RunReport& ending) const {
   if (!failure_.empty()) {
     return failure_;
+  }
+  if (ending.error && is_corrected_parameter(*ending.error)) {
+    return parameter_findings(*ending.error, style()) +
+           parameter_commands(*ending.error, style(), output_.state_option);
   }
   if (ending.error) {
     return error_lines(*ending.error, output_.state_option);

@@ -22,6 +22,7 @@
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/earlier_decisions.h"
+#include "engine/journal/waits/gate_evidence.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/answered_question.h"
@@ -163,7 +164,8 @@ void add_section(std::string& page, std::string_view title, const std::string& l
 }
 
 /// Adds the text and the values that each unanswered question shows.
-void add_open_questions(std::string& page, const RunState& state, const StepTitles& titles) {
+void add_open_questions(std::string& page, const RunState& state, const RunFacts& facts,
+                        const StepTitles& titles) {
   const LoopsByPath loops = state.questions.empty() ? LoopsByPath() : loop_progress(state);
   for (const auto& [path, question] : state.questions) {
     const StepState* step = state.find_step(path);
@@ -184,6 +186,10 @@ void add_open_questions(std::string& page, const RunState& state, const StepTitl
     }
     for (const std::string& line : earlier_decision_lines(question)) {
       lines += "  " + line + "\n";
+    }
+    if (const auto stale = stale_evidence(state, facts.row.id, *step); !stale.warning.empty()) {
+      lines += fmt::format("  Warning: {} To refresh it:\n    {}\n", stale.warning,
+                           plain_text(facts.state_option.put_into(stale.command)));
     }
     add_section(page, "Question: " + titles.shown(path), lines);
   }
@@ -342,7 +348,7 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
   const StepTitles titles(state);
   page += head_lines(state, facts, phase, titles);
   add_section(page, "Steps", step_lines(state, facts, titles));
-  add_open_questions(page, state, titles);
+  add_open_questions(page, state, facts, titles);
   add_waits_and_requests(page, state, facts.now, titles);
   std::string warnings;
   for (const std::string& line : warning_lines(state)) {

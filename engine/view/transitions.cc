@@ -4,16 +4,16 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "engine/advice/next_commands.h"
-#include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/rewind.h"
+#include "engine/journal/stops/repeat_from.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/wording.h"
@@ -113,13 +113,11 @@ class Wording {
     std::string text = to;
     if (rewound.kind == "question") {
       text += ": " + one_line(rewound.reason);
-    } else if (has_kept_results_behind(rewound)) {
+    } else if (const std::string options = options_for_kept_steps(rewound); !options.empty()) {
       text +=
           "; later steps keep their results. To repeat them too, with all their side effects, "
           "run: " +
-          render_suggestions(state_option_.put_into(command_with_repeats(
-                                 state_, Suggestion{"rewind", run_}.with("--to", rewound.to))),
-                             {}, titles_);
+          render_suggestions(state_option_.render({"resume", run_}) + options, {}, titles_);
     }
     line("rewind", text);
   }
@@ -237,15 +235,16 @@ class Wording {
  private:
   std::string title(const Event& event) const { return titles_.shown(event.step); }
 
-  bool has_kept_results_behind(const event::RunRewound& rewound) const {
-    if (is_ending(rewound.to) || state_.find_step(rewound.to) == nullptr) {
-      return false;
+  /// The first --rerun of a session has the advice for all of them.
+  std::string options_for_kept_steps(const event::RunRewound& rewound) const {
+    const Json& options = state_.session.options;
+    if (rewound.kind != "rerun" || !options.contains("rerun")) {
+      return {};
     }
-    return std::ranges::any_of(
-        forgotten_by_rewind(state_, rewound.to), [&](const std::string& path) {
-          const StepState* step = state_.find_step(path);
-          return step != nullptr && has_result(step->state) && !is_under(path, rewound.to);
-        });
+    const auto reruns = options.at("rerun").get<std::vector<std::string>>();
+    return !reruns.empty() && reruns.front() == rewound.to
+               ? options_to_repeat_kept_steps(state_, reruns)
+               : "";
   }
 
   void line(std::string_view what, std::string text, Color color = Color::none) {

@@ -7,8 +7,9 @@
 
 namespace runbook {
 
-/// Asks below the printed report. Returns true if the run is to be resumed with `options`, which
-/// then have the answer.
+/// Returns whether the question replaces the session's report.
+bool can_ask_about_parameters(const Context& context, const RunReport& report);
+/// Returns true if the run is to be resumed with `options`, which then have the answer.
 bool ask_about_changed_parameters(Context& context, const RunReport& report, RunOptions& options);
 
 }  // namespace runbook

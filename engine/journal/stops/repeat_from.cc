@@ -54,6 +54,30 @@ std::string options_to_repeat_from(const RunState& state, const std::string& ste
          (names.empty() ? "" : "  # repeats " + names);
 }
 
+std::string options_to_repeat_kept_steps(const RunState& state,
+                                         const std::vector<std::string>& reruns) {
+  const std::set<std::string_view> repeated(reruns.begin(), reruns.end());
+  const auto first = std::ranges::find_if(
+      state.steps, [&](const StepState& step) { return is_under_any(step.path, repeated); });
+  if (first == state.steps.end() || is_ending(first->path)) {
+    return {};
+  }
+  std::vector<std::string> paths = forgotten_by_rewind(state, first->path);
+  std::erase_if(paths, [&](const std::string& path) {
+    const StepState* step = state.find_step(path);
+    return step == nullptr || is_ending(path) ||
+           (!has_result(step->state) && !is_under_any(path, repeated));
+  });
+  const auto is_kept = [&](const std::string& path) {
+    return !is_under_any(path, repeated) &&
+           std::ranges::none_of(reruns, [&](const auto& rerun) { return is_under(rerun, path); });
+  };
+  paths.erase(paths.begin(), std::ranges::find_if(paths, is_kept));
+  const std::string names = once_steps_text(state, calls_made_again(state, first->path, paths));
+  return rerun_options_from(state, first->path, paths) +
+         (names.empty() ? "" : "  # repeats " + names);
+}
+
 std::string completed_commit_warning(const RunState& state, const std::string& step,
                                      const std::string& text) {
   const std::string options = options_to_repeat_from(state, step);

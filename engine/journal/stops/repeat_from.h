@@ -2,6 +2,7 @@
 // The options of `resume` that repeat a step and all later ones, and the warning that offers them.
 
 #include <string>
+#include <vector>
 
 #include "engine/journal/run_state.h"
 
@@ -16,6 +17,11 @@ inline constexpr const char* kUseNewCommit =
 /// Returns " --from STEP --yes" or, once the run has succeeded, a --rerun for each step. A shell
 /// comment names the non-idempotent ones. Empty if the run lacks the step, or cannot continue.
 std::string options_to_repeat_from(const RunState& state, const std::string& step);
+
+/// Returns a --rerun for the first finished step that these reruns leave behind them, and for all
+/// later ones, with the same comment. Unlike a rewind, they also work after the run has succeeded.
+std::string options_to_repeat_kept_steps(const RunState& state,
+                                         const std::vector<std::string>& reruns);
 
 /// Completes the command in the recorded text, or removes it if none would work.
 std::string completed_commit_warning(const RunState& state, const std::string& step,

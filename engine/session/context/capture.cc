@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "engine/files/git/checkout.h"
+#include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/session/context/git_state.h"
@@ -182,6 +183,22 @@ std::vector<ContextDifference> establish_context(PreparedRun& run, const RunOpti
     differences.push_back({.kind = ContextDifference::Kind::files, .is_unknown = true});
   }
   return differences;
+}
+
+ContextDifference without_needless_advice(const PreparedRun& run, ContextDifference difference) {
+  const RunState& state = run.parts.journal.state();
+  const std::optional<GitState>& git = run.session_context.git;
+  const auto is_source = [&](const std::string& file) {
+    return records::kSource.exists(state, file);
+  };
+  const bool is_decided = !state.session.options.value("rerun", Json()).empty() ||
+                          !records::kEditsCompared.find(state).value_or("").empty() ||
+                          !records::kEditWarning.find(state).value_or("").empty();
+  if (difference.kind == ContextDifference::Kind::files && is_decided && git &&
+      std::ranges::all_of(git->files, is_source)) {
+    difference.name.clear();
+  }
+  return difference;
 }
 
 Task<void> record_git_at_end(PreparedRun& run, const RunOptions& options, RunPhase phase,

@@ -1,8 +1,9 @@
 #include "engine/session/edits/changed_parameters.h"
 
-#include <fmt/format.h>
+#include <fmt/core.h>
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 #include <string>
 #include <string_view>
@@ -24,13 +25,16 @@
 namespace runbook {
 namespace {
 
-std::string parameter_answer(const RunState& state, std::string resume, const Suggestion& answer) {
+/// Returns the answer's lines for the hint, and adds it to the prompt's `answers`.
+std::string parameter_answer(const RunState& state, std::string resume, const Suggestion& answer,
+                             Json& answers) {
   for (const Suggestion::Option& option : answer.options) {
     resume += " " + option.flag + (option.step.empty() ? "" : " " + shell_word(option.step));
   }
-  return fmt::format("{} the new value, which {}:\n  {}\n",
-                     answer.is_recommended ? "Recommended: use" : "Use",
-                     titled_message(StepTitles(state), answer.meaning), resume);
+  std::string meaning = titled_message(StepTitles(state), answer.shown_meaning());
+  answers.push_back({{"label", answer.name}, {"meaning", meaning}});
+  meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
+  return fmt::format("{}:\n  {}\n", meaning, resume);
 }
 
 /// Returns the outermost finished steps in these paths that the command does not repeat anyway.
@@ -53,7 +57,7 @@ InputHistory::Steps kept_steps_in(const RunState& state, const RunOptions& optio
 
 Suggestion rewinding_answer(const Session& session, const std::string& first) {
   const Suggestion from = with_repeated_work(
-      session.state(), {.command = "resume", .options = {{"--from", first}}, .name = "--from"});
+      session.state(), {.command = "resume", .options = {{"--from", first}}, .name = "[f]rom"});
   return session.settings.has_terminal() || session.dry_run != nullptr ? from : from.with("--yes");
 }
 
@@ -106,14 +110,13 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   error.detail["rerun"] = Json::array();
   error.detail["head"] = state.last;
   hint = titled_message(StepTitles(state), hint);
+  Suggestions answers{{.meaning = "mixes both values: finished work keeps the old one, and only "
+                                  "the remaining steps use the new one",
+                       .name = "re[u]se"}};
   if (hint.empty()) {
-    error.hint =
-        fmt::format("No kept step has used the old value. Continue with the new one:\n  {}\n{}",
-                    resume, error.hint);
-    return;
+    hint = "No kept step has used the old value.\n";
+    answers.front() = {.meaning = "continues with the new value", .name = "[c]ontinue"};
   }
-  std::vector<std::string> answers{
-      fmt::format("Use the new value only for the remaining steps:\n  {}\n", resume)};
   bool is_complete = unsure.empty();
   if (!used.empty()) {
     const EditRepair repair = comparison.repair(users);
@@ -125,18 +128,21 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
     }
     is_complete = is_complete && repair.kept.empty();
     Suggestion rerun = repair.command;
-    rerun.meaning += repair.kept.empty() ? "" : "; keeps " + repair.kept;
+    rerun.meaning += repair.kept.empty() ? "" : "; keeps the old work of " + repair.kept;
+    rerun.name = "[o] rerun";
     rerun.is_recommended = rerun.is_recommended && is_complete;
-    answers.insert(rerun.is_recommended ? answers.begin() : answers.end(),
-                   parameter_answer(state, resume, rerun));
+    answers.insert(rerun.is_recommended ? answers.begin() : answers.end(), rerun);
   }
   if (!is_complete && options.from.empty() && !state.finished && state.open_calls.empty()) {
     users.insert(compared.unreached.begin(), compared.unreached.end());
     const std::string first = rewind_target(state, kept_steps_in(state, options, users));
-    answers.push_back(parameter_answer(state, resume, rewinding_answer(run.parts.session, first)));
+    answers.push_back(rewinding_answer(run.parts.session, first));
     error.detail["from"] = first;
   }
-  error.hint = fmt::format("{}{}{}", hint, fmt::join(answers, ""), error.hint);
+  for (const Suggestion& answer : answers) {
+    hint += parameter_answer(state, resume, answer, error.detail["answers"]);
+  }
+  error.hint.insert(0, hint);
 }
 
 }  // namespace runbook

@@ -7,8 +7,8 @@
 namespace runbook {
 
 /// Adds the finished steps that used the old values, and the commands that continue with the new
-/// ones, to an Error(parameters_changed) of resumed_inputs(). For a prompt, the detail gains their
-/// options `rerun` and `from`, and `head`: the last event. Records nothing.
+/// ones, to an Error(parameters_changed) of resumed_inputs(). For a prompt, the detail gains the
+/// `answers`, their options `rerun` and `from`, and `head`: the last event. Records nothing.
 void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Error& error);
 
 }  // namespace runbook

@@ -124,7 +124,8 @@ Task<void> EditCheck::compare() {
   comparison_ = std::make_unique<StepComparison>(
       run_.parts, options_, [this](const std::string& path) { return current_text(path); },
       run_.inputs.values, std::move(versions));
-  const bool is_settled = !record(comparison_->compare_with_baselines()) && awaited_.empty() &&
+  const bool is_settled = !record(comparison_->compare_with_baselines()) && is_complete_ &&
+                          awaited_.empty() &&
                           records::kEditWarning.find(state).value_or("").empty();
   session_.journal.append(records::kEditsCompared.event(is_settled ? version_if_edited() : ""));
   if (!awaited_.empty() && session_.dry_run == nullptr) {
@@ -216,19 +217,21 @@ std::string EditCheck::summary() {
     return {};
   }
   EditRepair repair = comparison_->repair(std::move(paths));
+  const bool has_later_steps = !repair.complete.is_same_command(repair.command);
   if (session_.dry_run != nullptr) {  // it has recorded none of its options
     const std::string typed =
         parameter_flags(options_, run_.opened.file.header.value_or(Header()).parameters);
-    repair.command = commands_in(repeated_command(options_, run_.parts.run_id, typed))
-                         .front()
-                         .with(repair.command.options);
+    repair.complete = commands_in(repeated_command(options_, run_.parts.run_id, typed))
+                          .front()
+                          .with(repair.complete.options);
   }
   return fmt::format(
       "{}. {}{} To apply the change: {}", changes_text(changes),
       session_.dry_run == nullptr ? "That work is kept." : "This plan keeps that work.",
-      repair.kept.empty() ? ""
-                          : fmt::format(" Later steps ({}) may need --rerun too.", repair.kept),
-      command_with_repeats(state, repair.command));
+      has_later_steps
+          ? " The command also repeats the later steps; remove those that must not run twice."
+          : "",
+      command_with_repeats(state, repair.complete));
 }
 
 /// Returns whether there is a warning.

@@ -14,6 +14,7 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/waits/gate_evidence.h"
 
 namespace runbook {
 namespace {
@@ -224,15 +225,30 @@ EditRepair StepComparison::repair(std::set<std::string> paths) {
     }
   }
   const std::string& run = context_.parts.run_id;
-  Suggestion command{.command = "resume",
-                     .run = run,
-                     .options = options_to_rerun(outdated, {paths.begin(), paths.end()}),
-                     .is_recommended = std::ranges::any_of(
-                         answers_for_changed_inputs(outdated, run), &Suggestion::is_recommended),
-                     .name = "--rerun"};
-  std::erase_if(command.options, [](const auto& option) { return option.flag != "--rerun"; });
-  return {with_repeated_work(state_, std::move(command)),
-          listed_steps(OutdatedSteps(outdated).later()), correction_list(outdated).notes};
+  const bool is_recommended =
+      std::ranges::any_of(answers_for_changed_inputs(outdated, run), &Suggestion::is_recommended);
+  const auto rerun_paths = [&] {
+    Suggestion command{.command = "resume",
+                       .run = run,
+                       .options = options_to_rerun(outdated, {paths.begin(), paths.end()}),
+                       .is_recommended = is_recommended,
+                       .name = "--rerun"};
+    std::erase_if(command.options, [](const auto& option) { return option.flag != "--rerun"; });
+    return with_repeated_work(state_, std::move(command));
+  };
+  const auto reads = reads_for_gates(state_, restarted_steps(state_, rerun_paths()));
+  paths.insert(reads.begin(), reads.end());
+  Suggestion command = rerun_paths();
+  const OutdatedSteps work(outdated);
+  const std::set<std::string_view> repeated(paths.begin(), paths.end());
+  OutdatedSteps::Steps kept = work.later();
+  std::erase_if(kept, [&](const StepState* step) { return is_under_any(step->path, repeated); });
+  if (work.has_doubt()) {  // otherwise they are the finished items of a corrected list
+    for (const StepState* step : kept) {
+      paths.insert(step->path);
+    }
+  }
+  return {std::move(command), listed_steps(kept), correction_list(outdated).notes, rerun_paths()};
 }
 
 }  // namespace runbook

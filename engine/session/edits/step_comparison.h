@@ -31,6 +31,7 @@ struct EditRepair {
   Suggestion command;
   std::string kept;  ///< lists the later steps that it keeps, although they may need the change
   std::vector<std::string> notes;  ///< as in CorrectionList
+  Suggestion complete;             ///< also repeats the later steps that may depend on the change
 };
 
 class StepComparison {
@@ -43,7 +44,8 @@ class StepComparison {
   ComparedSteps compare_with_baselines();
   /// Compares only the effect of the parameters. The findings include calls of other recipes.
   ComparedSteps compare_with_parameters(const Json& earlier);
-  /// Returns --rerun for these paths, for the steps that use their results, and for later gates.
+  /// Returns --rerun for these paths, for the steps that use their results, and for later gates
+  /// with their reads.
   EditRepair repair(std::set<std::string> paths);
 
  private:

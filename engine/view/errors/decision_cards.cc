@@ -17,6 +17,7 @@
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
 #include "engine/journal/waits/earlier_decisions.h"
+#include "engine/journal/waits/gate_evidence.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/diff_colors.h"
 #include "engine/view/errors/offered_commands.h"
@@ -138,6 +139,10 @@ void add_question(Card& card, const CardFacts& facts, const StepState& step,
   for (const std::string& line : earlier_decision_lines(question)) {
     card.block(name, line);
     name = {};
+  }
+  if (const auto stale = stale_evidence(facts.state, facts.run, step); !stale.warning.empty()) {
+    card.block("warning", stale.warning + " To refresh it:", Color::wait);
+    card.quote({plain_text(facts.state_option.put_into(stale.command))});
   }
   add_fields(card, question.asked.fields);
 }

@@ -3,6 +3,7 @@
 #include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/ending.h"
+#include "engine/view/errors/parameter_card.h"
 #include "engine/view/prompt_line.h"
 
 namespace runbook {
@@ -24,7 +25,11 @@ class QuietView final : public View {
   void prompt(const ShownPrompt* prompt) override { asked_.show(err_, prompt); }
   void end(const RunReport& ending) override {
     ending_.print_results();
-    ending_.print_failure(ending);
+    RunReport report = ending;
+    if (report.error && is_corrected_parameter(*report.error)) {
+      report.error->detail.erase("answers");  // scripts expect "error RB0108: ..."
+    }
+    ending_.print_failure(report);
   }
 
  private:

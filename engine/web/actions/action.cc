@@ -230,8 +230,9 @@ class RunActionReader {
     if (!form_.has(field)) {
       return {};
     }
-    Suggestions answers = conflict_answers(run_.state, run_.id, conflict);
-    append(answers, with_from_answer(run_.state, answers));
+    const Suggestions all = conflict_answers(run_.state, run_.id, conflict);
+    Suggestions answers = with_from_answer(run_.state, all);  // as the form has described them
+    append(answers, all);
     const auto answer = std::ranges::find(answers, form_.text(field), answer_name);
     if (answer == answers.end() || answer_options(run_.state, conflict, *answer).empty()) {
       reject(400, "the conflict has no such answer");

@@ -232,7 +232,7 @@ test('a blocked start and a changed parameter suggest it', async (t) => {
   assert.doesNotMatch(await project.exits(12, ...RUN, '--once-for', 'monday'), /--restart/);
   writeRecipe(project, `${BUILD} ${CHECK}`, params('b'));
   assert.match(await project.exits(1, 'resume'), /--may-change site -p site=….*--restart/);
-  const [, command] = /--may-change site[^]*Start over.*:\s+runbook (.*--restart)/.exec(await project.exits(12, 'resume', '-p', 'site=c'));
+  const [, command] = /--may-change site[^]*Start over.*\.\s+runbook (.*--restart)/.exec(await project.exits(12, 'resume', '-p', 'site=c'));
   project.write('online', '');
   await project.exits(0, ...command.split(' '));
   assert.deepEqual(await states(project), ['ok', 'cancelled']);
@@ -261,7 +261,7 @@ test('the suggestion keeps --until, and a value that contains options', async (t
   const project = await failed(t, BUILD, "params = { flags = param.string { default = 'none' } }");
   assert.match(await project.exits(12, ...RUN, '--until', 'build'), /r.lua --restart --until build\n/);
   for (const value of ['migrate --fresh', 'test -- unit', "it's --once-for now"]) {
-    const [, command] = /Start over.*:\s+(.*)/.exec(await project.exits(12, 'resume', '-p', `flags=${value}`));
+    const [, command] = /Start over.*\.\s+(.*)/.exec(await project.exits(12, 'resume', '-p', `flags=${value}`));
     assert.equal(await project.sh(`printf '%s|' ${command}`), `runbook|run|r.lua|-p|flags=${value}|--restart|`);
   }
 });

@@ -143,11 +143,9 @@ TEST_CASE("a rerun says that the steps behind it keep their results, and which u
   write("9090");
   const Ran changed = run_runbook(rerun, folder.path());
   INFO(changed.err);
-  CHECK_THAT(
-      changed.err,
-      ContainsSubstring("the result of choose the port has changed") &&
-          ContainsSubstring(
-              "were not rerun: write it. To run it again, with all side effects: runbook resume "));
+  CHECK_THAT(changed.err, ContainsSubstring(R"(port has changed since "write it" used it)") &&
+                              ContainsSubstring("To apply the change: runbook resume ") &&
+                              ContainsSubstring("--rerun 'write it'"));
   CHECK(run_runbook({"rewind", "@last", "--to", "choose the port", "--yes"}, folder.path()).exit ==
         0);
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);
@@ -169,8 +167,8 @@ TEST_CASE("A gate rejects keys that it does not offer, and repeats its letters",
   folder.write("r.lua", "gate('go live')\n");
   const Tmux terminal(asked(folder, "run r.lua") + "; echo exit $?", 80, 24);
   REQUIRE(terminal.shows("your choice:"));
-  terminal.press("y Enter");
-  REQUIRE(terminal.shows("y is not a valid choice. a, d or x:"));
+  terminal.press("z Enter");
+  REQUIRE(terminal.shows("z is not a valid choice. a, d or x:"));
   terminal.press("a Enter");
   REQUIRE(terminal.shows("exit 0"));
 }

@@ -36,7 +36,7 @@ test('a command that repeats a payment is not the first', async (t) => {
   const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
   assert.doesNotMatch(commands(output)[0], /--rerun/);
-  assert.match(output, /repeats "pay" \(not idempotent\):\n.*--rerun pay\n[^]*a new run repeats "pay"/);
+  assert.match(output, /Repeats "pay" \(not idempotent\)\.\n.*--rerun pay\n[^]*a new run repeats "pay"/);
   await project.follow(0, commands(output).at(-1));
 });
 
@@ -44,7 +44,7 @@ test('a terminal can also repeat the later steps, which may depend on a file', a
   const project = await failed(t, `step('build', function() fs.write('out', p.tag) end)
     step('upload', function() change 'cp out live' end)`);
   const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-  await terminal.answer(/keeps "upload"[^]*--from build\n/, 'f');
+  await terminal.answer(/keeps the old work of "upload"\s+\[f\]rom +repeats "build", "upload"/, 'f');
   await terminal.exits(0);
   assert.equal(project.read('live'), 'v2');
 });
@@ -73,15 +73,31 @@ test('--may-change alone warns, even at a terminal', async (t) => {
   assert.equal(project.read('live'), 'app:v2');
 });
 
-for (const [key, code, live] of [['o', 0, 'app:v2'], ['k', 0, 'app:v1'], ['x', 12, 'app:v1']]) {
+for (const [key, code, live] of [['o', 0, 'app:v2'], ['u', 0, 'app:v1'], ['x', 12, 'app:v1']]) {
   test(`a terminal continues from the report: ${key}`, async (t) => {
     const project = await failed(t);
     const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-    await terminal.answer(/"build"[^]*Continue with the new value/, key);
+    await terminal.answer(/"build"[^]*Continue with the new value[^]*re\[u\]se +mixes both values/, key);
     await terminal.exits(code);
     assert.equal(project.read('live'), live);
   });
 }
+
+for (const users of [1, 10, 20]) {
+  test(`the question and the commands each fit on 80 by 30, if ${users} of 20 steps used the value`, async (t) => {
+    const step = (_, i) => `step('deploy part ${i + 1}', function() process.sh(': ' .. ${i < users ? 'p.tag' : i}) end)`;
+    const project = await failed(t, Array.from({ length: 20 }, step).join('\n'));
+    const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2'], null, { columns: 80, rows: 30 });
+    await terminal.shows(/RB0108 {2}tag was[^]*your choice:/);
+    assert.doesNotMatch(terminal.screen, /--may-change/);
+    terminal.press('x', 'Enter');
+    await terminal.shows(/Next: choose one[^]*Keep the old value\.\s+runbook resume[^]*exit 12\./);
+  });
+}
+
+test('quiet output keeps its error line', async (t) => {
+  assert.match(await (await failed(t)).exits(12, 'resume', '-p', 'tag=v2', '-o', 'quiet'), /^error RB0108: tag was/);
+});
 
 test('the run keeps its value after an edit of the default, and says so', async (t) => {
   const project = await failed(t);

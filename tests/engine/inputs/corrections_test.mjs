@@ -122,10 +122,7 @@ async function correct(project, { edit, correction }) {
 /** Returns the answers as advice() does. Only a terminal asks about an edited value, and its commands lack --yes. */
 async function answersOfResume(project, edit, options) {
   if (!edit) return advice(await project.exits(11, 'resume'));
-  if (edit === 'parameter') {
-    const answers = (await project.exits(12, 'resume', ...options)).matchAll(/(\S.*):\n +(runbook .*)/g);
-    return [...answers].map(([, text, command]) => `${command}  # ${text.replace('Recommended', 'recommended')}`);
-  }
+  if (edit === 'parameter') return advice(await project.exits(12, 'resume', ...options));
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/has changed since/, 'x');
   return advice(await terminal.expect('exit 11.')).map((line) => (/--(from|restart).*  # /.test(line) ? line.replace('  # ', ' --yes  # ') : line));
