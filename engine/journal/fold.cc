@@ -82,9 +82,6 @@ class Fold {
     record_body(state_, step, started);
     step.kind = started.kind;
     record_loop_size(state_, step, started);
-    if (!started.inputs.empty()) {
-      state_.inputs[step.path] = std::move(started.inputs);
-    }
     step.state = State::running;
     note_change(step);
     step.attempts = event_.attempt;

@@ -86,10 +86,6 @@ void move_step(RunState& state, StepState& step, std::string path) {
   for (const std::uint32_t index : step.calls) {
     state.calls[index].step = path;
   }
-  if (auto inputs = state.inputs.extract(step.path)) {
-    inputs.key() = path;
-    state.inputs.insert(std::move(inputs));
-  }
   if (auto question = state.questions.extract(step.path)) {
     question.key() = path;
     state.questions.insert(std::move(question));

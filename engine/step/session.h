@@ -95,8 +95,7 @@ struct Session {
   /// Writes a line of the recipe into the log of the scope's step, with secrets masked. Outside a
   /// step there is no log.
   void log(const Scope& scope, std::string_view line);
-  /// Writes masked lines of a command into that log, and passes the last one to `output`. `stream`
-  /// is "out" or "err".
+  /// Writes masked lines of a command into that log. `stream` is "out" or "err".
   void log_output(const Scope& scope, std::string_view stream, std::string_view lines);
   /// Returns the file that log() writes; empty if none is written.
   std::filesystem::path log_file(const Scope& scope) const;
@@ -142,8 +141,6 @@ struct Session {
   /// Asks a yes-or-no question at the terminal. Throws `refusal` after a no, or without a terminal.
   std::function<Task<void>(const Scope& scope, SessionStop refusal, std::vector<std::string> lines)>
       confirm;
-  /// Receives the latest line that a command of the step has printed.
-  std::function<void(const std::string& path, std::string_view line)> output;
   /// Receives the progress of loops and downloads, at every change.
   std::function<void(const WorkProgress& progress)> progress;
   /// Returns the value that the run's profile has for a secret; nullopt if it has none. Throws
