@@ -125,7 +125,7 @@ async function answersOfResume(project, edit, options) {
   if (edit === 'parameter') return advice(await project.exits(12, 'resume', ...options));
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/has changed since/, 'x');
-  return advice(await terminal.expect('exit 11.')).map((line) => (/--(from|restart).*  # /.test(line) ? line.replace('  # ', ' --yes  # ') : line));
+  return advice(await terminal.expect('exit 11.')).map((line) => (/--(from|restart).* {2}# /.test(line) ? line.replace('  # ', ' --yes  # ') : line));
 }
 
 /** Returns a project whose resume has stopped for the correction, its work so far, and the printed commands. */

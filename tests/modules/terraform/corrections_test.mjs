@@ -109,6 +109,7 @@ async function correctPartialApply(t, steps) {
 test('a corrected file finishes a partial apply of a saved plan', async (t) => {
   const project = await correctPartialApply(t, UNAPPROVED_PLAN);
   await project.exits(11, 'runbook resume');
+  assert.doesNotMatch(project.output, /--reuse/);
   await project.follow(0, '--rerun plan');
   assert.deepEqual(project.lines('ledger'), ['made']);
 });
