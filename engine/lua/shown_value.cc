@@ -43,7 +43,7 @@ bool shows_fields(lua_State* L, int index) {
 
 class TablePrinter {
  public:
-  explicit TablePrinter(lua_State* L) : L_(L) {}
+  explicit TablePrinter(lua_State* L) : lua_(L) {}
 
   std::string print(int index) {
     add_table(index, false);
@@ -75,19 +75,19 @@ class TablePrinter {
 
   /// Pushes a list of the table's values, and returns its keys in order.
   std::vector<Entry> push_entries(int index) {
-    parse_lazy(L_, index);
-    const bool was_watched = unwatch_output(L_, index);
+    parse_lazy(lua_, index);
+    const bool was_watched = unwatch_output(lua_, index);
     std::vector<Entry> entries;
-    lua_newtable(L_);
-    for (lua_pushnil(L_); lua_next(L_, index) != 0;) {
+    lua_newtable(lua_);
+    for (lua_pushnil(lua_); lua_next(lua_, index) != 0;) {
       const int slot = static_cast<int>(entries.size()) + 1;
-      lua_rawseti(L_, -3, slot);
-      const int type = lua_type(L_, -1);
-      entries.push_back({type, type == LUA_TNUMBER ? lua_tonumber(L_, -1) : 0,
-                         tostring_text(L_, lua_gettop(L_)), slot});
+      lua_rawseti(lua_, -3, slot);
+      const int type = lua_type(lua_, -1);
+      entries.push_back({type, type == LUA_TNUMBER ? lua_tonumber(lua_, -1) : 0,
+                         tostring_text(lua_, lua_gettop(lua_)), slot});
     }
     if (was_watched) {
-      watch_output(L_, index);
+      watch_output(lua_, index);
     }
     std::ranges::sort(entries, {}, [](const Entry& entry) {
       return std::tie(entry.type, entry.number, entry.name);
@@ -96,25 +96,25 @@ class TablePrinter {
   }
 
   void add_value(int index, bool is_credential) {
-    if (shows_fields(L_, index)) {
+    if (shows_fields(lua_, index)) {
       add_table(index, is_credential);
-    } else if (lua_type(L_, index) != LUA_TSTRING) {
-      text_ += tostring_text(L_, index);
+    } else if (lua_type(lua_, index) != LUA_TSTRING) {
+      text_ += tostring_text(lua_, index);
     } else {
-      text_ += is_credential ? "(redacted)" : quoted_text(text_at(L_, index));
+      text_ += is_credential ? "(redacted)" : quoted_text(text_at(lua_, index));
     }
   }
 
   void add_table(int index, bool has_credentials) {
-    const void* table = lua_topointer(L_, index);
+    const void* table = lua_topointer(lua_, index);
     if (open_.size() == kMostLevels || std::ranges::count(open_, table) > 0) {
       text_ += "{…}";
       return;
     }
-    luaL_checkstack(L_, 8, "table");
-    const int top = lua_gettop(L_);
+    luaL_checkstack(lua_, 8, "table");
+    const int top = lua_gettop(lua_);
     open_.push_back(table);
-    const std::vector<Entry> entries = push_entries(push_viewed(L_, index) ? top + 1 : index);
+    const std::vector<Entry> entries = push_entries(push_viewed(lua_, index) ? top + 1 : index);
     std::size_t shown = 0;
     int next_item = 1;
     for (const Entry& entry : entries) {
@@ -132,16 +132,16 @@ class TablePrinter {
         text_ +=
             (is_identifier(entry.name) ? entry.name : "[" + quoted_text(entry.name) + "]") + " = ";
       }
-      lua_rawgeti(L_, -1, entry.slot);
-      add_value(lua_gettop(L_), has_credentials || field_suggests_secret(entry.name));
-      lua_pop(L_, 1);
+      lua_rawgeti(lua_, -1, entry.slot);
+      add_value(lua_gettop(lua_), has_credentials || field_suggests_secret(entry.name));
+      lua_pop(lua_, 1);
     }
     text_ += entries.empty() ? "{}" : " }";
     open_.pop_back();
-    lua_settop(L_, top);
+    lua_settop(lua_, top);
   }
 
-  lua_State* L_;
+  lua_State* lua_;
   std::string text_;
   std::vector<const void*> open_;  ///< the enclosing tables
 };

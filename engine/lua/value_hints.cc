@@ -51,6 +51,17 @@ std::string text_field_hint(std::string_view owner, const InspectedValue& value)
   return {};
 }
 
+/// Returns the function by which a tool's module runs any other command; empty if there is none.
+std::string general_function(std::string_view owner, const InspectedValue& value) {
+  const bool is_process_module = has_member_name(value.functions, "quote");
+  for (const std::string_view name : {"command", "task", "run"}) {
+    if (!is_process_module && has_member_name(value.functions, name)) {
+      return fmt::format("{}{}{}", owner, value.has_metatable ? ':' : '.', name);
+    }
+  }
+  return {};
+}
+
 /// Returns the hint, and replaces `text` if the owner has other functions.
 std::string missing_function_hint(const FailedFrame& frame, std::string_view name,
                                   std::string& text) {
@@ -68,13 +79,8 @@ std::string missing_function_hint(const FailedFrame& frame, std::string_view nam
     if (const std::string_view usage = habit_hint(Habit::suggested, meant); !usage.empty()) {
       return std::string(usage);
     }
-    // The modules of tools have a function for any other command. `process` has `quote`.
-    for (const std::string_view any : {"command", "task", "run"}) {
-      if (has_member_name(value.functions, any) && !has_member_name(value.functions, "quote")) {
-        return text.ends_with('?') ? ""
-                                   : fmt::format("for other operations, use {}{}{}", owner,
-                                                 value.has_metatable ? ':' : '.', any);
-      }
+    if (const std::string general = general_function(owner, value); !general.empty()) {
+      return text.ends_with('?') ? "" : "for other operations, use " + general;
     }
     return value.type == LUA_TSTRING || owner == "string"
                ? advice
