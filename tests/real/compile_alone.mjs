@@ -1,12 +1,14 @@
 // Checks that C++ files compile without the unity build and its precompiled headers, which hide missing includes:
-//   node tests/real/compile_alone.mjs BUILD FILE…
+//   node tests/real/compile_alone.mjs BUILD STAMPS FILE…
 // A header is checked through the source of the same name, or else through the first source that includes it.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+// A file that has passed leaves a stamp in STAMPS, and is skipped until it, its options or one of the project's headers in it changes.
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { onAllCores, passes } from './lint_jobs.mjs';
 
-const [build, ...files] = process.argv.slice(2);
+const [build, stamps, ...files] = process.argv.slice(2);
 const entries = JSON.parse(readFileSync(join(build, 'compile_commands.json'))).filter(({ file }) => existsSync(file));
 
 function entryOf(path) {
@@ -23,11 +25,20 @@ const PRECOMPILED = [
 ];
 const compilations = new Map();
 
+/** `rule` is the Make rule that lists the source and its headers. */
+function stampOf(command, rule) {
+  const hash = createHash('sha256').update(command.replaceAll(process.cwd(), ''));
+  for (const path of rule.match(/(?<= )\/(\\ |\S)+/g)) hash.update(readFileSync(path.replaceAll('\\ ', ' ')));
+  return join(stamps, hash.digest('hex'));
+}
+
 async function check({ command, directory, file }) {
   const compile = (...args) => passes('sh', ['-c', `${command.replace(/ -o .*/, '')} -Og -g0 "$@"`, 'sh', ...args], directory);
   const dependencies = resolve(build, `${file.replaceAll('/', '-')}.d`);
   if (!(await compile('-MM', '-MF', dependencies, file))) return;
   const included = readFileSync(dependencies, 'utf8');
+  const stamp = stampOf(command, included);
+  if (existsSync(stamp)) return;
   const index = PRECOMPILED.findIndex((set) => set.every((name) => included.includes(name)));
   const header = resolve(build, `common${index}.h`);
   if (!compilations.has(header)) {
@@ -35,9 +46,10 @@ async function check({ command, directory, file }) {
     compilations.set(header, compile('-x', 'c++-header', header));
   }
   // If this file's options do not suit the precompiled header, g++ reads its text instead.
-  if (await compilations.get(header)) await compile('-fsyntax-only', '-include', header, file);
+  if ((await compilations.get(header)) && (await compile('-fsyntax-only', '-include', header, file))) writeFileSync(stamp, '');
 }
 
 const selected = new Set(files.map(entryOf).filter(Boolean));
 console.log(`compiling ${selected.size} files separately`);
+mkdirSync(stamps, { recursive: true });
 await onAllCores(selected, check);

@@ -13,7 +13,7 @@ check_cpp() {
   [ -n "$files" ] || return 0
   cmake -S . -B build/separate -G Ninja -DRUNBOOK_WERROR=ON >/dev/null || return
   # shellcheck disable=SC2046,SC2086  # one word per file
-  node tests/real/compile_alone.mjs build/separate $files &&
+  node tests/real/compile_alone.mjs build/separate "$cache/compiled" $files &&
     node tests/real/clang_tidy.mjs build/separate "$cache/tidy" $(printf '%s\n' "$files" | only_new)
 }
 
