@@ -56,7 +56,7 @@ std::vector<RepeatedName> repeated_names(const RunState& state,
     }
     const auto [position, is_new] = positions.try_emplace(name, names.size());
     RepeatedName& entry = is_new ? names.emplace_back(RepeatedName{name}) : names[position->second];
-    entry.steps += is_under_any(parent_path(step.path), paths) ? 0 : 1;
+    entry.steps += is_under_any(parent_path(step.path), paths) ? 0U : 1U;
     entry.is_once = entry.is_once || has_finished_call(state, step);
   }
   return names;
