@@ -87,6 +87,10 @@ class Followers {
 
   bool holds(std::uint32_t index) const {
     const StepState& step = state_.steps[index];
+    // This decides most steps of a long run, whose failure report asks several times.
+    if (index < first_ && step.attempts > 0 && settled_ == 0 && !step.path.starts_with("undo/")) {
+      return false;
+    }
     if (is_under(step.path, path_)) {
       return true;
     }
