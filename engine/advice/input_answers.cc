@@ -256,13 +256,14 @@ Suggestions with_from_answer(const RunState& state, Suggestions answers) {
     return is_correcting(one) && with_finished_work(state, restarted_steps(state, one)) == repeated;
   };
   for (Suggestion& one : answers) {
-    if (one.meaning.ends_with(kAddRerun)) {
-      for (const std::string& read : reads_for_gates(state, restarted_steps(state, one))) {
-        one = one.with("--rerun", read);
-      }
-      one.meaning = does_the_same(one) ? "" : std::string(kOthersKeepContent) + kAddRerun;
-      one = with_repeated_work(state, one);
+    if (!one.meaning.ends_with(kAddRerun)) {
+      continue;
     }
+    for (const std::string& read : reads_for_gates(state, restarted_steps(state, one))) {
+      one = one.with("--rerun", read);
+    }
+    one.meaning = does_the_same(one) ? "" : std::string(kOthersKeepContent) + kAddRerun;
+    one = with_repeated_work(state, one);
   }
   std::erase_if(answers, [&](const Suggestion& one) {
     return is_correcting(one) && &one != answers.data() &&

@@ -69,7 +69,7 @@ test('a correction after a saved plan was applied needs a new approval', async (
   await project.exits(1, 'runbook approve @last && runbook resume');
   await correct(project, 'infra/main.tf');
   await project.exits(11, 'runbook resume');
-  await project.follow(10, '--rerun apply');
+  await project.follow(10, '--from plan');
   await project.exits(0, 'runbook approve @last && runbook resume');
   assert.equal(deployed(project), 'new old old');
 });
