@@ -16,6 +16,7 @@ local new_walker = require 'check.walker'
 --- @field reads table[] names that are read of something
 --- @field writes table[]
 --- @field calls table[]
+--- @field routines Routine[]
 --- @field findings table[]
 local Program = {}
 Program.__index = Program

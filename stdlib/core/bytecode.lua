@@ -102,7 +102,7 @@ local function describe(code, identify)
       end
       constant = nested.text
     end
-    words[#words + 1] = identify(constant)
+    words[#words + 1] = tostring(identify(constant))
   end
   result.text = table.concat(words, ' ')
   return result

@@ -274,7 +274,9 @@ local function complete(globals)
     local items, keys = {}, native.children(native.path(scope, name), true)
     for index, key in ipairs(keys) do
       items[index] = unknown(native.pending)
-      keys[index] = key:match '[^/]*$':gsub('%%(%x%x)', function(code) return string.char(tonumber(code, 16)) end)
+      keys[index] = key:match '[^/]*$':gsub('%%(%x%x)', function(code)
+        return string.char(tonumber(code, 16) --[[@as integer]])
+      end)
     end
     return host.fan_out(name, fn and options, nil, nil, keys, items, fn or options, nil, fn and options)
   end
