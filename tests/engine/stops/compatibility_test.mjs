@@ -17,7 +17,7 @@ const VARYING = /^(run|created|updated|started|finished|at|time|ms|head|root|con
 
 /** Returns the parts of `value` that `shape` has too, because JSON output may gain fields. */
 function fieldsOf(value, shape = value) {
-  if (typeof value === 'string') return value.replace(/\b[0-9a-z]{4}-[a-z]+-[a-z]+\b|rb-\w+/g, 'ID');
+  if (typeof value === 'string') return value.replace(/\b[0-9a-z]{4}-[a-z]+-[a-z]+\b|rb-\w+|^[0-9a-f]{40}$/g, 'ID');
   if (value === null || typeof value !== 'object') return value;
   if (Array.isArray(value)) return value.map((item, index) => fieldsOf(item, shape?.[index]));
   return Object.fromEntries(Object.keys(shape ?? value).filter((key) => !VARYING.test(key)).map((key) => [key, fieldsOf(value[key], shape?.[key])]));
