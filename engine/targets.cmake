@@ -76,30 +76,11 @@ endfunction()
 runbook_profile(hot engine/precompiled.h)
 runbook_profile(cold engine/precompiled_cold.h ${RUNBOOK_COLD_OPTIONS})
 
-# Declares in the target only the error codes that it names, so that a new code does not recompile everything.
-function(runbook_select_codes target)
-  set(script ${CMAKE_SOURCE_DIR}/engine/base/used_codes.cmake)
-  set(directory ${CMAKE_CURRENT_BINARY_DIR}/codes/${target})
-  set(sources "$<FILTER:$<TARGET_PROPERTY:${target},SOURCES>,INCLUDE,\\.cc$>")
-  add_custom_command(OUTPUT ${directory}/used_codes.h
-    COMMAND ${CMAKE_COMMAND} -DTOP=${CMAKE_SOURCE_DIR} -DOUTPUT=${directory}/used_codes.h
-      "-DSOURCES=$<JOIN:${sources},$<COMMA>>" -P ${script}
-    DEPENDS ${script} ${sources} DEPFILE ${directory}/used_codes.h.d
-    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} COMMENT "Selecting the error codes of ${target}" VERBATIM)
-  # As a source of the target, the file would wait for all the target's libraries.
-  add_custom_target(codes_${target} DEPENDS ${directory}/used_codes.h)
-  add_dependencies(${target} codes_${target})
-  target_compile_options(${target} PRIVATE "SHELL:-Xclang -include -Xclang \"${directory}/used_codes.h\"")
-endfunction()
-
 # runbook_compile(<target> <profile>): compiles the target with the profile and the project's warnings.
 function(runbook_compile target profile)
   target_link_libraries(${target} PRIVATE profile_${profile})
   if(RUNBOOK_UNITY)
     target_precompile_headers(${target} REUSE_FROM precompiled_${profile})
-  endif()
-  if(RUNBOOK_SHARES_TEMPLATES)
-    runbook_select_codes(${target})
   endif()
   if(TARGET templates_${profile})
     target_link_libraries(${target} PRIVATE templates_${profile})

@@ -13,15 +13,11 @@
 namespace runbook {
 
 /// The numbers of errors, from the table error_codes.def: `Code::effect_outside_step` is RB1203.
-#ifdef RUNBOOK_SHARES_TEMPLATES
-enum class Code : int;  // each target defines the names that it uses: see used_codes.cmake
-#else
 enum class Code : int {
 #define RB_ERROR(number, name, exit, sentence, hint) name = number,
 #include "engine/base/error_codes.def"
 #undef RB_ERROR
 };
-#endif
 
 /// Whether what failed has changed anything outside. After `unknown` a once call must be examined.
 enum class EffectDone { none, done, unknown };
