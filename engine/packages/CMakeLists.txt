@@ -86,5 +86,5 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS libcurl4)  # opened when it is first needed: nothing is linked with it
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "ca-certificates, libpq5")  # libpq5: for a store in PostgreSQL
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "ca-certificates, git, libpq5")  # for HTTPS, the checks of a resume, and a store in PostgreSQL
 include(CPack)

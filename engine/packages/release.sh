@@ -55,9 +55,9 @@ enter_packages() {
   done
 }
 
-# smoke_test IMAGE INSTALL_COMMAND
+# smoke_test IMAGE INSTALL_COMMAND [OWNER]
 smoke_test() {
-  docker run --rm -i --network none -v "$PWD:/packages:ro" --entrypoint sh "$1" -ec "$2; sh -s $version" <"$here/smoke_test.sh"
+  docker run --rm -i --network none -v "$PWD:/packages:ro" --entrypoint sh "$1" -ec "$2; sh -s $version ${3:-}" <"$here/smoke_test.sh"
 }
 
 # The image is saved only after every test has passed, so that `publish` cannot push an untested one.
@@ -67,7 +67,7 @@ verify() {
   [ "$architectures" = "$native" ] || fail "Docker runs on $native, so $directory must contain only the packages for $native"
   # An image with attestations is itself a manifest list, which cannot become part of another.
   candidate=$(BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build -q -f "$here/Dockerfile" .)
-  smoke_test "$candidate" true
+  smoke_test "$candidate" 'git --version' 1000
   for base in "$@"; do
     smoke_test "$base" 'tar -xzf /packages/*.tar.gz -C /usr/local --strip-components=1'
   done

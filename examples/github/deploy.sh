@@ -22,6 +22,8 @@ fail() {
 reject() { fail "$1. To deploy the branch, run: gh workflow run deploy.yml --ref $GITHUB_REF_NAME"; }
 
 check_release() {
+  git rev-parse HEAD >/dev/null ||
+    fail "Git cannot read the checkout, so edits would not reach the next job. In the image, install Git and run: git config --system safe.directory '*'"
   if has '.state | IN("cancelled", "undone")' || verdict_is '"denied"'; then
     reject 'This release was denied or cancelled'
   fi

@@ -170,7 +170,7 @@ publish_locally() {
 # needs is in the image that stands for debian:12.
 prove_container() {
   new_root container
-  "$work/inside" apt-get install -qq --no-install-recommends libcurl4 libpq5 ca-certificates >/dev/null
+  "$work/inside" apt-get install -qq --no-install-recommends libcurl4 libpq5 ca-certificates git >/dev/null
   umount "$root/proc" "$root$projects"
   sh "$top/tests/real/docker_daemon.sh" "$work/d" &
   server=$!

@@ -173,14 +173,16 @@ have_debian() { [ -d "$cache/debian/12" ]; }
 fetch_debian() { sh "$top/tests/real/debian_root.sh" create 12 "$cache/debian/12" || lack debian 'debootstrap failed'; }
 
 # A substitute for the image debian:12, on which runbook's image builds without a network. Needs `debian`.
-have_debian_image() { [ -f "$cache/debian/image.tar" ] && command -v dpkg-shlibdeps >/dev/null && command -v file >/dev/null; }
+have_debian_image() {
+  tar -tf "$cache/debian/image.tar" ./usr/bin/git >/dev/null 2>&1 && command -v dpkg-shlibdeps >/dev/null && command -v file >/dev/null
+}
 fetch_debian_image() {
   sh "$top/examples/setup.sh" packages
   there=$cache/debian/image
   # shellcheck disable=SC2016  # the inner shell expands them
   unshare --mount sh -ec 'mount --mkdir -t tmpfs image "$1"
     cp -a "$1/../12/." "$1"
-    sh "$2" run "$1" sh -ec "apt-get update -qq; apt-get install -qq --no-install-recommends ca-certificates libcurl4 libpq5" >&2
+    sh "$2" run "$1" sh -ec "apt-get update -qq; apt-get install -qq --no-install-recommends ca-certificates git libcurl4 libpq5" >&2
     tar -C "$1" -cf "$1.partial" --exclude ./etc/apt/sources.list --exclude "./var/cache/apt/*" --exclude "./var/lib/apt/lists/*" \
       --exclude "./usr/share/locale/*" .
     mv "$1.partial" "$1.tar"' sh "$there" "$top/tests/real/debian_root.sh" || lack debian_image 'apt does not install its packages'

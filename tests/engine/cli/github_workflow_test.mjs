@@ -69,6 +69,15 @@ test('the resume that a failed job prints finishes the deployment, and a re-run 
   assert.match(run.jobs.release.summary, /Nothing to do/);
 });
 
+test('a job fails before the first step if Git cannot read its checkout', async (t) => {
+  const shop = new Shop(t);
+  shop.github.workflow = structuredClone(workflow);
+  shop.github.workflow.jobs.prepare.steps[1].run = `GIT_TEST_ASSUME_DIFFERENT_OWNER=1 GIT_CONFIG_NOSYSTEM=1 bash ${SCRIPT} prepare`;
+  const { jobs } = await shop.push();
+  assert.match(jobs.prepare.log, /::error::Git cannot read the checkout.*git config --system/);
+  await shop.expectStates();
+});
+
 test('a commit that fixes the recipe deploys after the printed cancel', async (t) => {
   const shop = new Shop(t);
   const broken = await shop.push({}, { 'deploy.lua': RECIPE.replace("'true'", "'ture'") });
