@@ -1,7 +1,7 @@
 #pragma once
 // The precompiled header of cold code. It uses the templates that most units need, so that Clang
 // instantiates and compiles them once; g++ would do both again in each unit. Nothing calls these
-// functions. To find more of them, build with -ftime-trace. No header here may name an error code.
+// functions. To find more of them, build with -ftime-trace.
 
 #include "engine/precompiled.h"
 

@@ -205,6 +205,7 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
   set_set(L, "modules", program.modules);
   set_map(L, "effects", program.effects.classes);
   set_set(L, "variable_effects", program.effects.variable);
+  set_set(L, "commands", program.effects.commands);
   set_set(L, "reverts_nothing", program.effects.reverts_nothing);
   if (lua_pcall(L, 1, 1, 0) != 0) {
     fail(L);
@@ -282,6 +283,7 @@ std::vector<EffectSite> Analyser::find_effects(const ProgramText& program) {
     sites.push_back({text_field(L_, "primitive"), text_field(L_, "step"), text_field(L_, "site"),
                      text_field(L_, "arguments"), text_field(L_, "lines"),
                      text_field(L_, "methods"), text_field(L_, "recipe")});
+    sites.back().is_temporary = program.effects.temporary.contains(sites.back().primitive);
     lua_pop(L_, 1);
   }
   lua_pop(L_, 1);

@@ -14,6 +14,11 @@ void DeclaredEffects::add(const std::string& name, const Module& module) {
     if (function.effect_of != nullptr) {
       variable.insert(full_name);
     }
+    if (function.role == CallRole::command) {
+      commands.insert(full_name);
+    } else if (function.role == CallRole::temporary) {
+      temporary.insert(full_name);
+    }
     if (function.reverts_nothing) {
       reverts_nothing.insert(full_name);
     }

@@ -13,12 +13,13 @@ struct EffectSite {
   static constexpr std::string_view kUnfollowed = "?";
 
   std::string primitive{};
-  std::string step{};       ///< its path, with "*" for each computed part
-  std::string site{};       ///< "file:line" in the step's function
-  std::string arguments{};  ///< with "…" for each computed part; not masked
-  std::string lines{};      ///< each "file:line" that a run may report for it, between newlines
-  std::string methods{};    ///< of a JSON-RPC request, separated by spaces; not masked
-  std::string recipe{};     ///< the first argument of `run_recipe`
+  std::string step{};         ///< its path, with "*" for each computed part
+  std::string site{};         ///< "file:line" in the step's function
+  std::string arguments{};    ///< with "…" for each computed part; not masked
+  std::string lines{};        ///< each "file:line" that a run may report for it, between newlines
+  std::string methods{};      ///< of a JSON-RPC request, separated by spaces; not masked
+  std::string recipe{};       ///< the first argument of `run_recipe`
+  bool is_temporary = false;  ///< the primitive has CallRole::temporary
 
   bool is_effect() const { return primitive.find('.') != std::string::npos; }
 };

@@ -50,6 +50,7 @@ local files = {}
 --- @field absent table<string, string> names of Lua that recipes have not, and what there is instead
 --- @field effects table<string, string> the effect class of each function that is not pure
 --- @field variable_effects table<string, true> functions whose class depends on their options
+--- @field commands table<string, true>
 --- @field reverts_nothing table<string, true>
 
 --- @class Finding

@@ -78,6 +78,12 @@ bool read_fact(std::string_view line, Annotations& into) {
     into.executes_in_dry_run = true;
   } else if (line == "Replay: reverts nothing") {
     into.reverts_nothing = true;
+  } else if (line == "Role: command") {
+    into.role = CallRole::command;
+  } else if (line == "Role: convergent") {
+    into.role = CallRole::convergent;
+  } else if (line == "Role: temporary") {
+    into.role = CallRole::temporary;
   } else if (line.rfind(' ') == line.find(' ') && behind("Input: ")) {  // not a sentence
     into.inputs.emplace_back(line);
   } else if (behind("Program: ")) {

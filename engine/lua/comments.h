@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/step/preview.h"
 
 namespace runbook {
 
@@ -41,6 +42,7 @@ struct Annotations {
   std::string evidence;               ///< after "Evidence: "
   bool executes_in_dry_run = false;   ///< it has the line "Dry run: execute"
   bool reverts_nothing = false;       ///< it has the line "Replay: reverts nothing"
+  CallRole role = CallRole::other;    ///< after "Role: "
   std::vector<std::string> inputs;    ///< after "Input: "
   std::vector<std::string> programs;  ///< behind "Program: "
   std::vector<std::string> checks;    ///< behind "Check "

@@ -300,7 +300,8 @@ class Declarations {
                       .probed_in_lua = probes_.contains(name),
                       .previewed_in_lua = has_preview(name),
                       .executes_in_dry_run = said.executes_in_dry_run,
-                      .reverts_nothing = said.reverts_nothing};
+                      .reverts_nothing = said.reverts_nothing,
+                      .role = said.role};
     for (const Annotation& parameter : said.parameters) {
       if (classes_.contains(parameter.type)) {
         for (const Annotation& field : fields_of(parameter.type)) {

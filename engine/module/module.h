@@ -305,6 +305,7 @@ struct Function {
   bool starts_service = false;
   /// Returns the present content of a deployment that it has reported to Call::deployments().
   Task<std::string> (*read_back)(Call& call) = nullptr;
+  CallRole role = CallRole::other;
 };
 
 inline Effect declared_effect(const Function& function, const Json& options) {

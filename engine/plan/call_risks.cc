@@ -21,7 +21,8 @@ std::string_view verb_of_primitive(std::string_view primitive) {
 bool passes_on_command(const PlanItem& item) {
   static const std::set<std::string_view> functions{"call",    "command", "enter", "exec",
                                                     "request", "run",     "sh",    "task"};
-  return functions.contains(item.primitive.substr(item.primitive.rfind('.') + 1));
+  return item.role == CallRole::command ||
+         functions.contains(item.primitive.substr(item.primitive.rfind('.') + 1));
 }
 
 /// Returns the position of the first such word, or npos.
@@ -61,16 +62,6 @@ std::vector<std::string> deleting_lines_of(const PlanEntry& entry) {
     }
   }
   return found;
-}
-
-/// Returns whether a second call would find the work of the first, although it is not idempotent.
-bool converges_when_repeated(const PlanItem& item) {
-  static const std::set<std::string_view> primitives{
-      "aws.key",          "devspace.deploy",         "eth.top_up",    "git.commit",
-      "hardhat.deploy",   "hardhat.ignition_deploy", "hardhat.node",  "helm.uninstall",
-      "helm.upgrade",     "nomad.stop_job",          "service.start", "terraform.apply",
-      "terraform.destroy"};
-  return primitives.contains(item.primitive) || item.options.contains("creates");
 }
 
 bool is_harmless_entry(const PlanItem& item) {
@@ -117,7 +108,8 @@ CallRisks risks_of(const PlanEntry& entry) {
       risks.replaces.push_back(content.name + " with an empty file");
     }
   }
-  risks.is_repeatable = item.is_idempotent || converges_when_repeated(item);
+  risks.is_repeatable =
+      item.is_idempotent || item.role == CallRole::convergent || item.options.contains("creates");
   return risks;
 }
 

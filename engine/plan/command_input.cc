@@ -76,10 +76,10 @@ void add_masked_input(const std::string& name, const std::string& text, const Re
 }  // namespace
 
 void add_command_input(const Redactor& redactor, PlanEntry& entry) {
-  static const std::set<std::string_view> commands{"process.run", "process.sh", "ssh.run", "ssh.sh",
-                                                   "kubectl.exec"};
   const PlanItem& item = entry.item;
-  if (!commands.contains(item.primitive) || !item.options.is_object()) {
+  const bool is_command =
+      item.role == CallRole::command || item.role == CallRole::container_command;
+  if (!is_command || !item.options.is_object()) {
     return;
   }
   const Json variables = item.options.value("env", Json::object());

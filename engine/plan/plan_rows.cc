@@ -14,7 +14,6 @@ namespace {
 
 constexpr std::size_t kMostSqlLines = 10;
 constexpr std::size_t kLongestStaleError = 160;
-constexpr std::string_view kStalePreview = "its preview fails without";
 
 bool is_plan_detail(const PlanItem& item) {
   using Type = PlanItem::Type;
@@ -25,20 +24,14 @@ bool is_plan_detail(const PlanItem& item) {
          item.type == Type::unknown_value;
 }
 
-/// Returns whether the preview says only that the call is idempotent and will be made.
-bool is_unpredicted_call(const PlanItem& item) {
-  return item.preview.note.ends_with("may or may not change anything");
-}
-
 std::string_view label_of_call(const PlanItem& item) {
-  static const std::set<std::string_view> commands{"process.run", "process.sh", "ssh.run",
-                                                   "ssh.sh"};
   if (item.failure != PlanItem::Failure::none) {
     return item.failure == PlanItem::Failure::certain ? "fail" : "may fail";
   }
   const std::string_view verdict = verdict_name(item);
-  const bool will_run = is_unpredicted_call(item) || item.preview.note.starts_with("will run;");
-  if (will_run || (verdict == "change" && commands.contains(item.primitive))) {
+  const bool will_run = item.preview.reason == Preview::Reason::unpredicted ||
+                        item.preview.reason == Preview::Reason::will_run;
+  if (will_run || (verdict == "change" && item.role == CallRole::command)) {
     return "run";
   }
   return verdict == "change" && is_deleting_call(item) ? "delete" : verdict;
@@ -75,18 +68,10 @@ void add_input_to_row(const PlanEntry& entry, bool is_verbose, PlanRow& row) {
   }
 }
 
-/// Returns whether the call copies a directory to a path that does not exist.
-bool is_copy_to_new_directory(const PlanItem& item) {
-  const std::size_t to = item.text.rfind(" to ");
-  return item.primitive == "fs.copy" && to != std::string::npos &&
-         ('\n' + item.preview.note).find('\n' + item.text.substr(to + 4) + ": new directory\n") !=
-             std::string::npos;
-}
-
 /// A preview that cannot see an earlier change is no evidence, whether it fails or finds nothing to
 /// do.
 void adjust_stale_preview(const PlanItem& item, bool is_verbose, PlanRow& row) {
-  if (row.note.starts_with(kStalePreview)) {
+  if (item.preview.reason == Preview::Reason::stale) {
     row.label = "run";
     row.note = "depends on earlier steps; " +
                (is_verbose ? row.note : one_line(row.note, kLongestStaleError));
@@ -97,7 +82,7 @@ void adjust_stale_preview(const PlanItem& item, bool is_verbose, PlanRow& row) {
 }
 
 void adjust_file_row(const PlanItem& item, bool is_verbose, PlanRow& row) {
-  if (!is_verbose && is_copy_to_new_directory(item)) {
+  if (!is_verbose && item.preview.reason == Preview::Reason::new_directory) {
     row.note = "new directory; --verbose shows its files";
     row.diff.clear();
   }
@@ -152,7 +137,7 @@ PlanRow row_of_entry(const PlanEntry& entry, bool is_in_wait, bool is_verbose) {
       if (!item.is_certain && is_verbose) {
         row.text = "(assumed) " + row.text;
       }
-      if (!is_verbose && is_unpredicted_call(item)) {
+      if (!is_verbose && item.preview.reason == Preview::Reason::unpredicted) {
         row.note.clear();
       }
       break;

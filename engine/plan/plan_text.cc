@@ -7,8 +7,6 @@
 #include <optional>
 #include <set>
 
-#include <boost/algorithm/string/replace.hpp>
-
 #include "engine/base/text/shown_text.h"
 #include "engine/plan/folded_rows.h"
 #include "engine/plan/plan_rows.h"
@@ -212,17 +210,16 @@ std::string stop_text(const PlanItem& stop, bool is_verbose) {
 }
 
 /// The cost that a module has added up is a lower bound if the plan has missed a part of the run.
-std::string plan_note_text(const Plan& plan, std::string note) {
+std::string plan_note_text(const Plan& plan, const std::string& note) {
   const auto is_abandoned = [](const PlanEntry& entry) {
     return entry.item.type == PlanItem::Type::abandoned && !entry.item.is_check &&
            !entry.item.is_wait;
   };
-  if (plan.stop ||
-      (!plan.may_also_run.empty() && std::ranges::any_of(plan.entries, is_abandoned))) {
-    boost::replace_first(note, " would spend about ", " would spend ");
-    boost::replace_first(note, " would spend ", " would spend at least ");
-  }
-  return plain_text(note) + '\n';
+  const bool is_partial =
+      plan.stop || (!plan.may_also_run.empty() && std::ranges::any_of(plan.entries, is_abandoned));
+  const auto partial = plan.partial_notes.find(note);
+  return plain_text(is_partial && partial != plan.partial_notes.end() ? partial->second : note) +
+         '\n';
 }
 
 /// Explains the numbered names of handles that `entries` mentions, as `"chain 2"` or at a line's

@@ -240,6 +240,9 @@ void add_entries_and_mask(const DryRun& dry_run, const Redactor& redactor, Plan&
   for (const auto& [key, note] : dry_run.simulation.notes) {
     plan.notes.push_back(note);
   }
+  for (const auto& [key, note] : dry_run.simulation.partial_notes) {
+    plan.partial_notes[redactor.redact(dry_run.simulation.notes.at(key))] = redactor.redact(note);
+  }
   for (std::string& note : plan.notes) {
     note = redactor.redact(note);
   }

@@ -115,8 +115,6 @@ const EffectSite* last_begun_site(const std::vector<EffectSite>& sites, const Pl
 
 void add_unreached_sites(const std::vector<EffectSite>& sites, bool is_called,
                          const Redactor& redactor, Plan& plan) {
-  static const std::set<std::string_view> temporary{"fs.temp", "terraform.plan",
-                                                    "kubectl.port_forward", "ssh.forward"};
   const EffectSite* begun = is_called ? sites.data() : last_begun_site(sites, plan);
   const auto add_step = [&plan](const std::string& step) {
     if (std::ranges::count(plan.remaining_steps, step) == 0) {
@@ -131,7 +129,7 @@ void add_unreached_sites(const std::vector<EffectSite>& sites, bool is_called,
       }
       continue;
     }
-    if (temporary.contains(site.primitive) || is_reading_rpc_site(site) ||
+    if (site.is_temporary || is_reading_rpc_site(site) ||
         is_in_settled_step(site, plan, is_called) ||
         is_site_in_plan(site, sites, plan, is_called)) {
       continue;

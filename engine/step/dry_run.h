@@ -56,6 +56,7 @@ struct PlanItem {
   bool is_wait = false;   ///< of `abandoned`: the plan went on as if a call's wait had ended
   bool is_idempotent = true;            ///< of a call: it or its step is declared so
   std::vector<ObjectChange> changes{};  ///< as reported by a call's preview
+  CallRole role = CallRole::other;
 };
 
 /// Returns whether the message is one of Lua's for an operation that a userdata does not support.

@@ -1,6 +1,7 @@
 #pragma once
 // The types through which modules take part in a dry run (docs/dry-runs.md).
 
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -21,6 +22,15 @@ struct Difference {
   bool replaces_secret = false;  ///< hide the removed lines, which may hold its previous value
 };
 
+/// How plans and the checker classify a primitive's calls.
+enum class CallRole : std::uint8_t {
+  other,
+  command,            ///< runs the recipe's own command, with `env` and `stdin`
+  container_command,  ///< passes such a command to a container
+  convergent,         ///< is not idempotent, but a second call finds the work of the first
+  temporary           ///< creates only something for the run's own use, such as a tunnel
+};
+
 /// A primitive's prediction of one call.
 struct Preview {
   enum class Verdict {
@@ -28,6 +38,14 @@ struct Preview {
     unchanged,
     unknown,
     scratch  ///< the preview made the call, which affects only the dry run's own temporary files
+  };
+  /// The cases that a plan presents in their own way. `note` is only for display.
+  enum class Reason : std::uint8_t {
+    other,
+    unpredicted,   ///< the call will be made, and the note says nothing more
+    will_run,      ///< the call will be made, and the note says why its effect is unknown
+    stale,         ///< the preview failed, but could not see an earlier change
+    new_directory  ///< all differences are files of one new directory
   };
   Verdict verdict = Verdict::unknown;
   std::string note{};  ///< details for the operator, or why the verdict is unknown; may have lines
@@ -38,6 +56,7 @@ struct Preview {
   bool is_complete = false;
   bool is_simulated = false;  ///< later reads with Source::simulation see the change
   std::string text{};         ///< replaces the description of the call if it is not empty
+  Reason reason = Reason::other;
 
   static Preview unchanged(Json result) {
     return {.verdict = Verdict::unchanged, .result = std::move(result), .is_complete = true};
@@ -45,7 +64,14 @@ struct Preview {
   static Preview change(std::string note = {}) {
     return {.verdict = Verdict::change, .note = std::move(note)};
   }
-  static Preview unknown(std::string why) { return {.note = std::move(why)}; }
+  static Preview unknown(std::string why, Reason reason = Reason::other) {
+    return {.note = std::move(why), .reason = reason};
+  }
+  /// For an idempotent call that has no preview.
+  static Preview unpredicted() {
+    return unknown("will run; it has no preview, so it may or may not change anything",
+                   Reason::unpredicted);
+  }
 };
 
 /// Where a read or a preview got its data. This decides whether skipped changes make it stale.
@@ -66,6 +92,8 @@ struct Simulation {
   std::vector<std::string> private_outputs;
   /// Paragraphs for the end of the plan, sorted by key. A module may replace its own.
   std::map<std::string, std::string> notes;
+  /// By the same keys: the wording of a note for a plan that has not reached every call.
+  std::map<std::string, std::string> partial_notes;
 
   /// Returns a changed file that is `path`, is below it, or is a directory above it; or an empty
   /// path. A tool that reads `path` would see outdated content. REQUIRES: `path` is absolute.

@@ -103,6 +103,7 @@ end
 
 --- Ensures that a KMS key with this alias exists and has the given policy statements. Creates the key at most once.
 --- Effect: once
+--- Role: convergent
 --- Errors: RB0612 · RB0611 · RB1404 the key is not enabled
 --- @param alias string key alias, such as "alias/shop"
 --- @param options? aws.key.Options

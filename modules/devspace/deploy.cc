@@ -376,7 +376,8 @@ std::vector<Function> deploy_functions() {
                   .prepare = prepare_deploy,
                   .probe = probe_deploy,
                   .describe = describe_deploy,
-                  .preview = preview_deploy};
+                  .preview = preview_deploy,
+                  .role = CallRole::convergent};
   return {std::move(deploy)};
 }
 

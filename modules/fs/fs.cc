@@ -17,6 +17,7 @@ Option path_option(std::string_view name, std::string_view help) {
 }
 
 constexpr ReplayTraits kUsesPath{.file = "path"};
+constexpr ReplayTraits kReadsContent{.file = "path", .reads_content = true};
 
 const Option kParents{"parents", Type::boolean, Required::no,
                       "true: create missing parent directories"};
@@ -34,7 +35,7 @@ Function read_function() {
       .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                  Code::encoding_invalid},
       .run = fs_calls::read,
-      .replay = kUsesPath};
+      .replay = kReadsContent};
 }
 
 Function rows_function() {
@@ -51,7 +52,7 @@ Function rows_function() {
       .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                  Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
       .run = fs_calls::rows,
-      .replay = kUsesPath};
+      .replay = kReadsContent};
 }
 
 Function text_function() {
@@ -65,7 +66,7 @@ Function text_function() {
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid},
           .run = fs_calls::text,
-          .replay = kUsesPath};
+          .replay = kReadsContent};
 }
 
 Function csv_function() {
@@ -87,7 +88,7 @@ Function csv_function() {
                      Code::encoding_invalid, Code::option_invalid, Code::secret_missing,
                      Code::secret_too_short},
           .run = fs_calls::csv,
-          .replay = kUsesPath};
+          .replay = kReadsContent};
 }
 
 Function sha256_function() {
@@ -182,7 +183,7 @@ Function write_function() {
       .run = fs_calls::write,
       .describe = files::describe_write,
       .preview = files::preview_write,
-      .replay = kUsesPath,
+      .replay = {.file = "path", .replaces_content = true},
       .will_change = fs_calls::write_will_change};
 }
 
@@ -202,7 +203,7 @@ Function copy_function() {
       .run = fs_calls::copy,
       .describe = files::describe_copy,
       .preview = files::preview_copy,
-      .replay = {.file = "to", .source = "from"}};
+      .replay = {.file = "to", .source = "from", .replaces_content = true}};
 }
 
 Function remove_function() {
@@ -248,7 +249,8 @@ Function temp_function() {
           .errors = {Code::file_unwritable},
           .run = fs_calls::temp,
           .executes_in_dry_run = true,
-          .replay = {.is_temporary = true}};
+          .replay = {.is_temporary = true},
+          .role = CallRole::temporary};
 }
 
 }  // namespace

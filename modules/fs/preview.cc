@@ -45,10 +45,9 @@ bool has_same_content(const Node& before, const Node& after) {
   if (before.type != Node::Type::file || before.size != after.size) {
     return false;
   }
-  if (!before.sha256.empty() && before.sha256 == after.sha256) {
-    return true;
-  }
-  if (!before.source.empty() && before.source == after.source && before.content == after.content) {
+  const bool has_same_digest = !before.sha256.empty() && before.sha256 == after.sha256;
+  if (has_same_digest || (!before.source.empty() && before.source == after.source &&
+                          before.content == after.content)) {
     return true;
   }
   const std::optional<std::string> content = content_if_readable(before);
@@ -164,6 +163,8 @@ class FileEdit {
       make_directories(to.parent_path());
     }
     if (type == Node::Type::directory) {
+      is_new_tree_ |=
+          !is_nested && overlay_.resolve(to, Follow::yes).node.type == Node::Type::absent;
       copy_directory(from, to, source);
     } else if (type == Node::Type::link) {
       copy_link(to, source.node);
@@ -186,6 +187,7 @@ class FileEdit {
     preview.note = fmt::to_string(fmt::join(notes_, "\n"));
     preview.differences = std::move(differences_);
     preview.is_simulated = true;
+    preview.reason = is_new_tree_ ? Preview::Reason::new_directory : Preview::Reason::other;
     return preview;
   }
 
@@ -194,9 +196,7 @@ class FileEdit {
     return place.error == 0 && place.path != scratch_ && lies_below(place.path, scratch_);
   }
 
-  void note_place(const Resolved& place) {
-    touches_scratch_ = touches_scratch_ || is_scratch(place);
-  }
+  void note_place(const Resolved& place) { touches_scratch_ |= is_scratch(place); }
 
   void add_note(const Resolved& place, const fs::path& path, std::string_view text) {
     if (!is_scratch(place)) {
@@ -318,6 +318,7 @@ class FileEdit {
   Follow copied_links_;
   std::set<fs::path>& changed_;
   bool touches_scratch_ = false;
+  bool is_new_tree_ = false;
   bool is_in_place_ = false;
   std::vector<std::string> notes_;
   std::vector<Difference> differences_;
@@ -385,8 +386,7 @@ Task<Preview> preview_copy(Call& call) {
 Task<Preview> preview_remove(Call& call) {
   return simulate(call,
                   [path = call.text("path"), recursive = call.flag("recursive")](FileEdit& edit) {
-                    const bool removed = edit.remove(path, recursive);
-                    return Json{{"removed", removed}};
+                    return Json{{"removed", edit.remove(path, recursive)}};
                   });
 }
 

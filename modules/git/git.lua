@@ -77,6 +77,7 @@ end
 
 --- Commits the changes in the working tree. If there are none, returns the current commit.
 --- Effect: once
+--- Role: convergent
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
 --- @param message string commit message
 --- @param options? git.commit.Options

@@ -367,7 +367,8 @@ Function deploy_function() {
       .prepare = prepare,
       // Never `done`: the files do not show whether the scripts ran to their end.
       .probe = [](Call& call) { return probe_deploy(examine(call)); },
-      .describe = [](Call& call) { return describe_task(call, task_of(call)); }};
+      .describe = [](Call& call) { return describe_task(call, task_of(call)); },
+      .role = CallRole::convergent};
 }
 
 }  // namespace runbook::hardhat

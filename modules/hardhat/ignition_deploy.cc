@@ -304,7 +304,8 @@ Function ignition_deploy_function() {
       .prepare = prepare_ignition,
       // Never `done`: the journal lists only the futures that have started.
       .probe = [](Call& call) { return probe_deploy(examine_ignition(call)); },
-      .describe = [](Call& call) { return describe_task(call, ignition_task(call)); }};
+      .describe = [](Call& call) { return describe_task(call, ignition_task(call)); },
+      .role = CallRole::convergent};
 }
 
 }  // namespace runbook::hardhat

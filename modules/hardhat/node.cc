@@ -188,7 +188,8 @@ Function node_function() {
           .run = start,
           .prepare = prepare_start,
           .probe = probe_start,
-          .starts_service = true};
+          .starts_service = true,
+          .role = CallRole::convergent};
 }
 
 }  // namespace runbook::hardhat

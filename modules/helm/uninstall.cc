@@ -263,7 +263,8 @@ Function uninstall_function() {
           .probe = probe_uninstall,
           .evidence = Evidence::remote,
           .describe = describe_uninstall,
-          .preview = kubectl::if_permitted<preview_uninstall>};
+          .preview = kubectl::if_permitted<preview_uninstall>,
+          .role = CallRole::convergent};
 }
 
 }  // namespace runbook::helm

@@ -238,7 +238,8 @@ Function upgrade_function() {
           .describe = describe_upgrade,
           .preview = kubectl::if_permitted<preview_upgrade>,
           .replay = {.deploys = deployed_ids},
-          .read_back = read_back_release};
+          .read_back = read_back_release,
+          .role = CallRole::convergent};
 }
 
 }  // namespace runbook::helm

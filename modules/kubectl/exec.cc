@@ -218,7 +218,8 @@ Function exec_function() {
       .run = exec,
       .prepare = prepare_exec,
       .probe = probe_exec,
-      .describe = describe_exec};
+      .describe = describe_exec,
+      .role = CallRole::container_command};
 }
 
 }  // namespace runbook::kubectl

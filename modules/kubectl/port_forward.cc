@@ -216,7 +216,8 @@ Function port_forward_function() {
           .prepare = prepare_forward,
           .probe = probe_forward,
           .executes_in_dry_run = true,
-          .starts_service = true};
+          .starts_service = true,
+          .role = CallRole::temporary};
 }
 
 }  // namespace runbook::kubectl

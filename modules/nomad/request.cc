@@ -62,7 +62,7 @@ Task<Preview> preview_request(Call& call) {
   if (effect_of_method(call.options()) == Effect::once) {
     co_return Preview::change();
   }
-  co_return Preview::unknown("will run; it has no preview, so it may or may not change anything");
+  co_return Preview::unpredicted();
 }
 
 Task<Json> run_request(Call& call) {

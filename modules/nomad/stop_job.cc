@@ -217,7 +217,8 @@ Function stop_job_function() {
           .probe = probe_stop,
           .evidence = Evidence::remote,
           .describe = describe_stop_job,
-          .preview = preview_stop};
+          .preview = preview_stop,
+          .role = CallRole::convergent};
 }
 
 }  // namespace runbook::nomad

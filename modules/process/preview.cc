@@ -88,8 +88,8 @@ Task<Preview> preview(Call& call, std::filesystem::path mark, Json skipped) {
     check_command_options(call);
     Preview verdict = Preview::change();
     if (!is_once) {
-      verdict =
-          Preview::unknown("will run; it is idempotent, so it may or may not change anything");
+      verdict = Preview::unknown("will run; it is idempotent, so it may or may not change anything",
+                                 Preview::Reason::unpredicted);
     }
     co_return with_predicted_status(call, std::move(verdict));
   }

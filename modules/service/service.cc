@@ -291,7 +291,8 @@ Function start_function() {
           .describe = service::describe_start,
           .preview = preview_start,
           .handles_overlay = true,
-          .starts_service = true};
+          .starts_service = true,
+          .role = CallRole::convergent};
 }
 
 Function stop_function() {

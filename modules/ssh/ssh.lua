@@ -96,6 +96,7 @@ end
 --- Runs a command on a host and waits for it. If the connection is lost, the command keeps
 --- running and its result is recovered.
 --- Effect: once
+--- Role: command
 --- Errors: RB0612 the command failed · RB0613 · RB0616 · RB0618 · RB1404 the host cannot be reached
 --- @param options ssh.run.Options
 --- @return ssh.run.Result
@@ -115,7 +116,7 @@ end
 --- @return table
 local function preview_command(options)
   if options.idempotent then
-    return { unknown = 'will run; it may or may not change anything' }
+    return { unknown = 'will run; it may or may not change anything', will_run = true }
   end
   return { changes = true }
 end
@@ -139,6 +140,7 @@ local READ_SCRIPT = [[script=; while IFS= read -r line && [ "$line" != "$0" ]; d
 
 --- Runs a bash script on a host. The script stops at the first failed command, and may contain secrets.
 --- Effect: once
+--- Role: command
 --- Errors: RB0612 the script failed · RB0613 · RB0618 · RB1404 the host cannot be reached
 --- @param script string the text of the script
 --- @param options? ssh.CommandOptions
@@ -350,6 +352,7 @@ end
 --- Forwards a local port to a remote port, like ssh -L, and waits until it accepts connections. The tunnel runs as a
 --- service and uses its own SSH connection. Close it with service.stop.
 --- Effect: idempotent
+--- Role: temporary
 --- Replay: reverts nothing
 --- Dry run: execute
 --- Errors: RB0901 · RB0903 · RB0905 · RB1404 the host cannot be reached

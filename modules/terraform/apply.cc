@@ -354,7 +354,8 @@ Function apply_function() {
           .prepare = prepare_apply,
           .probe = probe_apply,
           .describe = [](Call& call) { return describe_command(call, {"apply"}); },
-          .preview = [](Call& call) { return preview_apply(call, prepare_apply); }};
+          .preview = [](Call& call) { return preview_apply(call, prepare_apply); },
+          .role = CallRole::convergent};
 }
 
 Function destroy_function() {
@@ -371,7 +372,8 @@ Function destroy_function() {
           .prepare = prepare_destroy,
           .probe = probe_apply,
           .describe = [](Call& call) { return describe_command(call, {"destroy"}); },
-          .preview = [](Call& call) { return preview_apply(call, prepare_destroy); }};
+          .preview = [](Call& call) { return preview_apply(call, prepare_destroy); },
+          .role = CallRole::convergent};
 }
 
 }  // namespace runbook::terraform

@@ -227,7 +227,8 @@ Function plan_function() {
       .executes_in_dry_run = true,
       .replay = {.plan = {.applied_by = "terraform.apply",
                           .id_field = "plan",
-                          .is_empty = is_empty_plan}}};
+                          .is_empty = is_empty_plan}},
+      .role = CallRole::temporary};
 }
 
 }  // namespace runbook::terraform

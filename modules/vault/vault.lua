@@ -282,7 +282,7 @@ function M.preview.run(method, path, options)
   if method == 'GET' or method == 'LIST' then
     return { changes = false, text = text, result = run(method, path, options) }
   elseif options.idempotent then
-    return { unknown = 'the request may or may not change anything', text = text }
+    return { unknown = 'the request may or may not change anything', will_run = true, text = text }
   end
   return { changes = true, text = text }
 end

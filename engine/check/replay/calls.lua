@@ -22,6 +22,7 @@ local variables = require 'check.replay.variables'
 --- @class TracedCall
 --- @field name string 'fs.read'
 --- @field effect 'read'|'idempotent'|'once'|'other' other: it can end the attempt, and nothing more is known
+--- @field is_command? boolean
 --- @field reverts_nothing? boolean
 --- @field step TracedStep
 --- @field file File
@@ -106,6 +107,7 @@ local function call_primitive(trace, call, name, arguments, is_method)
     return values.new()
   end
   traced.handle, traced.reverts_nothing = handle and handle.text or nil, trace.program.host.reverts_nothing[name]
+  traced.is_command = trace.program.host.commands[name]
   return values.new(nil, { [traced] = 'truthy' })
 end
 

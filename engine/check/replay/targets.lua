@@ -10,7 +10,6 @@ local function set_of(text)
   return set
 end
 
-local COMMANDS = set_of 'process.run process.sh ssh.run ssh.sh'
 local PASSES_ARGUMENTS = set_of 'call command enter exec run sh task'
 local CHANGES_OPERANDS = set_of 'mkdir mv rm rmdir tee touch truncate'
 local CHANGES_LAST_OPERAND = set_of 'cp install ln rsync'
@@ -21,7 +20,7 @@ local TARGET_OPTIONS = { 'path', 'key', 'object', 'url', 'name' }
 local function commands_of(call)
   if not call.commands then
     local texts = {}
-    for index, argument in ipairs(COMMANDS[call.name] and call.positional or {}) do
+    for index, argument in ipairs(call.is_command and call.positional or {}) do
       texts[index] = argument.text
     end
     call.commands = {}

@@ -12,6 +12,14 @@
 namespace runbook::lua {
 namespace {
 
+/// Modules that were written without the field `will_run` select the reason by their wording.
+Preview::Reason reason_of_lua_preview(const Json& table, const std::string& note) {
+  if (table.value("will_run", Json()) == true || note.ends_with("may or may not change anything")) {
+    return Preview::Reason::unpredicted;
+  }
+  return note.starts_with("will run;") ? Preview::Reason::will_run : Preview::Reason::other;
+}
+
 /// Reads the table that `M.preview.NAME` returned (docs/writing-a-module.md).
 Preview read_lua_preview(const std::string& name, const Json& table) {
   const Json changes = table.is_object() ? table.value("changes", Json()) : Json();
@@ -26,6 +34,7 @@ Preview read_lua_preview(const std::string& name, const Json& table) {
     preview.verdict = changes == true ? Preview::Verdict::change : Preview::Verdict::unchanged;
     preview.note = string_field(table, "note");
   }
+  preview.reason = reason_of_lua_preview(table, preview.note);
   preview.text = string_field(table, "text");
   preview.is_complete = table.contains("result");
   preview.result = table.value(preview.is_complete ? "result" : "fields", Json());

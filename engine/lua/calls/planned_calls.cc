@@ -27,7 +27,7 @@ Preview without_preview(Effect effect) {
   if (effect == Effect::once) {
     return Preview::change();
   }
-  return Preview::unknown("will run; it has no preview, so it may or may not change anything");
+  return Preview::unpredicted();
 }
 
 bool is_declared_idempotent(const PlannedCall& call) {
@@ -91,7 +91,8 @@ PlanItem item_of_failed_preview(const DryRun& dry_run, const Error& error, Sourc
   }
   return {
       .preview = Preview::unknown(fmt::format("its preview fails without the changes above: {} {}",
-                                              code_text(error.code), error.message)),
+                                              code_text(error.code), error.message),
+                                  Preview::Reason::stale),
       .failure = is_revert || objects.is_rejected ? possible : none};
 }
 
@@ -103,7 +104,8 @@ void withdraw_unfounded_verdict(const DryRun& dry_run, const Json& options, Plan
   if (is_unchanged && has_unknown_text(options)) {
     preview = Preview::unknown("depends on a value that is known only after the run");
   } else if (is_unchanged && dry_run.has_touched(item.objects)) {
-    preview = Preview::unknown("will run; an earlier call changes the same object");
+    preview = Preview::unknown("will run; an earlier call changes the same object",
+                               Preview::Reason::will_run);
   }
   preview.text = std::move(text);
 }
@@ -129,6 +131,7 @@ void simulate_stdout_file(Simulation& simulation, const Json& options, PlanItem&
   if (only_writes_stdout_file(options)) {
     item.preview.verdict = Preview::Verdict::change;
     item.preview.note.clear();
+    item.preview.reason = Preview::Reason::other;
     item.preview.is_simulated = true;
   }
 }
@@ -253,6 +256,7 @@ Task<Json> PlannedCalls::skip(PlannedCall call) {
                     ? describe(call)
                     : item.preview.text + redirection_text(call.options, host_.root);
     item.primitive = call.primitive.name;
+    item.role = call.primitive.function->role;
     item.options = call.primitive.function->takes_tagged ? call.options : escape_keys(call.options);
     item.options = session_.journal.protect(std::move(item.options));
     dry_run.add_call(std::move(item), source);
@@ -272,6 +276,7 @@ Task<Preview> PlannedCalls::preview(const PlannedCall& call, Source& source,
     Preview unpredicted = without_preview(call.effect);
     unpredicted.note =
         fmt::format("will run; known only after the run: {}", fmt::join(names, ", "));
+    unpredicted.reason = Preview::Reason::will_run;
     co_return unpredicted;
   }
   if (call.is_mocked || (function.preview == nullptr && !call.lua_preview)) {

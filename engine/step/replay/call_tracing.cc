@@ -28,9 +28,8 @@ std::optional<Json> CallTracing::start() {
     return std::nullopt;
   }
   const bool uses_content =
-      reads_file_content(spec_.primitive) || replaces_file_content(spec_.primitive);
-  if (uses_content && !spec_.traced.traits->file.empty() && session_.dry_run == nullptr &&
-      !session_.settings.replay_only) {
+      spec_.traced.traits->reads_content || spec_.traced.traits->replaces_content;
+  if (uses_content && session_.dry_run == nullptr && !session_.settings.replay_only) {
     write_ = ConcurrentWrites::of(session_).add_call(*scope_.attempt, spec_);
   }
   std::optional<Json> earlier = start_trace();

@@ -68,15 +68,6 @@ std::string stamp_left_by_step(const replay::Trace& trace, const std::string& ta
 
 }  // namespace
 
-bool reads_file_content(std::string_view primitive) {
-  return primitive == "fs.read" || primitive == "fs.text" || primitive == "fs.rows" ||
-         primitive == "fs.csv";
-}
-
-bool replaces_file_content(std::string_view primitive) {
-  return primitive == "fs.write" || primitive == "fs.copy";
-}
-
 bool overwrites_content(const Session& session, const Json& arguments) {
   const Json options = session.vault.reveal(session.vault.from_references(arguments));
   try {
@@ -101,7 +92,7 @@ std::string short_file_name(const Session& session, const std::string& target) {
 const replay::TracedCall* find_overwriting_repeat(AttemptReplay& replay, const MadeCall& call,
                                                   const replay::EarlierCall* identical) {
   const std::string& target = call.target;
-  if (!replaces_file_content(call.primitive) || replay.touched.contains(target) ||
+  if (!call.traits->replaces_content || replay.touched.contains(target) ||
       replay.reread.contains(target) || replay::covers(replay.rewritten, target)) {
     return nullptr;
   }

@@ -8,8 +8,6 @@
 
 namespace runbook {
 
-bool reads_file_content(std::string_view primitive);
-bool replaces_file_content(std::string_view primitive);
 /// Returns whether an fs.write or fs.copy would give an existing file other content. `arguments`
 /// are in stored form.
 bool overwrites_content(const Session& session, const Json& arguments);

@@ -91,12 +91,12 @@ const TracedCall* ReplayedCall::compare_read() {
 }
 
 void ReplayedCall::note_file_content() {
-  if (replaces_file_content(call_.primitive)) {
+  if (call_.traits->replaces_content) {
     WatchedTargets& targets = replay_.tracer.targets;
     targets.watch(call_.target);
     call_.end.target_stamp = targets.stamp_of(call_.target);
   }
-  const std::string& input = reads_file_content(call_.primitive) ? call_.target : call_.source;
+  const std::string& input = call_.traits->reads_content ? call_.target : call_.source;
   if (replay_.has_earlier_calls() && !input.empty()) {
     replay_.reread.insert(input);
   }

@@ -47,16 +47,18 @@ Task<Bigint> latest_balance(Call& call, ChainClient& client, std::string address
 void note_total_cost(Call& call, const TransactionIntent& intent, const PlannedAccount& sender) {
   const Bigint total = sender.value + sender.fees;
   const Bigint balance = sender.real_balance.value_or(Bigint());
-  std::string note = fmt::format(
-      "{} would spend {}{} on chain {} ({} transaction{}, {} in fees); its balance is {}.",
-      checksum_address(intent.sender), uses_fork(call) ? "" : "about ", ether_text(total),
+  std::string cost = fmt::format(
+      "{} on chain {} ({} transaction{}, {} in fees); its balance is {}.", ether_text(total),
       intent.chain.chain_id, sender.transactions, sender.transactions == 1 ? "" : "s",
       ether_text(sender.fees), ether_text(balance));
   if (!uses_fork(call) && balance + sender.received < total) {
-    note += fmt::format("\nWarning: it is short of {}, unless another step funds it.",
+    cost += fmt::format("\nWarning: it is short of {}, unless another step funds it.",
                         ether_text(total - balance - sender.received));
   }
-  call.host().simulation->notes[account_resource(intent.chain, intent.sender)] = note;
+  const std::string key = account_resource(intent.chain, intent.sender);
+  const std::string start = checksum_address(intent.sender) + " would spend ";
+  call.host().simulation->notes[key] = start + (uses_fork(call) ? "" : "about ") + cost;
+  call.host().simulation->partial_notes[key] = start + "at least " + cost;
 }
 
 /// Sets the intent's gas limit, and returns the fees that the real call would offer now.

@@ -287,7 +287,8 @@ Function top_up_declared() {
           .probe = probe_top_up,
           .evidence = Evidence::remote,
           .describe = describe_top_up,
-          .preview = preview_top_up};
+          .preview = preview_top_up,
+          .role = CallRole::convergent};
 }
 
 }  // namespace

@@ -37,6 +37,8 @@ struct ReplayTraits {
 
   /// The result is one or more objects with `kind`, `name` and `outcome`, such as "configured".
   bool has_outcomes = false;
+  bool reads_content = false;     ///< the result is the content of `file`
+  bool replaces_content = false;  ///< `file` gets the content of `source`, or the option `content`
 };
 
 }  // namespace runbook
