@@ -1,5 +1,6 @@
 #include "engine/files/edits/edit_scanner.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include <cstddef>
@@ -29,6 +30,30 @@ int count_missing_parents(const fs::path& root, std::string_view name) {
   }
   return count;
 }
+
+/// Works like link_status(), but resolves the directory of consecutive names only once.
+class NeighborStatus {
+ public:
+  explicit NeighborStatus(fs::path root) : root_(std::move(root)) {}
+
+  struct stat status_of(const std::string& name) {
+    if (const std::string_view parent = parent_path(name); parent != parent_) {
+      parent_ = parent;
+      directory_ = FileDescriptor(
+          ::open((root_.native() + "/" + parent_).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+    }
+    struct stat status {};
+    const char* entry = &name[name.rfind('/') + 1];
+    return ::fstatat(directory_.get(), entry, &status, AT_SYMLINK_NOFOLLOW) == 0
+               ? status
+               : link_status(root_, name);
+  }
+
+ private:
+  fs::path root_;
+  std::string parent_ = "/";  ///< no name has this parent
+  FileDescriptor directory_;
+};
 
 /// A path with everything below it.
 struct OutputListing {
@@ -66,18 +91,18 @@ EditScanner::EditScanner(fs::path root, const TrackedFiles& tracked, const Saved
   if (tracked.files().size() > kMostUnwatchedFiles) {
     watch_.emplace(root_, tracked.directories());
   }
+  NeighborStatus neighbors(root_);
   for (const auto& file : tracked.files()) {
-    add_tracked(tracked, file);
+    add_tracked(tracked, file, neighbors.status_of(file.first));
   }
   for (const auto& [name, history] : saved.histories()) {
     add_edited(name, history, kept);
   }
 }
 
-void EditScanner::add_tracked(const TrackedFiles& tracked,
-                              const GitIndex::Files::value_type& file) {
+void EditScanner::add_tracked(const TrackedFiles& tracked, const GitIndex::Files::value_type& file,
+                              const struct stat& status) {
   const std::string& name = file.first;
-  const struct stat status = link_status(root_, name);
   FileVersion version{SavedFile::Type::file, static_cast<int>(status.st_mode & 0777),
                       file.second.id};
   if (!S_ISREG(status.st_mode) || !tracked.is_unmodified(file, status)) {

@@ -45,7 +45,8 @@ class EditScanner {
     bool is_missing = false;  ///< the run has edited it, but this session has not seen it
   };
 
-  void add_tracked(const TrackedFiles& tracked, const GitIndex::Files::value_type& file);
+  void add_tracked(const TrackedFiles& tracked, const GitIndex::Files::value_type& file,
+                   const struct stat& status);
   void add_edited(const std::string& name, const EditHistory& history,
                   const std::set<std::uint32_t>& kept);
   bool poll_output(const std::string& name);

@@ -57,7 +57,8 @@ bool add_commit_files(const std::filesystem::path& directory, const std::string&
 std::shared_ptr<const SourceVersions> list_commit(const std::filesystem::path& root,
                                                   const std::string& commit) {
   static std::mutex mutex;
-  static std::shared_ptr<const CommitListing> latest;
+  // Freeing each entry would delay the exit.
+  static auto& latest = *new std::shared_ptr<const CommitListing>;
   const std::lock_guard lock(mutex);
   if (!latest || latest->root != root || latest->commit != commit ||
       !latest->submodules.is_current()) {

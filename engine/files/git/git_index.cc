@@ -87,7 +87,7 @@ struct LatestIndex {
 };
 
 LatestIndex& latest_index() {
-  static LatestIndex latest;
+  static LatestIndex& latest = *new LatestIndex;  // freeing each entry would delay the exit
   return latest;
 }
 
