@@ -12,11 +12,3 @@ add_dependencies(test_crash crash_program runbook)
 target_compile_definitions(test_crash PRIVATE CRASH_PROGRAM="$<TARGET_FILE:crash_program>")
 # The matrix runs thousands of sessions in this process.
 runbook_link_hot_first(test_crash)
-
-foreach(suite differential privacy temporary unattended)
-  runbook_command_test("replay: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/replay/${suite}_test.mjs)
-endforeach()
-foreach(suite answers answer_expiry conflicts corrections rollbacks)
-  runbook_sampled_test("replay: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/replay/${suite}_test.mjs)
-endforeach()
-runbook_extended_test("crash: repeating flags" node ${CMAKE_CURRENT_SOURCE_DIR}/repeating_flags_test.mjs)

@@ -99,7 +99,7 @@ prove_gcc() {
   sh examples/setup.sh tests hardhat && CXX=g++ CI=true sh tests/support/build.sh build/gcc && run_suite build/gcc -j6
 }
 prove_extended() { sh examples/setup.sh hardhat && run_suite build -j6 -C slow -L extended; }
-prove_crash_points() { run_suite build -j4 -C slow -L slow; }
+prove_crash_points() { run_suite build -j4 -C slow -L crash_points; }
 # replay_cases COUNT: the differential test of resumed steps.
 replay_cases() { REPLAY_CASES=$(($1 * RUNBOOK_SHARE / 100)) REPLAY_POSTGRES=5 node tests/crash/replay/differential_test.mjs; }
 prove_replay() { replay_cases 300 && node tests/crash/replay/postgres_test.mjs; }
@@ -132,7 +132,7 @@ prove_docker_current() {
   RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \
     '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
 }
-prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git && node --test tests/engine/cli/reftable_test.mjs; }
+prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git && node --test tests/engine/files/reftable_test.mjs; }
 prove_coophive() { node --test tests/fakes/coophive/services_test.mjs && node --test tests/fakes/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
 prove_coophive_stack() { node --test tests/recipes/coophive/stack_test.mjs && node --test tests/recipes/coophive/resume_test.mjs; }
@@ -166,7 +166,7 @@ prove_kubernetes_jobs() {
   node tests/modules/psql_test.mjs && sh tests/real/kubelet/cluster.sh \
     node --test tests/modules/kubectl/run_job_test.mjs tests/modules/kubectl/resumed_deployments_test.mjs
 }
-prove_corrections() { offline node tests/engine/inputs/real_tools_test.mjs; }
+prove_corrections() { offline node tests/engine/files/inputs/real_tools_test.mjs; }
 prove_reverted_deployments() { offline node tests/crash/replay/reverted_deployments_test.mjs; }
 prove_kubernetes_exec() { sh tests/real/kubelet/cluster.sh node --test tests/modules/kubectl/exec_test.mjs; }
 prove_kubernetes_setup() { on_kubelets kubernetes_setup; }

@@ -18,7 +18,7 @@ targets() { cmake --build "$sanitized" --target help | sed -n 's/: phony$//p' | 
 
 # These cases measure memory, or compute deliberately slow hashes, which take minutes with sanitizers.
 unsanitized='costs no more memory|A long reason|[Kk]eystore.* password|password opens a keystore|A key (is never written|that was made)'
-unsanitized="$unsanitized|eth: ?The examples of the pure|while a keystore is opened"
+unsanitized="$unsanitized|/eth/.*: The examples of the pure|while a keystore is opened"
 
 # sanitize PATTERN: runs a sample of the test programs test_PATTERN with AddressSanitizer and UndefinedBehaviorSanitizer.
 sanitize() {
@@ -27,7 +27,7 @@ sanitize() {
   printf 'with sanitizers: %s\n' "$programs"
   # shellcheck disable=SC2086  # one word per target
   [ -n "$programs" ] && cmake --build "$sanitized" --target $programs || return
-  run_suite "$sanitized" -j3 -R "^($(printf '%s' "$programs" | tr ' ' '|')):" -E "$unsanitized"
+  run_suite "$sanitized" -j3 -C slow -L "^($(printf '%s' "$programs" | tr ' ' '|'))\$" -E "$unsanitized"
 }
 
 prove_sanitizers() { sanitize 'journal|step|store'; }
@@ -45,7 +45,7 @@ prove_sanitizers_commands() {
 prove_threads() {
   configure build/tsan -DRUNBOOK_SANITIZE=thread &&
     cmake --build build/tsan --target runbook test_journal test_store &&
-    run_suite build/tsan -j2 -R '^(test_journal:|engine/web/)' &&
+    run_suite build/tsan -j2 -C full -R '^tests/engine/(journal/.*\.cc:|web/)' &&
     RUNBOOK_BINARY=$PWD/build/tsan/runbook node --test tests/engine/store/postgres/contract_test.mjs
 }
 

@@ -1,6 +1,5 @@
 # The library that all test programs share, and the functions that declare them.
 find_package(Catch2 REQUIRED)
-include(Catch)
 
 set(options "")
 if(RUNBOOK_SANITIZE)
@@ -48,40 +47,8 @@ execute_process(COMMAND sh ${CMAKE_CURRENT_LIST_DIR}/make_home.sh ${test_home} C
 configure_file(${CMAKE_CURRENT_LIST_DIR}/environment.cmake.in environment.cmake @ONLY)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/environment.cmake)
 
-# In seconds. Only a test that hangs reaches this limit, even on a slow machine or with sanitizers.
-set(test_timeout 1200)
-
-# The command `runbook test --crash`, with RUNBOOK_SEED as the seed of its crash points.
-set(crash_command sh -c [[exec "$0" test --crash --seed "${RUNBOOK_SEED:-1}" "$@"]] $<TARGET_FILE:runbook>)
-
-# runbook_command_test(<name> <command> <argument> … [<option of add_test> …])
-function(runbook_command_test name)
-  add_test(NAME "${name}" COMMAND ${ARGN})
-  set_tests_properties("${name}" PROPERTIES TIMEOUT ${test_timeout})
-endfunction()
-
-# runbook_slow_test(<name> <command> <argument> …): an integration test, for `ctest -C slow -L slow`.
-function(runbook_slow_test name)
-  runbook_command_test("slow: ${name}" ${ARGN} CONFIGURATIONS slow WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties("slow: ${name}" PROPERTIES LABELS slow)
-endfunction()
-
-# runbook_extended_test(<name> <command> <argument> …): an integration test, for `ctest -C slow -L extended`.
-function(runbook_extended_test name)
-  runbook_slow_test("${name}" ${ARGN})
-  set_tests_properties("slow: ${name}" PROPERTIES LABELS extended)
-endfunction()
-
-# runbook_sampled_test(<name> <command> <argument> …): a test that uses share.mjs. It runs a sample of its cases by default,
-# and all as an extended test.
-function(runbook_sampled_test name)
-  runbook_command_test("${name}" ${ARGN})
-  set_tests_properties("${name}" PROPERTIES ENVIRONMENT RUNBOOK_SHARE=20)
-  runbook_extended_test("${name}" ${ARGN})
-endfunction()
-
 # runbook_test(<name> SOURCES … LINK … [SAMPLED <filter> …])
-# The cases that match a SAMPLED filter use share.h. They try a sample of their repetitions by default, and all as a slow test.
+# The cases that match a SAMPLED filter use share.h. They try a sample of their repetitions by default, and all in `crash_points`.
 function(runbook_test name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK;SAMPLED" ${ARGN})
   add_executable(${name})
@@ -93,13 +60,6 @@ function(runbook_test name)
     target_compile_definitions(${name} PRIVATE TEST_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}")
     runbook_test_program(${name})
   endif()
-  set(properties TIMEOUT ${test_timeout})
-  if(ARG_SAMPLED)
-    list(APPEND properties ENVIRONMENT RUNBOOK_SHARE=20)
-  endif()
-  catch_discover_tests(${name} TEST_PREFIX "${name}: " PROPERTIES ${properties})
-  foreach(filter ${ARG_SAMPLED})
-    string(REGEX REPLACE "[][#*]" "" title "${filter}")
-    runbook_slow_test("${name}: ${title}" ${name} --filenames-as-tags "${filter}")
-  endforeach()
+  set_property(GLOBAL APPEND_STRING PROPERTY RUNBOOK_TEST_PROGRAMS
+    "register_program([=[${CMAKE_CURRENT_BINARY_DIR}]=] ${name} [=[${ARG_SAMPLED}]=])\n")
 endfunction()

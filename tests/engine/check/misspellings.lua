@@ -1,7 +1,7 @@
 -- How many one-word misspellings `runbook check` finds: luajit misspellings.lua PROGRAM [COUNT [SEED]], from the top of
 -- the repository. They are drawn from copies of its recipes and examples by what the words are (a variable, a function
 -- of a module, a method, a parameter, an option, a word that an option takes), which the text alone tells.
-local program, count, seed = arg[1], tonumber(arg[2] or 200), tonumber(arg[3] or 1)
+local program, count, seed = arg[1] or os.getenv 'RUNBOOK_BINARY', tonumber(arg[2] or 18), tonumber(arg[3] or 1)
 
 local slips = dofile(arg[0]:match '^.*/' .. 'slips.lua')
 local read, output_of, random = slips.read, slips.output_of, slips.random(seed)

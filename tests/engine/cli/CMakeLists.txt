@@ -2,8 +2,8 @@ runbook_test(test_cli
   SOURCES test_screen.cc test_terminal_mode.cc recorded.cc markdown.cc test_command_line.cc test_reading.cc test_mark.cc test_cut_off.cc test_renamed.cc test_answers.cc test_driven.cc test_rewind.cc test_session.cc test_starts.cc test_choosing_a_run.cc test_lost_journal.cc
     test_examples.cc test_interrupt.cc test_ending.cc test_dead_ends.cc test_secrets.cc test_secret_forms.cc test_secret_owners.cc test_unreadable_output.cc test_service_ends.cc test_refusals.cc
     test_list.cc test_runs.cc test_suggestions.cc test_pasting.cc test_pages.cc test_follow.cc test_completion.cc test_doctor.cc test_doctor_recipe.cc test_needs.cc test_tools.cc test_asking.cc
-    test_advice.cc test_told.cc test_recipe_names.cc test_surroundings.cc test_language.cc test_explained.cc test_shown_code.cc
-    test_advice_of_errors.cc test_advice_of_tools.cc test_advice_of_servers.cc
+    ../advice/test_advice.cc test_told.cc test_recipe_names.cc test_surroundings.cc test_language.cc test_explained.cc test_shown_code.cc
+    ../advice/test_advice_of_errors.cc ../advice/test_advice_of_tools.cc ../advice/test_advice_of_servers.cc
     test_installed.cc test_readme.cc test_mistyped_steps.cc test_path_parameters.cc test_gate_content.cc test_first_steps.cc test_directory_change.cc
     test_path_items.cc
   LINK runbook_cli runbook_modules util dependency_boost dependency_sqlite dependency_luajit chainlink_stand_in)
@@ -27,21 +27,3 @@ runbook_test(test_recovery
   SOURCES test_open_calls.cc test_damaged_store.cc test_run_summaries.cc
   LINK runbook_io dependency_boost dependency_sqlite)
 add_dependencies(test_recovery runbook)
-
-runbook_command_test("cli: debug log" node ${CMAKE_CURRENT_SOURCE_DIR}/debug_log_test.mjs)
-runbook_command_test("cli: operator mistakes" node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
-runbook_command_test("cli: project state" node ${CMAKE_CURRENT_SOURCE_DIR}/project_state_test.mjs)
-runbook_command_test("cli: corrections" node ${CMAKE_CURRENT_SOURCE_DIR}/corrections_test.mjs)
-runbook_command_test("cli: plan" node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
-
-foreach(suite called_recipes conflict_answers ci_job left_files new_recipe nights once_for profiles
-    project_edition report restart rollback rolling stop help_and_advice stopped_loops store_selection suggested_commands unfinished_runs)
-  runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-endforeach()
-foreach(suite context continue git_state missing_work moved_items next_session notifications portable_paths
-    old_commit repository_layouts resume_from saved_edits step_prompts)
-  runbook_extended_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-endforeach()
-runbook_command_test("cli: stored_secrets" node ${CMAKE_CURRENT_SOURCE_DIR}/stored_secrets_test.mjs)
-runbook_sampled_test("cli: suspended_waits" node ${CMAKE_CURRENT_SOURCE_DIR}/suspended_waits_test.mjs)
-runbook_command_test("cli: shells" node ${CMAKE_CURRENT_SOURCE_DIR}/shells_test.mjs)

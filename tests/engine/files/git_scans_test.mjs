@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
-import { checkout, COMMIT } from '../inputs/checkout.mjs';
+import { checkout, COMMIT } from './inputs/checkout.mjs';
 import { status } from '../web/server.mjs';
 
 const FILES = { README: 'old', 'src/page': 'old', Makefile: 'out: src/page\n\tcat src/page >out\n' };

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
-import { checkout, COMMIT } from '../inputs/checkout.mjs';
-import { advice } from '../inputs/project.mjs';
+import { checkout, COMMIT } from './inputs/checkout.mjs';
+import { advice } from './inputs/project.mjs';
 
 const FILES = { conf: 'locked\n', other: 'text\n', 'site/a/page': 'a\n', 'site/b/page': 'b\n', 'unused/page': 'c\n' };
 const AGAIN = 'rm conf; git checkout -q conf';

@@ -1,5 +1,5 @@
 runbook_test(test_view
-  SOURCES test_wording.cc test_next.cc test_state_option.cc test_views.cc test_github.cc test_run_page.cc test_width.cc test_screens.cc
+  SOURCES test_wording.cc ../advice/test_next.cc test_state_option.cc test_views.cc test_github.cc test_run_page.cc test_width.cc test_screens.cc
           test_progress.cc
   LINK runbook_view)
 add_executable(screen_program screen_program.cc)
@@ -8,7 +8,3 @@ target_include_directories(screen_program PRIVATE ${CMAKE_SOURCE_DIR})
 runbook_test_program(screen_program)
 add_dependencies(test_view screen_program)
 target_compile_definitions(test_view PRIVATE SCREEN_PROGRAM="$<TARGET_FILE:screen_program>")
-
-runbook_command_test("view: loop output" node ${CMAKE_CURRENT_SOURCE_DIR}/loop_output_test.mjs)
-runbook_command_test("view: verbose output" node ${CMAKE_CURRENT_SOURCE_DIR}/verbose_test.mjs)
-runbook_extended_test("view: live output" node ${CMAKE_CURRENT_SOURCE_DIR}/live_output_test.mjs)

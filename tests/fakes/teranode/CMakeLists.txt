@@ -11,6 +11,3 @@ target_link_options(teranode PRIVATE -static-libstdc++ -static-libgcc)
 runbook_compile(teranode cold)
 add_custom_command(TARGET teranode POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink teranode.run $<TARGET_FILE_DIR:teranode>/teranode-cli)
-
-runbook_extended_test("stand-ins: teranode"
-  node --test ${CMAKE_CURRENT_SOURCE_DIR}/stand_in_test.mjs)

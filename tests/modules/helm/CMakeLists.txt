@@ -5,4 +5,3 @@ runbook_test(test_modules_helm
           helm_project.cc
   LINK module_helm runbook_service dependency_boost)
 add_dependencies(test_modules_helm runbook)
-runbook_command_test("helm: inputs" node ${CMAKE_CURRENT_SOURCE_DIR}/inputs_test.mjs)

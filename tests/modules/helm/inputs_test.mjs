@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { InputProject } from '../../engine/inputs/project.mjs';
+import { InputProject } from '../../engine/files/inputs/project.mjs';
 
 const FILES = {
   'chart/Chart.yaml': 'name: web', 'chart/templates/a.yaml': 'a', 'chart/conf': 'a', 'chart/charts/.keep': '',

@@ -4,6 +4,3 @@ runbook_test(test_modules_kubectl
           input_state_test.cc
   LINK module_kubectl runbook_service dependency_boost)
 add_dependencies(test_modules_kubectl runbook)
-runbook_command_test("kubectl: download" node ${CMAKE_CURRENT_SOURCE_DIR}/download_test.mjs)
-runbook_command_test("kubectl: inputs" node ${CMAKE_CURRENT_SOURCE_DIR}/inputs_test.mjs)
-runbook_command_test("kubectl: unchanged workloads" node ${CMAKE_CURRENT_SOURCE_DIR}/unchanged_workloads_test.mjs)

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { InputProject } from '../../engine/inputs/project.mjs';
+import { InputProject } from '../../engine/files/inputs/project.mjs';
 
 const FILES = { 'app/a.yaml': 'kind: A', 'app/more/b.yaml': 'kind: B', 'shared.yaml': 'kind: C', 'app/README.md': '' };
 const PATTERN = /app\/(\*\*\/)?\*\.\{json,yaml,yml\} has changed since "deploy"/;

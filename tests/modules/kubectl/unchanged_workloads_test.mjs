@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { InputProject } from '../../engine/inputs/project.mjs';
+import { InputProject } from '../../engine/files/inputs/project.mjs';
 import { top } from '../../support/project.mjs';
 
 const KUBECTL = `exec sh '${join(top, 'tests/engine/stops/unchanged_kubectl.sh')}' "$@"`;

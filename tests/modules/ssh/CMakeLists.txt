@@ -4,5 +4,3 @@ runbook_test(test_modules_ssh SOURCES ssh_test.cc cut_off_test.cc hosts.cc
           LINK runbook_base
   SAMPLED "A file is written and copied whole*")
 add_dependencies(test_modules_ssh runbook)
-runbook_command_test("ssh: messages" node ${CMAKE_CURRENT_SOURCE_DIR}/messages_test.mjs)
-runbook_command_test("ssh: command options" node ${CMAKE_CURRENT_SOURCE_DIR}/options_test.mjs)

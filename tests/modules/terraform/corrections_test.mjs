@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { COMMIT } from '../../engine/inputs/checkout.mjs';
+import { COMMIT } from '../../engine/files/inputs/checkout.mjs';
 import { RecipeProject } from '../../support/recipe_project.mjs';
 
 const FILES = {

@@ -1,5 +1,5 @@
 # Recipes of CRIB as an operator types them, on a real chain and cluster: the second tier. Their other tests stand
-# beside them (tests/CMakeLists.txt).
+# beside them (tests/support/tiers.txt).
 runbook_test(test_crib
   SOURCES crib_real_test.cc crib_dons.cc crib_cluster.cc
           ../../modules/eth/fault_proxy.cc ../../modules/eth/chain_project.cc

@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
 import { APPLY, APPROVE, CiJobs, SET_IMAGE } from '../../cli/ci_jobs.mjs';
-import { testSavedEdits } from '../../cli/saved_edits.mjs';
+import { testSavedEdits } from '../../files/saved_edits.mjs';
 
 const db = await startPostgres({ after });
 let projects = 0;

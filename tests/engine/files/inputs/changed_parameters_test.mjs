@@ -1,0 +1,107 @@
+// A resume with a corrected parameter.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { TerminalRun } from '../../../support/terminal_run.mjs';
+import { InputProject } from './project.mjs';
+
+const STEPS = `step('order', function() process.sh 'echo x >>orders' end)
+local image = step('build', function() return 'app:' .. p.tag end)
+step('deploy', function() fs.write('live', image) end)`;
+
+async function failed(t, steps = STEPS, files = {}) {
+  const project = new InputProject(t, `${steps}\nstep('check', function() log(p.site) verify() end)`, files,
+    "edition = 3, params = { tag = param.string { default = 'v1' }, site = param.string { default = 'a' } }");
+  project.write('r.lua', `local p = ${project.read('r.lua')}`);
+  return project.failAndCorrect({});
+}
+const commands = (output) => output.match(/runbook (resume|run) .*/g);
+
+test('the report names the users of the old value, and its command finishes the run', async (t) => {
+  const project = await failed(t);
+  const output = await project.exits(12, 'resume', '-p', 'tag=v 2', '-p', 'site=b');
+  assert.match(output, /Finished with the old value: "build"\./);
+  assert.doesNotMatch(await project.follow(0, commands(output).find((line) => line.includes('--rerun'))), /used it|old result/);
+  assert.deepEqual([project.read('live'), project.read('orders')], ['app:v 2', 'x\n']);
+});
+
+test('a value that no finished step has used repeats nothing', async (t) => {
+  const project = await failed(t);
+  const output = await project.exits(12, 'resume', '-p', 'site=b');
+  assert.doesNotMatch(output, /--rerun/);
+  assert.doesNotMatch(await project.follow(0, commands(output)[0]), /used it/);
+});
+
+test('a command that repeats a payment is not the first', async (t) => {
+  const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
+  const output = await project.exits(12, 'resume', '-p', 'tag=v2');
+  assert.doesNotMatch(commands(output)[0], /--rerun/);
+  assert.match(output, /Repeats "pay" \(not idempotent\)\.\n.*--rerun pay\n[^]*a new run repeats "pay"/);
+  await project.follow(0, commands(output).at(-1));
+});
+
+test('a terminal can also repeat the later steps, which may depend on a file', async (t) => {
+  const project = await failed(t, `step('build', function() fs.write('out', p.tag) end)
+    step('upload', function() change 'cp out live' end)`);
+  const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
+  await terminal.answer(/keeps the old work of "upload"\s+\[f\]rom +repeats "build", "upload"/, 'f');
+  await terminal.exits(0);
+  assert.equal(project.read('live'), 'v2');
+});
+
+test("a plan's command has the parameter", async (t) => {
+  const project = await failed(t);
+  const output = await project.exits(0, 'resume', '-p', 'tag=v 2', '--may-change', 'tag', '--dry-run');
+  await project.follow(0, commands(output).find((line) => line.includes('--rerun build')));
+  assert.equal(project.read('live'), 'app:v 2');
+});
+
+test('the command covers a called recipe', async (t) => {
+  const project = await failed(t, "run_recipe('child.lua', { tag = p.tag })", {
+    'child.lua': "local p = recipe { params = { tag = param.string {} } } step('s', function() require('fs').write('live', p.tag) end)",
+  });
+  await project.follow(0, commands(await project.exits(12, 'resume', '-p', 'tag=v2'))[0]);
+  assert.equal(project.read('live'), 'v2');
+});
+
+test('--may-change alone warns, even at a terminal', async (t) => {
+  const project = await failed(t);
+  const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2', '--may-change', 'tag']);
+  await terminal.exits(0);
+  assert.match(terminal.screen, /warning: p.tag has changed since "build" used it/);
+  await project.follow(0, commands(terminal.screen).at(-1));
+  assert.equal(project.read('live'), 'app:v2');
+});
+
+for (const [key, code, live] of [['o', 0, 'app:v2'], ['u', 0, 'app:v1'], ['x', 12, 'app:v1']]) {
+  test(`a terminal continues from the report: ${key}`, async (t) => {
+    const project = await failed(t);
+    const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
+    await terminal.answer(/"build"[^]*Continue with the new value[^]*re\[u\]se +mixes both values/, key);
+    await terminal.exits(code);
+    assert.equal(project.read('live'), live);
+  });
+}
+
+for (const users of [1, 10, 20]) {
+  test(`the question and the commands each fit on 80 by 30, if ${users} of 20 steps used the value`, async (t) => {
+    const step = (_, i) => `step('deploy part ${i + 1}', function() process.sh(': ' .. ${i < users ? 'p.tag' : i}) end)`;
+    const project = await failed(t, Array.from({ length: 20 }, step).join('\n'));
+    const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2'], null, { columns: 80, rows: 30 });
+    await terminal.shows(/RB0108 {2}tag was[^]*your choice:/);
+    assert.doesNotMatch(terminal.screen, /--may-change/);
+    terminal.press('x', 'Enter');
+    await terminal.shows(/Next: choose one[^]*Keep the old value\.\s+runbook resume[^]*exit 12\./);
+  });
+}
+
+test('quiet output keeps its error line', async (t) => {
+  assert.match(await (await failed(t)).exits(12, 'resume', '-p', 'tag=v2', '-o', 'quiet'), /^error RB0108: tag was/);
+});
+
+test('the run keeps its value after an edit of the default, and says so', async (t) => {
+  const project = await failed(t);
+  await project.sh('sed -i s/v1/v2/ r.lua');
+  assert.match(await project.exits(0, 'resume'), /default.*tag|tag.*default/);
+  assert.equal(project.read('live'), 'app:v1');
+});

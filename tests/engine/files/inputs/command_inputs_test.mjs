@@ -1,0 +1,262 @@
+// A file is corrected after a finished step's command has read it.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+
+import { runbook } from '../../../support/project.mjs';
+import { TerminalRun } from '../../../support/terminal_run.mjs';
+import { status } from '../../web/server.mjs';
+import { checkout, COMMIT, corrected } from './checkout.mjs';
+import { advice, InputProject } from './project.mjs';
+
+const COPY = "step('copy', function() change 'cat conf >out' end)";
+const LIST = "step('list', function() change 'ls site >out' end)";
+const SITE = { conf: 'old', 'site/a': 'old', 'site/b': 'old' };
+const many = (count, prefix) => Object.fromEntries(Array.from({ length: count }, (_, i) => [`${prefix}${i}/file`, 'old']));
+
+describe('a correction stops the resume', { concurrency: 2 }, () => {
+  const CASES = {
+    'an edit': {},
+    'a staged edit': { correction: 'printf new >conf; git add conf' },
+    'a commit': { correction: `printf new >conf; git add conf; ${COMMIT}` },
+    'a replaced file with an old time': { correction: 'printf new >next; touch -d 2001-01-01 next; mv next conf' },
+    'a deletion': { correction: 'rm conf' },
+    'a new executable bit': { correction: 'chmod +x conf' },
+    'an edit of a file that was already modified': { before: 'printf draft >conf' },
+    'a return to the committed content': { before: 'printf draft >conf', correction: 'git checkout -q conf' },
+    'a repository without a commit': { before: 'rm -rf .git; git init -q; git add conf' },
+    'a file that a step has made executable': { steps: `step('mode', function() change 'chmod +x conf' end) ${COPY}` },
+    'a file that a finished call read in an earlier attempt': {
+      steps: "step('copy', { retry = { attempts = 2, on = { 'RB0612' } } }, function() process.sh 'cat conf >out' change 'test -e a.log || ! touch a.log' end)",
+    },
+    'a file in a directory that a step has replaced': {
+      steps: "step('reset', function() change 'rm -r site' change 'git checkout site' end) step('copy', function() change 'cat site/a' end)",
+      correction: 'printf new >site/a', finding: /site\/a has changed since "copy" read it/,
+    },
+    'one of over 200 files': {
+      files: many(150, 'a/'), steps: "step('copy', function() change 'cat a/*/file site/* conf' end)",
+      before: `for i in $(seq 100); do echo >site/$i; done; git add -A; ${COMMIT}`,
+      correction: 'printf new >site/a', finding: /site\/a has changed since "copy" read it/,
+    },
+    'a file of a large checkout': {
+      files: many(210, 'a/'), steps: "step('copy', function() change 'cat a/209/file' end)",
+      correction: 'printf new >a/209/file', finding: /a\/209\/file has changed/,
+    },
+    'an ignored variables file of Terraform': {
+      before: 'echo *.tfvars >>.gitignore; echo a >terraform.tfvars', steps: "step('copy', function() change 'cat terraform.tfvars' end)",
+      correction: 'echo b >terraform.tfvars', finding: /terraform.tfvars has changed/,
+    },
+    'a file in a submodule': {
+      before: `mkdir sub; cd sub; git init -q; echo a >file; git add file; ${COMMIT}; cd ..; git add sub 2>&1; ${COMMIT}`,
+      steps: "step('copy', function() change 'cat sub/file' end)", correction: 'echo b >sub/file', finding: /sub\/file has changed/,
+    },
+    'an unread file in a listed directory': { steps: LIST, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/ },
+    'a file added to a listed directory': { steps: LIST, correction: 'touch site/c; git add site', finding: /site\/c has changed/ },
+    'a directory added to a listed directory': { steps: LIST, correction: 'mkdir site/c; touch site/c/d; git add site', finding: /site\/c\/d has changed/ },
+    "on_replay = 'repeat'": { header: "edition = 3, on_replay = 'repeat'" },
+    "a declared input with on_replay = 'repeat'": {
+      steps: "step('copy', { on_replay = 'repeat' }, function() fs.copy('conf', 'out') end)", finding: /conf has changed since "copy" used it/,
+    },
+  };
+  for (const [name, { steps = COPY, files, before = ':', correction = 'printf new >conf', finding, header }] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const project = await checkout(t, `${steps} step('check', verify)`, { ...SITE, ...files }, header);
+      await project.sh(`${before}; sleep 0.02`);
+      await project.failAndCorrect({});
+      await project.sh(correction);
+      const report = await project.exits(11, 'resume');
+      assert.match(report, finding ?? /conf has changed since "copy" read it/);
+      await project.follow(0, advice(report).find((line) => /^runbook resume \S+ +--reuse/.test(line)));
+    });
+  }
+});
+
+describe('a resume asks nothing', { concurrency: 2 }, () => {
+  const reading = (file) => `step('copy', function() change 'cat ${file}' end)`;
+  const CASES = {
+    'a file was only touched': { correction: 'touch conf' },
+    'a modified file was committed as it was': { before: 'printf draft >conf', correction: `git add -A; ${COMMIT}` },
+    'an untracked file was committed as it was': { before: 'echo >site/c', steps: reading('site/*'), correction: `git add -A; ${COMMIT}` },
+    'no step used the file': { correction: 'printf new >site/a' },
+    'only the failed step read the file': { steps: `${LIST} step('s', function() change 'cat site/a' verify() end)`, correction: 'printf new >site/a' },
+    'a file left a listed directory': { steps: LIST, correction: 'git rm -q site/a' },
+    'the recipe was edited outside its finished steps': { steps: "step('s', function() change 'ls; cat r.lua' end)", correction: 'echo "-- fixed" >>r.lua' },
+    'runbook itself read the file': { steps: "step('s', { on_replay = 'reuse' }, function() fs.read 'conf' end) step('t', function() change ':' end)", note: /"s" used it/ },
+    'a wait polled the file': { steps: "wait_until('w', { timeout = '1m' }, function() return process.sh { 'cat conf', reads = true } end)" },
+    'the command reads a credential': { steps: "step('s', function() process.sh { 'cat conf conf', keep = 'key', reads = true } end)" },
+    'the file is untracked': { before: 'echo a >.env', steps: reading('.env'), correction: 'echo b >.env', note: /\.env .*Git does not track/ },
+    'a new file is untracked': { steps: LIST, correction: 'touch site/a.log site/c', note: /^site\/c .*listed its directory.*track the file$/ },
+    'the run changes the file too': { steps: "step('copy', function() change 'cat conf; echo a >>conf' end)", note: /while a step was running/ },
+    'the file is a Terraform state': { files: { 'a.tfstate': '1' }, steps: reading('a.tfstate'), correction: 'echo 2 >a.tfstate', note: /state or credentials/ },
+    'the file is a tracked log': { before: 'touch a.log; git add -f a.log', steps: reading('a.log'), correction: 'echo 2 >a.log', note: /holds a log/ },
+    'the file is encrypted': { correction: "echo 'token: ENC[AES256_GCM,data:AA==]' >conf", note: /state or credentials/ },
+    "on_replay is 'reuse'": { header: "edition = 3, on_replay = 'reuse'", note: /on_replay/ },
+    'a manual step was open': { steps: `${COPY} manual('edit', { text = 'Edit it' })`, code: 10, flags: ['--approve', 'edit'], note: /manual step edit/ },
+  };
+  for (const [name, { steps = COPY, files, before = ':', correction = 'printf new >conf', note, header, code, flags = [] }] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const project = await checkout(t, `${steps}\nstep('check', verify)`, { ...SITE, ...files }, header);
+      await project.sh(`${before}; sleep 0.02`);
+      await project.failAndCorrect({}, code);
+      await project.sh(`sleep 0.02; ${correction}`);
+      assert.match(/\S+ has changed since.*/.exec(await project.exits(0, 'resume', ...flags))?.[0] ?? '', note ?? /^$/);
+    });
+  }
+});
+
+test('the recommended rerun applies the correction, and restoring the file also answers', async (t) => {
+  const project = await corrected(t, COPY);
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since "copy" read it/);
+  const commands = advice(await project.exits(11, 'resume'));
+  assert.match(commands[0], /--rerun copy +# recommended/);
+  await project.follow(0, commands[0]);
+  assert.equal(project.read('out'), 'new');
+
+  const restored = await corrected(t, COPY);
+  await restored.exits(11, 'resume');
+  await restored.sh('git checkout -q conf');
+  await restored.exits(0, 'resume');
+});
+
+test('--reuse holds for its own step, until the file changes again', async (t) => {
+  const project = await corrected(t, `${COPY} step('again', function() change 'cat conf' end)`);
+  await project.sh('rm online');
+  assert.match(await project.exits(11, 'resume', '--reuse', 'copy'), /RB1227 +conf has changed since "again" read it/);
+  await project.exits(1, 'resume', '--reuse', 'again');
+  await project.exits(1, 'resume');
+  project.write('conf', 'newer');
+  assert.match(await project.exits(11, 'resume'), /since "copy", "again" read it/);
+});
+
+for (const header of ['', 'edition = 2']) {
+  test(`an earlier edition warns, even at a terminal: { ${header} }`, async (t) => {
+    const project = await corrected(t, COPY, undefined, undefined, header);
+    const terminal = new TerminalRun(project, ['resume']);
+    await terminal.exits(0);
+    assert.match(terminal.screen, /warning: copy: conf has changed/);
+    assert.deepEqual((await status(project)).warnings.map(({ kind }) => kind), ['changed_command_input']);
+  });
+
+  test(`after another failure, it suggests the rerun: { ${header} }`, async (t) => {
+    const project = await corrected(t, `${COPY} step('test', function() process.sh { 'grep new out', reads = true } end)`, undefined, undefined, header);
+    await project.follow(0, advice(await project.exits(1, 'resume'))[0]);
+  });
+}
+
+test('an edit at a terminal gate is a correction', async (t) => {
+  const project = await checkout(t, `${COPY} gate 'go' step('next', function() change 'cp out live' end)`);
+  const terminal = new TerminalRun(project, ['run', 'r.lua']);
+  await terminal.expect('your choice:');
+  await project.sh('sleep 0.3; printf new >conf');
+  terminal.press('a', 'Enter');
+  await terminal.answer(/conf has changed since/, 'o');
+  await terminal.answer(/go/, 'a');
+  await terminal.exits(0);
+  assert.equal(project.read('live'), 'new');
+});
+
+test('an edit while a later step runs gets a note', async (t) => {
+  const project = await checkout(t, `${COPY} step('slow', function() change 'sleep 0.02; printf new >conf' verify() end)`);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /conf has changed since "copy" read it. That work is kept/);
+});
+
+describe('after a kill', () => {
+  async function killed(t, script, before = ':') {
+    const project = await checkout(t, `${COPY} step('w', function() change 'test -e online || { sleep 0.05; ${script}; kill -9 $PPID; }' end)`);
+    await project.sh(`${before}; sleep 0.02`);
+    await project.exits(null, 'run', 'r.lua');
+    await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; touch online');
+    return project;
+  }
+
+  test('a correction stops the resume', async (t) => {
+    const project = await killed(t, 'true');
+    project.write('conf', 'new');
+    assert.match(await project.exits(11, 'resume'), /conf has changed since "copy" read it/);
+  });
+
+  test('a change by the killed command is only noted', async (t) => {
+    assert.match(await (await killed(t, 'printf new >conf')).exits(0, 'resume'), /previous session may have changed it/);
+  });
+
+  test('a file that was modified before the run is no correction', async (t) => {
+    assert.doesNotMatch(await (await killed(t, 'true', 'printf draft >conf')).exits(0, 'resume'), /has changed since/);
+  });
+});
+
+describe('in another checkout', () => {
+  const resumeIn = (project, code, clone, flags = '') =>
+    project.follow(code, `${clone} out.d; mv .runbook out.d; cd out.d; touch online; runbook resume ${flags}`);
+  const READ = "step('read', function() process.sh { 'cat conf', reads = true } end)";
+
+  test('the same commit asks nothing', async (t) => {
+    await resumeIn(await corrected(t, READ, ':'), 0, 'git clone -q .');
+  });
+
+  test('a committed correction stops the resume', async (t) => {
+    const project = await corrected(t, READ, `printf new >conf; git add conf; ${COMMIT}`);
+    assert.match(await resumeIn(project, 11, 'git clone -q .', '--accept-changes'), /conf has changed since "read" read it/);
+  });
+
+  test('a shallow clone says that it cannot compare', async (t) => {
+    const project = await corrected(t, READ, `printf new >conf; git add conf; ${COMMIT}`);
+    assert.match(await resumeIn(project, 0, 'git clone -q --depth 1 "file://$PWD"', '--accept-changes'), /this checkout lacks commit/);
+  });
+});
+
+test('a project in a subdirectory sees the rest of its checkout', async (t) => {
+  const project = await checkout(t, "step('copy', function() change 'cat ../conf' end) step('check', verify)");
+  await project.follow(1, 'mkdir -p ops/.runbook; mv r.lua ops; cd ops; runbook run r.lua');
+  assert.match(await project.follow(11, 'printf new >conf; cd ops; runbook resume'), /\.\.\/conf has changed/);
+});
+
+test('without Git, only a terminal asks', async (t) => {
+  const failed = async () => {
+    const project = await new InputProject(t, `${COPY} step('check', verify)`, undefined, 'edition = 3').failAndCorrect({});
+    await project.sh('sleep 0.02; printf new >conf');
+    return project;
+  };
+  assert.match(await (await failed()).exits(0, 'resume'), /conf has changed since "copy" read it. That work is kept/);
+  const project = await failed();
+  const terminal = new TerminalRun(project, ['resume']);
+  assert.doesNotMatch(await terminal.answer(/conf has changed/, 'o'), /recommended/);
+  await terminal.exits(0);
+  assert.equal(project.read('out'), 'new');
+});
+
+test('a name with a secret is not recorded', async (t) => {
+  const project = await checkout(t, `local token = secret('token', { env = 'TOKEN' })
+    step('copy', function() process.sh { 'cat $T conf', env = { T = token }, reads = true } end) step('check', verify)`, { conf: '', 'very-private': '' });
+  project.env.TOKEN = 'very-private';
+  const events = await project.exits(1, 'run', 'r.lua', '-o', 'json');
+  assert.match(events, /"files":\["conf"\]/);
+  assert.doesNotMatch(events, /very-private/);
+});
+
+test('a name that cannot be recorded gets a note', async (t) => {
+  const project = await checkout(t, "step('copy', function() change 'cat odd*' end) step('check', verify)");
+  await project.sh(`touch "odd$(printf '\\377')"`);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /could not see all files that "copy" read, because a name is not valid UTF-8/);
+  await project.sh('rm odd*');
+});
+
+test('after an overflow of the queue, the run continues and says so', async (t) => {
+  const flood = 'kill -STOP $PPID; for i in $(seq $(cat /proc/sys/fs/inotify/max_queued_events)); do : <conf; : <r.lua; done; kill -CONT $PPID';
+  const project = await checkout(t, `step('copy', function() change '${flood}' end) step('check', verify)`);
+  const note = /could not see all files that "copy" read, because the inotify queue overflowed/;
+  assert.match(await project.exits(1, 'run', 'r.lua'), note);
+  project.write('online', '');
+  assert.match(await project.exits(0, 'resume'), note);
+});
+
+// The limits belong to the user namespace, so that other tests keep theirs.
+for (const [limit, cause] of [['instances', /inotify is not available/], ['watches', /too few watches/]]) {
+  test(`without inotify ${limit}, the run continues and says so`, async (t) => {
+    const project = await checkout(t, `${COPY} step('check', verify)`);
+    const limited = (command) => project.start('unshare', '--map-root-user', 'sh', '-ec', `echo 0 >/proc/sys/user/max_inotify_${limit}; ${command}`).ended;
+    if ((await limited(':')).code !== 0) return t.diagnostic('this machine has no user namespaces');
+    const { code, output } = await limited(`'${runbook}' run r.lua`);
+    assert.equal(code, 1, output);
+    assert.match(output, cause);
+    assert.equal(project.read('out'), 'old');
+  });
+}

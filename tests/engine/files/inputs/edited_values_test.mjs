@@ -1,0 +1,161 @@
+// Edits of the values and helpers that finished steps use.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { describe, test } from 'node:test';
+
+import { TerminalRun } from '../../../support/terminal_run.mjs';
+import { serve, status } from '../../web/server.mjs';
+import { corrected } from './checkout.mjs';
+import { advice } from './project.mjs';
+
+const EDIT = "sed -i s/8080/8081/ $(find . -name '*.lua')";
+const put = (value, name = 's') => `step('${name}', function() change('printf %s ' .. ${value} .. ' >out') end)`;
+const PORT = `local PORT = 8080\n${put('PORT')}`;
+const LIBRARY = { 'lib/settings.lua': "return { port = 8080, host = 'a' }" };
+const repair = (output) => output.match(/(?<=To apply the change:\s+)runbook .*/g).at(-1);
+const assertSilent = (output) => assert.doesNotMatch(output, /has changed since|the code of|old result|could not compare/);
+
+describe('an unattended resume warns, and its command repairs the finished run', { concurrency: 2 }, () => {
+  const CASES = {
+    'a constant': [PORT, 'PORT'],
+    'a nested field': [`local S = { db = { port = 8080 } }\n${put('S.db.port')}`, 'S.db.port'],
+    'a library': [`local S = require 'settings'\n${put('S.port')}`, 'S.port', LIBRARY],
+    'a library that the step requires': [put("require('settings').port"), 'settings.port', LIBRARY],
+    'a helper': [`local function port() return ({ a = 8080 }).a end\n${put('port()')}`, 'port'],
+    'a recursive helper': [`local N = 8080 local function f(n) return n == 0 and N or f(n - 1) end\n${put('f(2)')}`, 'N'],
+    "a helper's argument": [`local function task(port)\n${put('port')} end task(8080)`, 'port'],
+    'a nested function': [`local N = 8080\n${put('(function() return N end)()')}`, 'N'],
+    'a table that escapes': ["local S = { a = 1, b = 8080 } local function f() local t = S return t.a, t end\n" + put('select(2, f()).b'), 'S.b'],
+    'a method': [`local S = { n = 8080 } function S:get() return self.n end\n${put('S:get()')}`, 'S.n'],
+    'a metatable': [`local S = setmetatable({}, { __index = { n = 8080 } })\n${put('S.n')}`, 'S'],
+    'a bigint': [`local N = bigint '8080'\n${put('tostring(N)')}`, 'N'],
+    'a variable that changes later': [`${PORT} PORT = 1`, 'PORT'],
+    'a string with a value from setup': [`local N = setup(function() return '' end) .. 8080\n${put('N')}`, 'N'],
+    'a loop over a value from setup': [`local N = 8080 local list = setup(function() return { 'a/b' } end)
+      each('l', list, function() change('printf ' .. N .. ' >out') end)`, 'N'],
+    'a decision about a value from setup': [`if setup(function() return 1 end) > 0 then ${PORT} end`, 'PORT'],
+    'a loop over a read inside the failed step': [`local N = 8080 step('outer', function()
+      each('l', fs.glob 'con*', function() change('printf ' .. N .. ' >out') end) verify() end)`, 'N'],
+    'the field of an item': ["each('l', { a = { port = 8080 } }, function(host) change('printf ' .. host.port .. ' >out') end)", 'item.port'],
+    'a step inside the failed one': [`step('outer', function() ${PORT} verify() end)`, 'PORT'],
+    'a step after a handled failure': [`if not pcall(step, 'try', function() fail 'no' end) then ${PORT} end`, 'PORT'],
+    'a called recipe': ["run_recipe 'child.lua'", 'N', { 'child.lua': "local N = '8080' step('s', function() require('fs').write('out', N) end)" }],
+    'a result that a later step uses': [`local N = 8080 local n = step('n', function() return N end)\nstep('wait', verify) ${put('n')}`, 'N'],
+  };
+  for (const [name, [steps, variable, files]] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const project = await corrected(t, steps, EDIT, files);
+      const output = await project.exits(0, 'resume');
+      assert.ok(output.includes(`warning: ${variable} has changed since "`), output);
+      assert.doesNotMatch(output, /8081 |to 8081/);
+      assert.equal(project.read('out'), '8080');
+      assertSilent(await project.follow(0, repair(output)));
+      assert.equal(project.read('out'), '8081');
+      assertSilent(await project.exits(0, 'status'));
+    });
+  }
+});
+
+describe('no finding', { concurrency: 2 }, () => {
+  const CASES = {
+    'a comment in the step': [PORT, "sed -i 's/function() change/function() -- why\\n change/' r.lua"],
+    'formatting': ["step('s', function() process.sh { ':', reads = true } end)", `sed -i "s/sh { ':', reads = true }/sh({\\n[[:]],reads=true,\\n});/" r.lua`],
+    'another field': [`local S = require 'settings'\n${put('S.host')}`, EDIT, LIBRARY],
+    "the failed step's entry in a table": [`local S = { a = 1, b = 8080 }
+      for _, name in ipairs { 'a', 'b' } do step(name, function() log(S[name]) if name == 'b' then verify() end end) end`],
+    'the failed step around a finished one': [`step('outer', function()\n${put("'x'")} log '8080' verify() end)`],
+    'a new item': ["each('l', { 'a' }, function(key) log(key) end)", `sed -i "s/{ 'a' }/{ 'b', 'a' }/" r.lua`],
+    'a helper that now also runs outside the step': [`local function f() for _ in pairs { a = 1, b = 2 } do end return 1 end
+      if 8080 % 2 == 1 then f() end ${put('f()')}`],
+    'a new call of setup': [`if 8080 % 2 == 1 then setup(function() return 'a' end) end
+      local v = setup(function() return tostring(fs.exists 'online') end)\n${put('v')}`],
+    'recorded values': [`local v = uuid() .. now() .. random(9) .. env('NONE', 'x') -- 8080\n${put('v')}`],
+    "on_replay = 'reuse'": ["local N = 8080 step('s', { on_replay = 'reuse', inputs = N }, function() log(N) end)"],
+  };
+  for (const [name, [steps, edit = EDIT, files]] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const output = await (await corrected(t, steps, edit, files)).exits(0, 'resume');
+      assert.match(output, /changed files/);
+      assertSilent(output);
+    });
+  }
+});
+
+test('a handle is compared by its own options', async (t) => {
+  const server = createServer((_, response) => response.setHeader('content-type', 'application/json')
+    .end('{"initialized": true, "sealed": false, "cluster_id": "a"}'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const handle = (name) => `local ${name} = require('vault').server { address = 'http://127.0.0.1:${server.address().port}', timeout = '1m' }
+    step('use ${name}', function() assert(${name}) end)`;
+  const project = await corrected(t, `${handle('a')}\n${handle('b')}`, "sed -i '/local b/s/1m/2m/' r.lua");
+  assert.match(await project.exits(0, 'resume'), /warning: b.options.timeout has changed since "use b" used it\./);
+});
+
+test('the warning lasts until the edit is reverted or accepted', async (t) => {
+  const project = await corrected(t, PORT, `${EDIT}; rm online`);
+  for (const flags of [['--dry-run'], [], []]) {
+    assert.match(await project.exits(1, 'resume', ...flags), /PORT has changed[^]*--rerun s/);
+  }
+  assert.match(JSON.stringify((await status(project)).warnings), /PORT has changed/);
+  await project.sh('git checkout -q r.lua');
+  assertSilent(await project.exits(1, 'resume'));
+  await project.sh(EDIT);
+  assertSilent(await project.exits(1, 'resume', '--reuse', 's', '--dry-run'));
+  await project.exits(1, 'resume', '--reuse', 's');
+  await project.sh('echo -- >>r.lua');
+  assertSilent(await project.exits(1, 'resume') + JSON.stringify(await status(project)));
+  await project.sh('sed -i s/8081/8082/ r.lua');
+  assert.match(await project.exits(1, 'resume'), /PORT has changed/);
+});
+
+test('a terminal shows both values, and asks', async (t) => {
+  const project = await corrected(t, PORT, EDIT);
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.answer(/PORT has changed from 8080 to 8081/, 'o');
+  await terminal.exits(0);
+  assert.equal(project.read('out'), '8081');
+});
+
+test('a terminal of edition 2 only warns', async (t) => {
+  const terminal = new TerminalRun(await corrected(t, PORT, EDIT, {}, 'edition = 2'), ['resume']);
+  await terminal.expect('warning: PORT has changed');
+  await terminal.exits(0);
+});
+
+test('the web UI asks', async (t) => {
+  const project = await corrected(t, PORT, EDIT);
+  const [server, { run }] = [await serve(project), await status(project)];
+  await server.act(run, 'resume');
+  await server.shows(run, /PORT has changed[^]*Rerun…/);
+  await server.act(run, 'resume', '', { 'c.1': '--rerun' });
+  await server.shows(run, /Succeeded/);
+  assert.equal(project.read('out'), '8081');
+});
+
+test('a new result stops a terminal before the next step', async (t) => {
+  const project = await corrected(t, `local n = step('n', function() return 8080 end)\n${put('n')}
+    step('hand over', function() verify() change 'cp out live' end)`, EDIT);
+  const terminal = new TerminalRun(project, ['resume', '--rerun', 'n']);
+  await terminal.answer(/n has changed since "s" used it/, 'o');
+  await terminal.exits(0);
+  assert.equal(project.read('live'), '8081');
+});
+
+test('an unreached step is compared by its own code, with a note', async (t) => {
+  const steps = `local n = attach('conf').size\nif n > 0 then ${put("'8080'")} end`;
+  const project = await corrected(t, steps, "sed -i 's/function() change/function()  change/' r.lua; rm online");
+  assert.match(await project.exits(1, 'resume'), /could not compare the values and helpers of "s"/);
+  await project.sh(`${EDIT}; touch online`);
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /the code of "s" has changed.*--rerun s/);
+  await project.follow(0, advice(await project.exits(11, 'resume'))[0]);
+  assert.equal(project.read('out'), '8081');
+});
+
+for (const [body, cause] of [['n = 1', /takes too long/], ["n = n + 1 pcall(step, 'n' .. n, log)", /more than 1000/]]) {
+  test(`an endless evaluation ends: ${body}`, async (t) => {
+    const project = await corrected(t, `local n = 0 while attach('conf').absent do ${body} end ${PORT}`, EDIT);
+    assert.match(await project.exits(0, 'resume'), cause);
+  });
+}

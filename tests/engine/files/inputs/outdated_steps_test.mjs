@@ -1,0 +1,252 @@
+// The answers for outdated steps in edition 3, and edits of their code.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+
+import { TerminalRun } from '../../../support/terminal_run.mjs';
+import { serve, status } from '../../web/server.mjs';
+import { checkout, corrected } from './checkout.mjs';
+import { advice } from './project.mjs';
+
+const BUILD = "step('build', function() change 'cat conf >out' end)";
+const UPLOAD = "step('upload', function() change 'cp out live' end)";
+const PAY = "step('pay', function() process.sh 'echo paid $(cat out) >>paid' end)";
+const flags = (commands) => commands.map((line) => line.replace(/^runbook \S+ \S+ *| *#.*/g, ''));
+
+const PAYEES = `local names = step('list', function() return process.sh { 'cat payees', decode = 'lines', reads = true }.value end)
+each('pay', names, function(name) assert(name ~= 'typo', 'invalid address') process.sh('echo ' .. name .. ' >>paid') end)`;
+
+for (const [header, code] of [['edition = 3', 11], ['edition = 2', 1]]) {
+  test(`a corrected list is read again, and nobody is paid twice: { ${header} }`, async (t) => {
+    const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' }, header);
+    await project.failAndCorrect({ payees: 'ada\nbob\n' });
+    // Edition 2 would not stop for a corrected key, so there the rerun is not first.
+    const rerun = advice(await project.exits(code, 'resume'))[code === 11 ? 0 : 1];
+    assert.match(rerun, /--rerun list .*keeps "pay\/ada"/);
+    await project.follow(0, rerun);
+    assert.deepEqual(project.lines('paid'), ['ada', 'bob']);
+  });
+}
+
+test('a paid item whose key was corrected is not paid again unasked', async (t) => {
+  const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' });
+  await project.failAndCorrect({ payees: 'Ada\nbob\n' });
+  assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/ada"/);
+});
+
+describe('with a doubt, --reuse is first and nothing is recommended', { concurrency: 2 }, () => {
+  const CASES = {
+    'later work': [`${BUILD} ${UPLOAD}`, /2 upload\n/, ['--reuse build', '--rerun build', '--from build']],
+    'a later payment': [`${BUILD} ${PAY}`, /2 pay \(not idempotent\)/, ['--reuse build', '--rerun build', '--from build --yes']],
+    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /3 upload/, ['--reuse build', '--rerun build', '--from build --yes']],
+    'an outdated payment': [
+      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /pay \(outdated, not idempotent\)/,
+      ['--reuse build --reuse pay', '--rerun build --reuse pay', '--rerun build --rerun pay'],
+    ],
+    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /The undo of/, ['--reuse build', '--rerun build']],
+    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /makes a backup/],
+    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /makes a backup[^]*calls of "outer"/],
+    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /makes a backup/],
+    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /"migrate" failed/, ['--reuse build', '--rerun build']],
+    'a finished call of the failed step': [
+      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\).\n.*--from/,
+      ['--reuse build', '--rerun build', '--from build --yes'],
+    ],
+    'a backup of the listed items': [
+      "local keys = step('back up', function() change 'cat conf' return { 'a' } end) each('migrate', keys, function() change ':' end)",
+      /2 migrate[^]*makes a backup/,
+    ],
+    'items that the result does not list': [
+      "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) each('put', { 'a', 'b' }, function() change ':' end)",
+      /2 put\n/, ['--reuse read', '--rerun read', '--from read'],
+    ],
+  };
+  for (const [name, [steps, doubt, expected]] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const report = await (await corrected(t, steps)).exits(11, 'resume');
+      assert.match(report, doubt);
+      assert.match(report, /Next: choose one/);
+      assert.doesNotMatch(report, /recommended/i);
+      assert.match(flags(advice(report))[0], /^--reuse/);
+      if (expected) assert.deepEqual(flags(advice(report)).slice(0, -1), expected);
+    });
+  }
+});
+
+describe('the rerun is recommended', { concurrency: 2 }, () => {
+  const CASES = {
+    'for the items of a loop': ["each('put', { 'a', 'b' }, function() change 'cat conf' end)", '--rerun put'],
+    'for one item': ["each('put', { 'conf', 'r.lua' }, function(file) change('cat ' .. file) end)", '--rerun put/conf'],
+    'after earlier work': [`step('pay', function() process.sh 'echo >>paid' end) ${BUILD}`, '--rerun build'],
+    'for a check without a result': [`step('lint', function() process.sh { 'cat conf', reads = true } end) step('pay', function() process.sh ':' end)`, '--rerun lint'],
+    'with the wait that checked the work': [`${BUILD} wait_until('up', { timeout = '1m' }, function() return true end)`, '--rerun build --rerun up'],
+    'with later steps, if nothing has been changed': [
+      "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) step('parse', function() return text end)",
+      '--rerun read --rerun parse',
+    ],
+  };
+  for (const [name, [steps, expected]] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const project = await corrected(t, steps);
+      const commands = advice(await project.exits(11, 'resume'));
+      assert.match(commands[0], /# recommended/);
+      assert.equal(flags(commands)[0], expected);
+      await project.follow(0, commands[0]);
+    });
+  }
+});
+
+test('a rerun asks the gates again', async (t) => {
+  const project = await checkout(t, `${BUILD} gate 'go' step('check', verify)`);
+  await project.exits(1, 'run', 'r.lua', '--approve', 'go');
+  project.write('conf', 'new');
+  await project.follow(10, advice(await project.exits(11, 'resume'))[0]);
+});
+
+test("--reuse of a loop does not answer its failed item's conflict", async (t) => {
+  const project = await corrected(t, `each('put', { 'a', 'b' }, function(key)
+    local text = process.sh { 'cat conf', reads = true }.text
+    change('echo ' .. text)
+    if key == 'b' then verify() end
+  end)`);
+  const reuse = advice(await project.exits(11, 'resume')).find((line) => line.includes('--reuse put '));
+  assert.match(await project.follow(11, reuse), /step +put\/b/);
+});
+
+test('a terminal lists the later steps, and repeats the selected ones', async (t) => {
+  const project = await corrected(t, `${BUILD} ${PAY} ${UPLOAD}`);
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.answer(/1 build \(outdated\)\n +2 pay \(not idempotent\)\n +3 upload[^]*Choose one/, 's');
+  await terminal.expect('numbers of the steps');
+  terminal.press('1 4', 'Enter');
+  await terminal.expect('from 1 to 3');
+  terminal.press('1,3-3', 'Enter');
+  await terminal.exits(0);
+  assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\n']);
+});
+
+test('the web UI offers the same answers', async (t) => {
+  const project = await corrected(t, `${BUILD} ${UPLOAD}`);
+  await project.exits(11, 'resume');
+  const [server, { run }] = [await serve(project), await status(project)];
+  await server.shows(run, /conf has changed[^]*Reuse…[^]*Rerun…[^]*Rerun with later steps…/);
+  await server.act(run, 'resume', '', { 'c.1': '--rerun-with-later-steps' });
+  await server.shows(run, /Succeeded/);
+  assert.equal(project.read('live'), 'new');
+});
+
+describe('edited code', { concurrency: 2 }, () => {
+  const LOOP = "each('write', { 'a', 'b' }, function(key) change('echo one >out.' .. key) end)";
+  const EDIT = 'sed -i s/one/two/ r.lua';
+
+  test('one command applies the edit of a loop', async (t) => {
+    const project = await corrected(t, LOOP, EDIT);
+    const report = await project.exits(11, 'resume');
+    assert.match(report, /the code of "write\/a", "write\/b" has changed/);
+    await project.follow(0, advice(report)[0]);
+    assert.equal(project.read('out.b'), 'two\n');
+  });
+
+  test('--reuse holds until the next edit, and reverting the edit also answers', async (t) => {
+    const project = await corrected(t, LOOP, `${EDIT}; rm online`);
+    await project.exits(1, 'resume', '--reuse', 'write');
+    await project.exits(1, 'resume');
+    await project.sh('sed -i s/two/three/ r.lua');
+    await project.exits(11, 'resume');
+    await project.sh('git checkout -q r.lua');
+    await project.exits(1, 'resume');
+  });
+
+  test('a rerun of one edited step leaves the question about the next', async (t) => {
+    const project = await corrected(t, "step('a', function() log 'one' end)\nstep('b', function() log 'one' end)", EDIT);
+    await project.exits(11, 'resume');
+    assert.match(await project.exits(11, 'resume', '--rerun', 'a'), /the code of "b" has changed/);
+  });
+
+  test('an item after the failed one is compared too', async (t) => {
+    const steps = "each('write', { 'a', 'b' }, { keep_going = true }, function(key) log 'one' if key == 'a' then verify() end end)";
+    assert.match(await (await corrected(t, steps, EDIT)).exits(11, 'resume'), /the code of "write\/b" has changed/);
+  });
+
+  test('a paid item whose key was edited is not paid again unasked', async (t) => {
+    const project = await corrected(t, `local keys = step('list', function() return { 'one' } end)
+      each('pay', keys, function() process.sh ':' end)`, EDIT);
+    assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/one"/);
+  });
+
+  test('edition 2 warns', async (t) => {
+    const project = await corrected(t, LOOP, EDIT, undefined, 'edition = 2');
+    assert.match(await project.exits(0, 'resume'), /warning: write\/a: the code of/);
+  });
+
+  const HARMLESS = {
+    'an edit of the failed step': "step('s', function() log 'one' verify() end)",
+    "a step with on_replay = 'reuse'": "step('s', { on_replay = 'reuse' }, function() log 'one' end)",
+    'a wait': "wait_until('w', { timeout = '1m' }, function() return 'one' end)",
+    'a moved step': "-- one\nstep('s', function() log 'text' end)",
+  };
+  for (const [name, steps] of Object.entries(HARMLESS)) {
+    test(`no question: ${name}`, async (t) => {
+      await (await corrected(t, steps, `${EDIT}; sed -i '1a\\-- a comment' r.lua`)).exits(0, 'resume');
+    });
+  }
+});
+
+test("on_replay = 'repeat' waives the question about a rollback only before edition 3", async (t) => {
+  const steps = "on_fail(function() process.sh 'echo v1 >out' end) step('deploy', function() process.sh 'echo v2 >out' end)";
+  await (await corrected(t, steps, ':', undefined, "edition = 2, on_replay = 'repeat'")).exits(0, 'resume');
+  await (await corrected(t, steps, ':', undefined, "edition = 3, on_replay = 'reuse'")).exits(0, 'resume');
+  await (await corrected(t, steps, ':', undefined, "edition = 3, on_replay = 'repeat'")).exits(11, 'resume');
+});
+
+test('many committed inputs have quick fingerprints, and are still compared', async (t) => {
+  const files = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`in/${i + 1}`, `text ${i}`]));
+  const project = await checkout(t, "step('read', function() for i = 1, 30 do fs.read('in/' .. i) end end) step('check', verify)", files);
+  project.write('in/29', 'password');
+  const events = await project.exits(1, 'run', 'r.lua', '-o', 'json');
+  assert.match(events, /"committed input in\/30"/);
+  assert.match(events, /"input in\/29"/);
+  await project.exits(1, 'resume');
+  project.write('in/30', 'new');
+  assert.match(await project.exits(11, 'resume'), /RB1227 +in\/30 has changed since "read" used it\n/);
+  await project.sh('git checkout -q in/30');
+  await project.exits(1, 'resume');
+});
+
+test('a git that cannot be started only makes the fingerprints slow', async (t) => {
+  const project = await checkout(t, "step('read', function() for i = 1, 20 do pcall(fs.read, 'f' .. i) end fs.read 'conf' end)");
+  project.write('bin/git', '\0', 0o755);
+  await project.exits(0, 'run', 'r.lua');
+});
+
+test('a step is outdated even if 1,000 other changes come first', async (t) => {
+  const project = await checkout(t, `step('first', function() change 'cat a/*' end) step('last', function() change 'cat z' end)
+    step('check', verify)`, Object.fromEntries([['z', ''], ...Array.from({ length: 1010 }, (_, i) => [`a/${i}`, ''])]));
+  await project.failAndCorrect({});
+  await project.sh('echo new | tee a/* z');
+  assert.match(advice(await project.exits(11, 'resume'))[0], /--reuse first --reuse last/);
+});
+
+test('a declared input may be named through a link to the project', async (t) => {
+  const project = await checkout(t, "step('read', function() fs.read(env 'FILE') end) step('check', verify)");
+  await project.sh('mkdir out; ln -s "$PWD" "$PWD.link"');
+  project.defer(() => project.sh('rm "$PWD.link"'));
+  project.env.FILE = `${project.root}.link/conf`;
+  await project.failAndCorrect();
+  assert.match(await project.exits(11, 'resume'), /conf has changed/);
+});
+
+test('a partial rerun says that the later work keeps the old content', async (t) => {
+  const project = await corrected(t, `${BUILD}\n${PAY}\n${UPLOAD}`);
+  const answers = advice(await project.exits(11, 'resume'));
+  assert.match(answers[1], /# repeats "build". The others keep the old content; add --rerun/);
+});
+
+test('a failure after --reuse offers to apply the change after all', async (t) => {
+  const project = await checkout(t, `${BUILD}\n${UPLOAD}\nstep('test', function() change 'grep new live && test -e ready' end)`);
+  await project.failAndCorrect();
+  const [reuse] = advice(await project.exits(11, 'resume'));
+  const [, rewind] = advice(await project.follow(1, reuse));
+  assert.match(rewind, /resume .*--from build.*--reuse left out/);
+  assert.doesNotMatch(await project.follow(1, rewind), /--reuse left out/);
+  assert.deepEqual(project.lines('live'), ['new']);
+});

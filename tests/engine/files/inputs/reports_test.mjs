@@ -1,0 +1,174 @@
+// The size and content of the reports of a failure and of a correction.
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+
+import { top } from '../../../support/paths.mjs';
+import { TerminalRun } from '../../../support/terminal_run.mjs';
+import { serve, status } from '../../web/server.mjs';
+import { checkout, COMMIT, corrected } from './checkout.mjs';
+import { advice } from './project.mjs';
+
+const SCREEN = { columns: 80, rows: 30 };
+const ORDER = "step('order', function() process.sh 'echo >>orders' end)";
+const DEPLOY = `step('render', function() fs.write('out', fs.read 'conf') end)
+step('back up', function() change 'touch db; cp db db.bak' end)
+step('migrate', function() process.sh 'echo new >>db' end)
+step('install', function() change 'cp out live' end)`;
+
+const reportIn = (output) => output.slice(output.search(/^(. )?RB\d{4} {2}/m)).replace(/exit \d+\.\s*$/, '').trimEnd();
+const rows = (text) => text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(line.trimEnd().length / SCREEN.columns)), 0);
+const answer = (output, text) => advice(output).find((line) => line.split('#')[0].includes(text)) ?? assert.fail(output);
+const twentySteps = (body) => Array.from({ length: 20 }, (_, i) => `step('deploy part ${i + 1}', function() ${body(i)} end)`).join('\n');
+
+describe('a question about 20 finished steps fits on a screen of 80 by 30', { concurrency: 2 }, () => {
+  const call = (isOnce, isOutdated) => `${isOnce ? 'process.sh' : 'change'} '${isOutdated ? 'cat conf' : ':'}'`;
+  const CASES = {
+    'one is outdated': (i) => call(i % 3 === 2, i === 0),
+    'none is idempotent': (i) => call(true, i === 1),
+    'three are outdated': (i) => call(i % 2, i < 3),
+    'half are outdated': (i) => call(i % 3 === 2, i % 2),
+    'all but one are outdated': (i) => call(i % 2, i < 19),
+    'all are outdated': (i) => call(i % 2, true),
+  };
+  for (const [name, body] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const project = await corrected(t, twentySteps(body));
+      const report = reportIn(await project.exits(11, 'resume'));
+      assert.ok(rows(report) < SCREEN.rows, report);
+      assert.match(await project.exits(0, 'status'), /\d deploy part 20\b/);
+      const terminal = new TerminalRun(project, ['resume'], null, SCREEN);
+      await terminal.shows(/conf has changed[^]*your choice:/);
+      terminal.press('s', 'Enter');
+      await terminal.shows(/ 1 deploy part[^]*\d deploy part 20[^]*numbers of the steps/);
+      terminal.press('Enter');
+      await terminal.shows(/RB1227 {2}conf has changed[^]*exit 11\./);
+      assert.doesNotMatch(terminal.screen, /--yes/);
+    });
+  }
+});
+
+describe("a failure's report has at most 14 lines besides the command's output", { concurrency: 2 }, () => {
+  const CASES = {
+    'a command': "process.run { 'sh', '-c', 'seq -f output%g 30; exit 3' }",
+    'a script': 'process.sh [[\n  seq -f output%g 3\n  test -e missing\n]]',
+    'an idempotent script': 'change [[\n  true\n  test -e missing\n]]',
+    'a silent script': 'process.sh [[\n  true\n  test -e missing\n]]',
+    "a module's call": "fs.read 'missing'",
+    'a failed check': "fail { 'the replica is behind', hint = 'wait for it' }",
+    'a Lua error': 'return nil .. 1',
+  };
+  for (const [name, body] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const project = await checkout(t, `${twentySteps(() => "process.sh ':'")}\nstep('last', function() ${body} end)`);
+      const unattended = await project.exits(1, 'run', 'r.lua');
+      const terminal = new TerminalRun(project, ['resume'], null, { ...SCREEN, rows: 100 });
+      await terminal.shows(/exit 1\./);
+      for (const report of [unattended, terminal.screen].map(reportIn)) {
+        assert.ok(rows(report.replace(/^.* output\d+ *\n/gm, '')) <= 14, report);
+        assert.ok(report.split('runbook logs').length <= 2, report);
+        assert.match(advice(report).at(-1), /^runbook run r.lua --restart/);
+      }
+    });
+  }
+});
+
+test('engine/advice has no more lines than in 0.5.0', () => {
+  const text = readdirSync(`${top}/engine/advice`).map((name) => readFileSync(`${top}/engine/advice/${name}`, 'utf8')).join('');
+  const lines = text.split('\n').length - 1;
+  assert.ok(lines <= 3037, `it has ${lines}`);
+});
+
+test('a failed script shows its failed line, but no part of a secret', async (t) => {
+  const fails = async (script) => {
+    const project = await checkout(t, `step('s', function() process.sh(${script}) end)`, { 'lib.sh': 'false\n' });
+    project.env.KEY = 'first-half\nsecond-half';
+    return project.exits(1, 'run', 'r.lua');
+  };
+  assert.match(await fails('[[\n  true\n  test -e missing\n  true\n]]'), /line +test -e missing\n/);
+  assert.match(await fails('[[\n  true\n  . ./lib.sh\n]]'), /line +\. \.\/lib\.sh\n/);
+  assert.doesNotMatch(await fails(`'true\\nfalse "' .. secret('key', { env = 'KEY' }) .. '"'`), /-half/);
+});
+
+test('starting over keeps the parameters, the profile and the limit, and hides secrets', async (t) => {
+  const header = "edition = 3, params = { env = param.string {}, zone = param.string { default = 'a' }, key = param.secret {} }";
+  const files = { 'runbook.yaml': 'version: 1\nprofiles: { prod: {} }\n' };
+  const project = await checkout(t, `${ORDER} each('host', { 'a', 'b' }, { limit = true }, verify)`, files, header);
+  await project.exits(1, 'run', 'r.lua', '-p', 'env=eu west', '-p', 'key=hunter2hunter2', '--profile', 'prod', '--limit', 'a');
+  const restart = answer(await project.exits(1, 'resume', '-p', 'key=hunter2hunter2'), '--restart');
+  assert.match(restart, /^runbook run r.lua --profile prod -p 'env=eu west' -p key=\.\.\. --limit a --restart --yes .*"order" \(not idempotent\)/);
+  assert.doesNotMatch((await status(project)).next.join(), /--restart/);
+  project.write('online', '');
+  await project.follow(0, restart.replace('...', 'hunter2hunter2'));
+  assert.equal(project.read('orders'), '\n\n');
+});
+
+test('a run with --once-for starts over with cancel and --fresh', async (t) => {
+  const project = await checkout(t, `${ORDER} step('check', verify)`);
+  const restart = answer(await project.exits(1, 'run', 'r.lua', '--once-for', 'monday'), '--fresh');
+  project.write('online', '');
+  await project.follow(0, restart);
+  await project.type(restart);
+  assert.equal(project.read('orders'), '\n\n');
+});
+
+test('no advice leads with a restart that repeats a partly done command', async (t) => {
+  const project = await checkout(t, "step('a', function() end) step('pay', function() process.sh 'echo >>paid; false' end)");
+  assert.match(advice(await project.exits(1, 'run', 'r.lua'))[2], /--restart .*repeats the failed command/);
+  await project.sh(COMMIT);
+  assert.doesNotMatch(await project.exits(12, 'run', 'r.lua', '--continue'), /--restart/);
+});
+
+test('cancel comes first if the hint allows nothing else', async (t) => {
+  for (const [hint, first] of [['run runbook cancel @last', /^runbook cancel/], ['resume, or runbook cancel @last', /^runbook resume/]]) {
+    const project = await checkout(t, `${ORDER} step('check', function() fail { 'keys lost', hint = '${hint}', exit = 12 } end)`);
+    const commands = advice(await project.exits(12, 'run', 'r.lua'));
+    assert.match(commands[0], first);
+    assert.match(commands.at(-1), /--restart/);
+    assert.match((await status(project)).next[0], /^runbook resume/);
+  }
+});
+
+test('a lost service offers to start over, although its target cannot be read', async (t) => {
+  const project = await checkout(t, `local service = require 'service'
+    step('start', function() service.start { 'sh', '-c', 'echo $$ >pid; echo up; exec sleep 600', name = 's', ready = { log = 'up' } } end)
+    target('chain', function() return fs.read 'pid' end)
+    step('check', verify)
+    step('stop', function() service.stop { name = 's' } end)`);
+  project.defer(() => project.runbook('cancel', '@last', '--force'));
+  await project.failAndCorrect({});
+  await project.sh('kill -9 $(cat pid); while kill -0 $(cat pid); do sleep 0.02; done; rm pid');
+  await project.follow(0, answer(await project.exits(12, 'resume'), '--restart'));
+});
+
+test('a resume does not announce the old command of a corrected step', async (t) => {
+  const project = await corrected(t, "step('s', function() process.sh 'false old' end)", "sed -i 's/false old/true new/' r.lua");
+  const output = await project.exits(0, 'resume');
+  assert.doesNotMatch(output, /false old/);
+  assert.match(output, /uncommitted/);
+});
+
+test('a correction states each fact once, and JSON keeps its answers', async (t) => {
+  const project = await corrected(t, `${ORDER}\n${DEPLOY}`);
+  const output = await project.exits(11, 'resume');
+  assert.doesNotMatch(output, /uncommitted|on_replay|echo new|backup[^]*backup/);
+  assert.match(answer(output, '--from'), /--from render --yes +# repeats "render", "back up", "migrate" \(not idempotent\), "install"$/);
+  assert.deepEqual((await status(project)).next.map((command) => command.replace(/^runbook (\w+) \S+/, '$1')),
+    ['resume --reuse render', 'resume --rerun render', "resume --rerun render --rerun 'back up' --rerun install", 'cancel']);
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.answer(/"check" failed/, 'f');
+  await terminal.exits(0);
+  assert.deepEqual(['live', 'db', 'orders'].map((name) => project.read(name)), ['new', 'new\nnew\n', '\n']);
+});
+
+test('the web UI shows the answers first, and repeats the selected or all later steps', async (t) => {
+  for (const [fields, backup] of [[{ 'c.1': 'select', 'c.1.1': 'on', 'c.1.4': 'on' }, ''], [{ 'c.1': '--from' }, 'new\n']]) {
+    const project = await corrected(t, DEPLOY);
+    await project.exits(11, 'resume');
+    const [server, { run }] = [await serve(project), await status(project)];
+    assert.match((await server.form(run, 'resume')).html, /value="--from"[^]*migrate \(not idempotent\)[^]*<table/);
+    await server.act(run, 'resume', '', fields);
+    await server.shows(run, /Succeeded/);
+    assert.deepEqual([project.read('live'), project.read('db.bak')], ['new', backup]);
+  }
+});

@@ -1,6 +1,0 @@
-foreach(suite changed_inputs kept_calls open_prompts)
-  runbook_command_test("inputs: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-endforeach()
-foreach(suite advice corrections command_inputs outdated_steps notes reports edited_values changed_parameters later_steps)
-  runbook_extended_test("inputs: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-endforeach()

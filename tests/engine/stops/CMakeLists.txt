@@ -1,7 +1,0 @@
-foreach(suite edition crontab skipped_check)
-  runbook_command_test("stops: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-endforeach()
-foreach(suite failed_command advice first_suggestion)
-  runbook_extended_test("stops: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-endforeach()
-runbook_sampled_test("stops: stops" node ${CMAKE_CURRENT_SOURCE_DIR}/stops_test.mjs)
