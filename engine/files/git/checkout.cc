@@ -95,6 +95,16 @@ Checkout::Checkout(std::filesystem::path root)
   }
 }
 
+Checkout::Checkout(std::filesystem::path root, std::string commit,
+                   std::shared_ptr<const SourceVersions> files)
+    : root_(std::move(root)), commit_(std::move(commit)), committed_(std::move(files)) {
+  GitIndex index{.root = root_};
+  for (const auto& file : *committed_) {
+    index.add(file.first, {});
+  }
+  tracked_ = TrackedFiles(std::make_shared<const GitIndex>(std::move(index)));
+}
+
 // Filters and line endings can give an unmodified file another content than its blob.
 std::string Checkout::version_of(const std::string& name) const {
   const std::string staged = tracked_.unmodified_id(name);

@@ -27,6 +27,9 @@ class Checkout {
  public:
   /// Outside a repository, it has no files.
   explicit Checkout(std::filesystem::path root);
+  /// Takes `files` as committed and tracked, and never runs git.
+  Checkout(std::filesystem::path root, std::string commit,
+           std::shared_ptr<const SourceVersions> files);
 
   const std::string& commit() const { return commit_; }
   const SourceVersions& committed() const { return *committed_; }

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "engine/files/file_state.h"
@@ -52,6 +53,11 @@ class InputTracker {
   /// Sets when the processes of earlier sessions had all ended. Even if such a session was killed,
   /// it has not made a later change.
   void set_idle_since(Timestamp time) { idle_since_ = time; }
+  void set_baseline(std::shared_ptr<const FileBaseline> baseline) {
+    sources_.baseline = std::move(baseline);
+  }
+  /// Returns the changes that compare() has found, and that Git could not confirm.
+  std::vector<InputChange> take_unconfirmed() { return std::exchange(sources_.unconfirmed, {}); }
   /// Records the inputs that have changed since the previous session, so that InputHistory finds
   /// the outdated steps. Returns notes about the changes that the run itself may have made.
   std::vector<std::string> compare();

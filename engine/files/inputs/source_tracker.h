@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,9 @@
 
 namespace runbook {
 
-/// Loop thread only. If git fails, the functions return a note instead of throwing.
+struct FileBaseline;
+
+/// Loop thread only. If git fails, the files are compared by their times.
 class SourceTracker {
  public:
   using Notes = std::vector<std::string>;
@@ -30,6 +33,10 @@ class SourceTracker {
   Notes compare(Timestamp idle_since);
   /// Records a snapshot, after steps have acted. Does nothing before begin() or compare().
   Notes record();
+
+  std::shared_ptr<const FileBaseline> baseline;  ///< never null
+  /// The changes that Git could not confirm. They cause a warning instead of a stop.
+  std::vector<InputChange> unconfirmed;
 
  private:
   class Comparison;

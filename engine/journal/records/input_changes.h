@@ -18,11 +18,12 @@ namespace runbook {
 /// The checkout at a time when no step was acting, limited to the files that steps have used.
 struct SourceSnapshot {
   Sequence sequence = 0;
-  std::string commit{};
+  std::string commit{};                           ///< in a cluster job, the blob of its archive
   std::map<std::string, std::string> modified{};  ///< the fingerprints of those that differ from it
   bool is_partial = false;                        ///< `modified` has reached its limit
   std::set<std::string> own{};                    ///< those that changed while a session was acting
   std::int64_t newest = 0;  ///< no used file had a later status change time, in nanoseconds
+  bool lacks_git = false;   ///< Git could not read the checkout, so `modified` is unknown
 };
 void to_json(Json& json, const SourceSnapshot& snapshot);
 void from_json(const Json& json, SourceSnapshot& snapshot);
