@@ -49,7 +49,7 @@ Task<std::vector<std::string>> changed_default_paths(Call& call) {
   const tool::Output shown = co_await tool::run(call, helm, std::move(show));
   Json given = record.value("config", Json::object());
   given.merge_patch(call.options().value("values", Json::object()));
-  for (const Json& defaults : parse_yaml_documents(shown.out, "values.yaml")) {
+  for (const Json& defaults : parse_yaml_documents(shown.out, "values.yaml", YamlRules::helm)) {
     add_changed_defaults(kubectl::at_path(record, "/chart/values"), defaults, given, "", paths);
   }
   co_return paths;

@@ -103,7 +103,8 @@ void remove_overridden(Json& values, const Json& overrides) {
 /// precedence over the value files, so the keys that those files set are removed first.
 void add_reused_values(Call& call, Json values, tool::Command& command) {
   for (const std::string& file : call.options().value("value_files", std::vector<std::string>())) {
-    for (const Json& document : parse_yaml_documents(read_file(call.host().root / file), file)) {
+    for (const Json& document :
+         parse_yaml_documents(read_file(call.host().root / file), file, YamlRules::helm)) {
       if (document.is_object()) {
         remove_overridden(values, document);
       }

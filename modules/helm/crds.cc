@@ -89,7 +89,7 @@ std::string manifests_in(const std::string& out) {
 std::vector<Json> definitions_in(const std::string& manifests) {
   std::vector<Json> definitions;
   try {
-    definitions = parse_yaml_documents(manifests, "a file of the chart");
+    definitions = parse_yaml_documents(manifests, "a file of the chart", YamlRules::helm);
   } catch (const Error& error) {
     RB_CHECK(error.code == Code::yaml_invalid);
   }

@@ -56,8 +56,11 @@ std::map<std::string, std::string> copies_of_dependency(const std::filesystem::p
     }
   }
   const std::filesystem::path unpacked = directory / name / "Chart.yaml";
-  if (const std::string text = input_text(unpacked); !text.empty()) {
-    copies[string_field(parse_yaml(text, unpacked.string()), "version")] = name + "/";
+  for (const Json& chart :
+       parse_yaml_documents(input_text(unpacked), unpacked.string(), YamlRules::helm)) {
+    if (chart.is_object()) {
+      copies[string_field(chart, "version")] = name + "/";
+    }
   }
   return copies;
 }

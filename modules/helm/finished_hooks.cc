@@ -75,7 +75,8 @@ std::string hook_object(const Json& hook) {
 }
 
 bool is_in_other_namespace(const Call& call, const Json& hook) {
-  const auto objects = parse_yaml_documents(kubectl::text_at(hook, "/manifest"), hook_name(hook));
+  const auto objects =
+      parse_yaml_documents(kubectl::text_at(hook, "/manifest"), hook_name(hook), YamlRules::helm);
   return std::ranges::any_of(objects, [&call](const Json& object) {
     const std::string space = kubectl::text_at(object, "/metadata/namespace");
     return !space.empty() && space != call.text("namespace");

@@ -111,7 +111,8 @@ std::vector<Json> objects_of(const Json& record, bool hooks) {
     text += "\n---\n" + kubectl::text_at(hook, "/manifest");
   }
   std::vector<Json> objects;
-  for (Json& document : parse_yaml_documents(text, "the manifest of the release")) {
+  for (Json& document :
+       parse_yaml_documents(text, "the manifest of the release", YamlRules::helm)) {
     add_objects(std::move(document), objects);
   }
   return objects;

@@ -252,7 +252,7 @@ std::string yaml_edit_problem(std::vector<SourceNode> before, const std::string&
                               std::size_t document, const EditPlace& place) {
   std::vector<Json> decoded;
   try {
-    decoded = parse_yaml_documents(edited, "the result", UnknownTags::ignore);
+    decoded = parse_yaml_documents(edited, "the result", YamlRules::any_tag);
   } catch (const Error& error) {
     return error.message;
   }
@@ -316,7 +316,7 @@ TextSplice json_splice(std::string_view text, const SourceNode& root, const Edit
 
 std::string set_in_yaml(std::string_view text, const Json& path, const Json& value,
                         std::optional<std::int64_t> document, bool keeps_layout) {
-  std::vector<Json> decoded = parse_yaml_documents(text, "text", UnknownTags::ignore);
+  std::vector<Json> decoded = parse_yaml_documents(text, "text", YamlRules::any_tag);
   const std::string mark = take_order_mark(text);
   std::vector<SourceNode> trees = yaml_source_trees(text);
   if (trees.empty()) {

@@ -99,8 +99,8 @@ struct AnchoredNode {
 
 class Reader final : public YAML::EventHandler {
  public:
-  Reader(std::string_view text, std::string_view what, UnknownTags tags)
-      : text_(text), what_(what), tags_(tags) {}
+  Reader(std::string_view text, std::string_view what, YamlRules rules)
+      : text_(text), what_(what), rules_(rules) {}
 
   std::vector<Json> take_documents() { return std::move(documents_); }
   std::size_t count() const { return documents_.size(); }
@@ -223,7 +223,7 @@ class Reader final : public YAML::EventHandler {
   }
 
   void set_key(const YAML::Mark& mark, const std::string& key) {
-    if (open_.back().value.contains(key)) {
+    if (rules_ != YamlRules::helm && open_.back().value.contains(key)) {
       refuse(mark, fmt::format("the key \"{}\" appears twice", key), Quotes::text);
     }
     open_.back().key = key;
@@ -276,10 +276,14 @@ class Reader final : public YAML::EventHandler {
 
   void set_merged(const YAML::Mark& mark, Json value) {
     Json& maps = open_.back().merged;
-    if (!maps.is_null()) {
+    if (rules_ != YamlRules::helm && !maps.is_null()) {
       refuse(mark, "a map has two merge keys; write <<: [*first, *second]");
     }
-    maps = value.is_array() ? std::move(value) : Json::array({std::move(value)});
+    const Json earlier =
+        std::exchange(maps, value.is_array() ? std::move(value) : Json::array({std::move(value)}));
+    for (const Json& map : earlier) {
+      maps.push_back(map);
+    }
     if (!std::all_of(maps.begin(), maps.end(), [](const Json& map) { return map.is_object(); })) {
       refuse(mark, "a merge key (<<) needs a map or a list of maps");
     }
@@ -302,7 +306,7 @@ class Reader final : public YAML::EventHandler {
                   (tag == fmt::format("{}bool", kCoreTag) && value->is_boolean()) ||
                   (tag == fmt::format("{}null", kCoreTag) && value->is_null()));
     if (!fits) {
-      if (tags_ == UnknownTags::ignore) {
+      if (rules_ != YamlRules::strict) {
         return text;
       }
       refuse(mark,
@@ -314,7 +318,7 @@ class Reader final : public YAML::EventHandler {
   }
 
   void check_tag(const YAML::Mark& mark, const std::string& tag, std::string_view kind) const {
-    if (tags_ == UnknownTags::reject && !tag.empty() && tag != "?" && tag != "!" &&
+    if (rules_ == YamlRules::strict && !tag.empty() && tag != "?" && tag != "!" &&
         tag != fmt::format("{}{}", kCoreTag, kind)) {
       refuse(mark, fmt::format("the tag {} is not supported", with_question_marks_restored(tag)),
              Quotes::text);
@@ -323,7 +327,7 @@ class Reader final : public YAML::EventHandler {
 
   std::string_view text_;
   std::string_view what_;
-  UnknownTags tags_;
+  YamlRules rules_;
   std::vector<Json> documents_;
   Json document_;
   std::vector<Open> open_;
@@ -344,13 +348,13 @@ void check_last_quote(std::string_view text, const Reader& reader) {
 }  // namespace
 
 std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what,
-                                       UnknownTags tags) {
+                                       YamlRules rules) {
   check_input_size(text, what, Code::yaml_invalid);
   check_bytes(text, what);
   if (text.starts_with("\xef\xbb\xbf")) {
     text.remove_prefix(3);  // yaml-cpp does not count it
   }
-  Reader reader(text, what, tags);
+  Reader reader(text, what, rules);
   try {
     std::istringstream stream{with_inner_question_marks_replaced(std::string(text))};
     YAML::Parser parser(stream);
@@ -364,7 +368,7 @@ std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view w
     if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR || error.msg == YAML::ErrorMsg::DOC_IN_SCALAR) {
       // An end within quotes: read up to there, as a line, it is known where they begin.
       const auto end = static_cast<std::size_t>(error.mark.pos);
-      parse_yaml_documents(fmt::format("{}\n", text.substr(0, end)), what, tags);
+      parse_yaml_documents(fmt::format("{}\n", text.substr(0, end)), what, rules);
     }
     const auto line = static_cast<std::size_t>(error.mark.line + 1);
     check_indentation(text, what, line);

@@ -10,8 +10,11 @@
 
 namespace runbook {
 
-/// An edit ignores tags such as !vault, because it keeps their text.
-enum class UnknownTags : std::uint8_t { reject, ignore };
+enum class YamlRules : std::uint8_t {
+  strict,
+  any_tag,  ///< ignores tags such as !vault, whose text an edit keeps
+  helm,     ///< also accepts a repeated key, whose last value wins
+};
 
 /// Returns the only document of the text; null if there is none. Which numbers stay text is said at
 /// resolve_plain_scalar(). Throws Error(yaml_invalid), which names `what`, line and column: for
@@ -22,6 +25,6 @@ Json parse_yaml(std::string_view text, std::string_view what);
 /// Returns all documents of the text; none for an empty one. Fails as parse_yaml() does, but not
 /// for several, unless they are more than 100,000.
 std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what,
-                                       UnknownTags tags = UnknownTags::reject);
+                                       YamlRules rules = YamlRules::strict);
 
 }  // namespace runbook
