@@ -7,6 +7,7 @@
 #include "modules/helm/chart.h"
 #include "modules/helm/manifest_diff.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/redaction.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
@@ -15,7 +16,19 @@ namespace {
 
 constexpr const char* kCrdKind = "CustomResourceDefinition";
 
-/// Passes the manifests to kubectl, and returns the spec of each CRD that it prints, by name.
+/// Other labels or annotations do not make a CRD outdated, but `crds = true` applies them.
+Json compared_crd_fields(const Call& call, const Json& crd) {
+  Json fields{{"spec", kubectl::at_path(crd, "/spec")}};
+  if (call.flag("crds")) {
+    for (const char* name : {"labels", "annotations"}) {
+      fields["metadata"][name] = crd.at("metadata").value(name, Json::object());
+    }
+    fields["metadata"]["annotations"].erase(kubectl::kLastApplied);
+  }
+  return fields;
+}
+
+/// Passes the manifests to kubectl, and returns those fields of each CRD that it prints, by name.
 Task<std::map<std::string, Json>> crd_specs(Call& call, std::vector<std::string> words,
                                             std::string manifests) {
   words.insert(words.end(), {"--filename=-", "--output=json"});
@@ -28,7 +41,7 @@ Task<std::map<std::string, Json>> crd_specs(Call& call, std::vector<std::string>
   std::map<std::string, Json> specs;
   for (const Json& object : objects) {
     if (kubectl::text_at(object, "/kind") == kCrdKind) {
-      specs[kubectl::text_at(object, "/metadata/name")] = kubectl::at_path(object, "/spec");
+      specs[kubectl::text_at(object, "/metadata/name")] = compared_crd_fields(call, object);
     }
   }
   co_return specs;
@@ -72,11 +85,12 @@ std::string outdated_crd_warning(const CrdChange& change) {
 
 std::vector<std::string> crd_diff_lines(const CrdChange& change) {
   constexpr std::size_t kLineLimit = 20;
-  const auto as_manifest = [&](const Json& spec) {
+  const auto as_manifest = [&](Json fields) {
     std::vector<Json> objects;
-    if (!spec.is_null()) {
-      objects.push_back(
-          {{"kind", kCrdKind}, {"metadata", {{"name", change.name}}}, {"spec", spec}});
+    if (!fields.is_null()) {
+      fields["kind"] = kCrdKind;
+      fields["metadata"]["name"] = change.name;
+      objects.push_back(std::move(fields));
     }
     return objects;
   };

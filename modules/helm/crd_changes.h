@@ -5,11 +5,11 @@
 
 namespace runbook::helm {
 
-/// A CRD of the chart that is missing from the cluster, or has a different spec there.
+/// A CRD of the chart that is missing from the cluster, or differs there.
 struct CrdChange {
   std::string name;  ///< "widgets.example.test"
-  Json live;         ///< its spec in the cluster; null if it is missing
-  Json wanted;       ///< its spec once the chart's version is applied
+  Json live;         ///< its compared fields in the cluster; null if it is missing
+  Json wanted;       ///< those fields once the chart's version is applied
 };
 
 /// Returns the CRDs that applying `crds` would change. Uses a server-side dry run, so that defaults

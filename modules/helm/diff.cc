@@ -18,6 +18,7 @@
 #include "modules/helm/history.h"
 #include "modules/helm/manifest_diff.h"
 #include "modules/helm/record.h"
+#include "modules/helm/release_changes.h"
 #include "modules/helm/rendering.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/workload.h"
@@ -73,7 +74,9 @@ void add_to_record(const Json& object, Json& record) {
     record["manifest"].get_ref<std::string&>() += "---\n" + object.dump() + "\n";
     return;
   }
-  Json hook{{"kind", text_at(object, "/kind")}, {"name", text_at(object, "/metadata/name")}};
+  Json hook{{"kind", text_at(object, "/kind")},
+            {"name", text_at(object, "/metadata/name")},
+            {"manifest", object.dump()}};
   std::ranges::replace(events, ',', ' ');
   std::istringstream words(events);
   for (std::string event; words >> event;) {
@@ -129,12 +132,21 @@ Task<Json> planned_record(Call& call, const CrdPlan& crds, bool is_install) {
 
 Task<Json> diff(Call& call) {
   const UpgradePlan plan = co_await plan_upgrade(call);
+  const ReleaseChanges changes = co_await release_changes(call, plan);
   const auto& [history, is_install, crds, planned, deployed, warnings] = plan;
   std::vector<std::string> lines = crds.changes;
   std::ranges::move(
       manifest_changes(objects_of(deployed), objects_of(planned), call.text("namespace")),
       std::back_inserter(lines));
-  Json result{{"changed", !lines.empty()},
+  for (const std::string& change : changes.unlisted) {
+    lines.push_back("~ " + change);
+  }
+  if (lines.empty() && changes.any()) {
+    lines.push_back("~ " + (changes.revision.empty()
+                                ? "the order of a list or the type of a value changes"
+                                : changes.revision));
+  }
+  Json result{{"changed", changes.any()},
               {"hooks", hooks_of(planned, deployed.is_null() ? "-install" : "-upgrade")},
               {"chart", chart_of(planned)},
               {"version", text_at(planned, "/chart/metadata/version")}};
@@ -196,7 +208,9 @@ Function diff_function() {
                                                "show the changes to CustomResourceDefinitions that "
                                                "helm.upgrade makes with crds = true"}})),
       .returns = table_with(
-          {{"changed", "boolean", "true if the upgrade would change anything"},
+          {{"changed", "boolean",
+            "true if the objects, hooks, values or chart version change, or if the last revision "
+            "is not deployed"},
            {"text", "string", "one line per field: ~ changed, + added, - removed, ! a warning"},
            {"outdated_crds", "string[]?",
             "the chart's CRDs that the upgrade would leave missing or out of date in the cluster; "

@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <sstream>
 #include <utility>
 
 #include "modules/declaration.h"
@@ -13,7 +12,7 @@
 #include "modules/helm/hiding.h"
 #include "modules/helm/manifest_diff.h"
 #include "modules/helm/record.h"
-#include "modules/kubectl/kinds.h"
+#include "modules/helm/release_changes.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/workload.h"
@@ -44,53 +43,6 @@ bool is_kept_by_policy(const Json& object) {
 
 bool uses_server_side_apply(const Json& record) {
   return text_at(record, "/apply_method") == "ssa";
-}
-
-/// Returns a kubectl command that reads `input`. Each object names its own namespace.
-tool::Command kubectl_with_input(Call& call, std::vector<std::string> words, std::string input) {
-  words.emplace_back("--filename=-");
-  tool::Command command =
-      kubectl::command_of(call, {.name = words.front(), .words = words, .is_namespaced = false});
-  command.input = std::move(input);
-  command.logged = tool::Logged::nothing;
-  return command;
-}
-
-/// Returns the record's objects as helm sends them: with its ownership metadata, and with the
-/// release's namespace as the default. kubectl parses them, because it reads YAML 1.1 as helm does.
-Task<std::vector<Json>> objects_as_sent(Call& call, Json record) {
-  std::vector<Json> objects;
-  if (objects_of(record).empty()) {
-    co_return objects;
-  }
-  std::vector<std::string> words{"annotate",
-                                 "--local",
-                                 "--overwrite",
-                                 "--output=json",
-                                 "meta.helm.sh/release-name=" + call.text("release"),
-                                 "meta.helm.sh/release-namespace=" + call.text("namespace")};
-  tool::Command command = kubectl_with_input(call, std::move(words), text_at(record, "/manifest"));
-  tool::expect_json(command);
-  const tool::Output ran = co_await kubectl::run(call, std::move(command));
-  std::istringstream lines(ran.out);
-  std::string document;
-  for (std::string line; std::getline(lines, line);) {
-    document += line;
-    if (line != "}") {  // kubectl prints one indented document per object
-      continue;
-    }
-    Json object = parse_json(std::exchange(document, {}), "the output of kubectl annotate");
-    object["metadata"]["labels"]["app.kubernetes.io/managed-by"] = "Helm";
-    if (text_at(object, "/metadata/namespace").empty() &&
-        !kubectl::is_cluster_kind(kubectl::kind_name_of(object))) {
-      object["metadata"]["namespace"] = call.text("namespace");
-    }
-    objects.push_back(std::move(object));
-  }
-  if (objects.empty() || !document.empty()) {
-    refuse(Code::tool_output, "kubectl annotate did not print the objects of the release");
-  }
-  co_return objects;
 }
 
 /// Passes the objects to kubectl, and returns those that it prints.
@@ -226,7 +178,8 @@ void name_release(Call& call, const Json& record) {
 
 /// Adds the changes to the release's objects. If the live objects cannot be compared and nothing
 /// else changes, the verdict becomes unknown.
-Task<void> add_object_changes(Call& call, const UpgradePlan& plan, Preview& preview) {
+Task<void> add_object_changes(Call& call, const UpgradePlan& plan, bool has_new_manifest,
+                              Preview& preview) {
   std::optional<LiveComparison> live;
   try {
     live = co_await compare_with_cluster(call, plan);
@@ -257,11 +210,11 @@ Task<void> add_object_changes(Call& call, const UpgradePlan& plan, Preview& prev
     note_change(preview, "warning: helm will reject this upgrade unless force_conflicts = true: " +
                              live->conflict);
   }
-  ObjectsByName before = recorded_objects(plan.deployed);
-  ObjectsByName after = recorded_objects(plan.planned);
-  if (before == after) {
+  if (!has_new_manifest) {
     co_return;
   }
+  ObjectsByName before = recorded_objects(plan.deployed);
+  ObjectsByName after = recorded_objects(plan.planned);
   if (live && !uses_server_side_apply(plan.deployed)) {
     note_dropped_fields(before, after, preview);
   }
@@ -273,24 +226,13 @@ Task<void> add_object_changes(Call& call, const UpgradePlan& plan, Preview& prev
   }
 }
 
-Json recorded_values(const Json& record) {
-  const Json values = kubectl::at_path(record, "/config");
-  return values.is_null() ? Json::object() : values;
-}
-
 /// Adds the changes to the release itself, to its CRDs, and the hooks.
-void add_release_changes(const Call& call, const UpgradePlan& plan, Preview& preview) {
-  if (plan.is_install) {
-    note_change(preview, "installs " + chart_of(plan.planned));
-  } else if (plan.history.back().status != "deployed") {
-    note_change(preview, "the latest revision is " + plan.history.back().status);
-  } else if (chart_of(plan.deployed) != chart_of(plan.planned)) {
-    note_change(preview,
-                fmt::format("chart: {} -> {}", chart_of(plan.deployed), chart_of(plan.planned)));
-  } else if (recorded_values(plan.deployed) != recorded_values(plan.planned)) {
-    note_change(preview, "the release's values change");
+void add_release_changes(const Call& call, const UpgradePlan& plan, const ReleaseChanges& changes,
+                         Preview& preview) {
+  if (!changes.revision.empty()) {
+    note_change(preview, changes.revision);
   }
-  for (const std::string& line : plan.crds.changes) {
+  for (const std::string& line : joined(changes.unlisted, plan.crds.changes)) {
     note_change(preview, line);
   }
   for (const std::string& line : plan.warnings) {
@@ -329,8 +271,12 @@ Task<Preview> preview_upgrade(Call& call) {
   Preview preview = Preview::unchanged(predicted_upgrade(call, plan));
   name_release(call, plan.deployed);
   name_release(call, plan.planned);
-  add_release_changes(call, plan, preview);
-  co_await add_object_changes(call, plan, preview);
+  const ReleaseChanges changes = co_await release_changes(call, plan);
+  add_release_changes(call, plan, changes, preview);
+  co_await add_object_changes(call, plan, changes.has_manifest, preview);
+  if (changes.any()) {
+    preview.verdict = Preview::Verdict::change;
+  }
   co_return preview;
 }
 
