@@ -10,6 +10,7 @@
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/lua/calls/output_feed.h"
 #include "engine/lua/source.h"
+#include "engine/module/run_defaults.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/conflict_report.h"
 #include "engine/session/location/moved_results.h"
@@ -168,6 +169,9 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   const int edition = session_edition(run.edition, journal.state());
   host.edition =
       journal.state().sessions == 0 ? edition : recorded_edition(journal.state(), kDefaultsEdition);
+  host.of_session<RunDefaults>().revision =
+      journal.state().sessions == 0 ? RunDefaults::kLatest
+                                    : recorded_edition(journal.state(), kDefaultsRevision);
   session.settings.stops = {edition, options.attendance(context.reporter.observer.can_ask())};
   if (string_field(journal.state().error, "code") == code_text(Code::replay_conflict)) {
     session.settings.open_questions = unanswered_conflicts(journal.state());

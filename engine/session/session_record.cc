@@ -24,6 +24,7 @@
 #include "engine/journal/rewind.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
+#include "engine/module/run_defaults.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/parameters.h"
@@ -203,6 +204,7 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (options.is_attended && (!run.resumed || journal.state().session.options.contains("web"))) {
     started.options["web"] = true;  // the web UI has started every session so far
   }
+  started.options[kDefaultsRevision] = parts.host.of_session<RunDefaults>().revision;
   if (parts.session.settings.stops.edition > 1 || parts.host.edition > 1) {
     started.options[kSessionEdition] = parts.session.settings.stops.edition;
     started.options[kDefaultsEdition] = parts.host.edition;

@@ -2,16 +2,12 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <cstdlib>
 #include <filesystem>
-#include <sstream>
 #include <string>
-#include <vector>
 
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/fs/file.h"
-#include "engine/base/numbers/hash.h"
+#include "modules/kubectl/kubeconfig.h"
 
 namespace runbook::devspace {
 
@@ -21,36 +17,6 @@ struct KubeContexts {
   std::string current;
   Json by_name = Json::object();
 };
-
-/// Returns the value that the command will see; empty if the variable is not set.
-std::string command_variable(const tool::Command& command, const std::string& name) {
-  const char* inherited = std::getenv(name.c_str());
-  std::string found;
-  if (inherited != nullptr && std::ranges::count(command.unset, name) == 0) {
-    found = inherited;
-  }
-  for (const auto& [variable, value] : command.env) {
-    if (variable == name) {
-      found = value;
-    }
-  }
-  return found;
-}
-
-/// Relative paths start at the project root, as they do for the run's target.
-std::vector<std::filesystem::path> kubeconfig_files(Call& call, const tool::Command& command) {
-  std::vector<std::filesystem::path> files;
-  std::istringstream list(command_variable(command, "KUBECONFIG"));
-  for (std::string file; std::getline(list, file, ':');) {
-    if (!file.empty()) {
-      files.push_back(call.host().root / file);
-    }
-  }
-  if (files.empty()) {
-    files.push_back(call.host().root / command_variable(command, "HOME") / ".kube/config");
-  }
-  return files;
-}
 
 Json parse_kubeconfig(const std::filesystem::path& file) {
   std::error_code absent;
@@ -68,7 +34,7 @@ Json parse_kubeconfig(const std::filesystem::path& file) {
 /// As in kubectl, the first file that has a value wins.
 KubeContexts read_contexts(Call& call, const tool::Command& command) {
   KubeContexts contexts;
-  for (const std::filesystem::path& file : kubeconfig_files(call, command)) {
+  for (const std::filesystem::path& file : kubectl::kubeconfig_files(call, command)) {
     const Json config = parse_kubeconfig(file);
     if (!config.is_object()) {
       continue;
@@ -83,30 +49,6 @@ KubeContexts read_contexts(Call& call, const tool::Command& command) {
     }
   }
   return contexts;
-}
-
-void prepend_kubeconfig(Call& call, tool::Command& command, Json config) {
-  config["apiVersion"] = "v1";
-  config["kind"] = "Config";
-  const std::string text = config.dump();
-  const std::filesystem::path file =
-      call.host().run_folder / ("kubeconfig-" + to_hex(sha256(text)).substr(0, 16));
-  // devspace sorts the list before it saves a change. If this file did not stay first, its current
-  // context would be written to the user's.
-  std::string list = "/." + std::filesystem::absolute(file).string();
-  if (list.find(':') != std::string::npos) {
-    refuse(Code::kubernetes_context, fmt::format("KUBECONFIG cannot list {}", file.string()),
-           "move the project to a path without a colon");
-  }
-  make_private_directory(file.parent_path());
-  write_file_atomically(file, text);
-  for (const std::filesystem::path& other : kubeconfig_files(call, command)) {
-    list += ':';
-    list += other.string();
-  }
-  std::erase(command.unset, "KUBECONFIG");
-  std::erase_if(command.env, [](const auto& variable) { return variable.first == "KUBECONFIG"; });
-  command.env.emplace_back("KUBECONFIG", list);
 }
 
 bool binds_context(Call& call) {
@@ -129,14 +71,14 @@ void bind_context(Call& call, tool::Command& command) {
                      {"user", string_field(original, "user")},
                      {"namespace", call.text_or("namespace", string_field(original, "namespace"))}};
   const Json entry{{"name", name}, {"context", context}};
-  prepend_kubeconfig(call, command,
-                     {{"current-context", name}, {"contexts", Json::array({entry})}});
+  kubectl::prepend_kubeconfig(call, command,
+                              {{"current-context", name}, {"contexts", Json::array({entry})}});
   // helm prefers these to the kubeconfig.
   command.unset.insert(command.unset.end(), {"HELM_KUBECONTEXT", "HELM_NAMESPACE"});
 }
 
 void select_context(Call& call, tool::Command& command) {
-  prepend_kubeconfig(call, command, {{"current-context", call.text("context")}});
+  kubectl::prepend_kubeconfig(call, command, {{"current-context", call.text("context")}});
 }
 
 void warn_of_other_context(Call& call, const tool::Command& command) {

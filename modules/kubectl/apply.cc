@@ -269,8 +269,8 @@ Function apply_function() {
                {"dry_run", Type::boolean, Required::no,
                 "validate on the server without changing anything"},
                {"all_namespaces", Type::boolean, Required::no,
-                "use the namespace specified in each manifest; also set this for cluster-scoped "
-                "kinds"}})),
+                "let manifests specify other namespaces; objects without one use the namespace "
+                "option"}})),
           .returns = {"table[]", "",
                       object_fields({{"outcome", "string",
                                       "created, configured, unchanged or serverside-applied"}})},

@@ -42,12 +42,7 @@ std::string pod_namespace() {
 
 // Of the kubeconfig alone: whether the cluster answers is found out by what needs it.
 Task<Json> connect(Call& call) {
-  std::vector<std::string> words{"config", "view", "--minify", "--output=json"};
-  if (call.has("context")) {
-    words.push_back("--context=" + call.text("context"));
-  }
-  tool::Command command = configuration_command(call, std::move(words));
-  const Json config = co_await read_json(call, std::move(command));
+  const Json config = co_await context_configuration(call);
   co_return chosen_cluster(call, config);
 }
 
@@ -210,6 +205,20 @@ Function events_function() {
 }
 
 }  // namespace
+
+Task<Json> context_configuration(Call& call) {
+  std::vector<std::string> words{"config", "view", "--minify", "--output=json"};
+  if (call.has("context")) {
+    words.push_back("--context=" + call.text("context"));
+  }
+  return read_json(call, configuration_command(call, std::move(words)));
+}
+
+std::string context_namespace(const Json& config) {
+  const std::string of_pod = pod_namespace();
+  return only_of(config, "contexts", "context")
+      .value("namespace", of_pod.empty() ? "default" : of_pod);
+}
 
 Json chosen_cluster(const Call& call, const Json& config) {
   const std::string server = only_of(config, "clusters", "cluster").value("server", "");

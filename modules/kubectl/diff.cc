@@ -67,8 +67,8 @@ Function diff_function() {
           .options = with_namespace(with_manifests(
               {{"server_side", Type::boolean, Required::no, "compare using server-side apply"},
                {"all_namespaces", Type::boolean, Required::no,
-                "use the namespace specified in each manifest; also set this for cluster-scoped "
-                "kinds"}})),
+                "let manifests specify other namespaces; objects without one use the namespace "
+                "option"}})),
           .returns = table_with(
               {{"changed", "boolean", "true if applying the manifests would change anything"},
                {"text", "string",

@@ -10,6 +10,7 @@
 #include "engine/base/fs/text_file.h"
 #include "engine/base/secrets/credential_fields.h"
 #include "modules/declaration.h"
+#include "modules/kubectl/default_namespace.h"
 #include "modules/kubectl/file_modes.h"
 #include "modules/kubectl/kustomize.h"
 #include "modules/kubectl/redaction.h"
@@ -213,6 +214,7 @@ Task<void> add_manifests(Call& call, tool::Command& command) {
   if (call.flag("recursive")) {
     command.arguments.emplace_back("--recursive");
   }
+  co_await set_default_namespace(call, command);
 }
 
 bool may_have_workloads(Call& call, const tool::Command& command) {

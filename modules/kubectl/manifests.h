@@ -16,7 +16,7 @@ bool has_manifests(const Call& call);
 /// and dump_json(), Error(Code::option_missing) without a manifest, and
 /// Error(Code::encoding_invalid) as read_text_file(). Kubectl refuses a file that cannot be read.
 /// A kustomize directory is built and passed on stdin. Unless the command is named delete, diff or
-/// get, throws Error(Code::mask_in_input) for redacted values.
+/// get, throws Error(Code::mask_in_input) for redacted values. Calls set_default_namespace().
 Task<void> add_manifests(Call& call, tool::Command& command);
 
 /// Returns false if the manifests of this command certainly have no Deployment, StatefulSet or

@@ -98,6 +98,7 @@ tool::Command with_manifests_of(Call& call, const tool::Command& source,
                          return argument.starts_with("--filename=") || argument == "--recursive";
                        });
   command.input = source.input;
+  command.env = source.env;
   return command;
 }
 

@@ -14,11 +14,12 @@ namespace {
 
 /// Returns null if the Secret does not exist, or may not be read: writing needs only `patch`.
 Task<Json> read_live_secret(Call& call, std::string name, std::string space) {
-  tool::Command command =
-      command_of(call, {.name = "get",
-                        .words = {"get", "secret/" + name, "--output=json", "--show-managed-fields",
-                                  "--ignore-not-found"},
-                        .is_namespaced = space.empty() && is_namespaced(call, "secret")});
+  tool::Command command = command_of(
+      call,
+      {.name = "get",
+       .words = {"get", "secret/" + name, "--output=json", "--show-managed-fields",
+                 "--ignore-not-found"},
+       .is_namespaced = space.empty() && (call.has("namespace") || is_namespaced(call, "secret"))});
   if (!space.empty()) {
     command.arguments.push_back("--namespace=" + space);
   }

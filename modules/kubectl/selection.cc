@@ -18,6 +18,7 @@ Task<LiveSelection> read_selection(Call& call, tool::Command change) {
     }
   }
   get.input = std::move(change.input);
+  get.env = std::move(change.env);
   tool::expect_json(get);
   get.logged = tool::Logged::nothing;
   get.accepted = {0, 1};

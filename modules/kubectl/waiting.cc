@@ -178,6 +178,10 @@ class Wait {
           call_, {.name = "get",
                   .words = {"get", name, "--output=jsonpath=" + expression, "--ignore-not-found"},
                   .is_namespaced = is_namespaced(call_, goal_.kind)});
+      if (const std::string space = text_at(object, "/metadata/namespace");
+          call_.flag("all_namespaces") && !space.empty()) {
+        command.arguments.push_back("--namespace=" + space);
+      }
       command.logged = tool::Logged::nothing;
       const tool::Output ran = co_await tool::run(call_, program(), std::move(command));
       object["value"] = ran.out;
