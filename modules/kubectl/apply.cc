@@ -2,6 +2,9 @@
 
 #include <fmt/core.h>
 
+#include <set>
+#include <sstream>
+
 #include "engine/module/planned_objects.h"
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
@@ -18,6 +21,7 @@
 #include "modules/kubectl/recreated_jobs.h"
 #include "modules/kubectl/revisions.h"
 #include "modules/kubectl/secret_update.h"
+#include "modules/kubectl/words.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
@@ -82,6 +86,26 @@ bool has_changed_workload(const Json& outcomes) {
   });
 }
 
+/// Shows kubectl's warnings. One about a deletion is also recorded, because that object will be
+/// lost.
+void show_apply_warnings(Call& call, const std::string& err) {
+  constexpr std::string_view kPrefix = "Warning: ";
+  std::set<std::string> shown;
+  std::istringstream lines(err);
+  for (std::string line; std::getline(lines, line);) {
+    const bool needs_no_action = line.ends_with("will be patched automatically.");
+    if (!line.starts_with(kPrefix) || needs_no_action || !shown.insert(line).second) {
+      continue;
+    }
+    const std::string text = "kubectl apply: " + without_objects(line.substr(kPrefix.size()));
+    if (line.ends_with("currently being deleted.")) {
+      call.warn("applied_during_deletion", text + " Apply it again when it is gone.");
+    } else {
+      call.announce("warning: " + text);
+    }
+  }
+}
+
 Task<Json> apply(Call& call) {
   tool::Command command;
   std::optional<Error> unreadable;
@@ -114,6 +138,7 @@ Task<Json> apply(Call& call) {
     throw partly_applied(call, {"kubectl apply", ran.out, ran.err, ran.exit});
   }
   workloads.report_failed_read();
+  show_apply_warnings(call, ran.err);
   co_return outcomes_of(call, ran.out);
 }
 

@@ -9,6 +9,8 @@
 #include "modules/kubectl/job_status.h"
 #include "modules/kubectl/pod_watch.h"
 #include "modules/kubectl/recreated_jobs.h"
+#include "modules/kubectl/revisions.h"
+#include "modules/kubectl/words.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
@@ -40,6 +42,28 @@ std::string in_braces(const std::string& expression) {
     return expression;
   }
   return (expression.starts_with('.') ? "{" : "{.") + expression + "}";
+}
+
+/// After a rollback, a Deployment keeps the condition ProgressDeadlineExceeded until its pods make
+/// progress. The condition names the ReplicaSet that timed out.
+Task<bool> is_deadline_of_earlier_rollout(Call& call, Json deployment) {
+  const std::string name = quoted_after(
+      text_at(named_condition(deployment, "Progressing"), "/message"), "ReplicaSet \"");
+  if (name.empty()) {
+    co_return false;
+  }
+  std::vector<std::string> words{"get", "replicaset.apps/" + name, "--ignore-not-found",
+                                 "--output=json"};
+  try {
+    const Json late = co_await read_quietly(call, "get", std::move(words), true);
+    co_return template_print(at_path(late, "/spec/template")) !=
+        template_print(at_path(deployment, "/spec/template"));
+  } catch (const Error& error) {
+    if (error.code != Code::kubernetes_forbidden) {
+      throw;
+    }
+  }
+  co_return false;
 }
 
 class Wait {
@@ -124,6 +148,12 @@ class Wait {
       co_await add_values(objects);
     }
     Looked looked{.together = seeker_.judge(std::move(objects))};
+    if (looked.together.progress.is_over) {
+      const bool is_stale = co_await is_deadline_of_earlier_rollout(call_, looked.together.missing);
+      if (is_stale) {
+        looked.together.progress = {.why = "the new rollout has not made progress yet"};
+      }
+    }
     const bool has_pods = goal_.is_start || text_at(looked.together.missing, "/kind") != "Service";
     if (!looked.together.progress.is_done && !looked.together.progress.is_over && has_pods) {
       co_await explain(looked);
