@@ -117,10 +117,8 @@ std::filesystem::path deployments_of(Call& call) {
 
 Task<HardhatNetwork> network_of(Call& call) {
   Json told = Json::object();
-  const std::string version = hardhat_version(call);
-  const bool needs_paths = call.has("module") || version.starts_with("3.");
-  const bool checks_tags = call.has("tags") && !version.empty();
-  if (!call.has("url") || !call.has("sender") || needs_paths || checks_tags) {
+  if (!call.has("url") || !call.has("sender") || call.has("module") ||
+      !hardhat_version(call).empty()) {
     told = co_await cached_network(call);
   }
   if (!call.has("url") && !told.value("url", Json()).is_string()) {

@@ -26,8 +26,8 @@ struct HardhatNetwork {
 Task<Json> read_network(Call& call, std::string wanted);
 
 /// Returns the network that the option `network` names. Asks Hardhat for its configuration, which
-/// takes a second, until forget_network(). With Hardhat 2, a deploy with `url` and `sender` and
-/// without `tags` uses the default directories instead. Throws as read_network(),
+/// takes a second, until forget_network(). Only if the hardhat package is not found does a deploy
+/// with `url` and `sender` use the default directories instead. Throws as read_network(),
 /// Error(Code::hardhat_network_unknown) for an in-process network, and Error(Code::address_invalid)
 /// for an invalid `sender`.
 Task<HardhatNetwork> network_of(Call& call);
