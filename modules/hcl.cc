@@ -120,7 +120,48 @@ HclItem take_item(std::string_view& text) {
   return item;
 }
 
+/// Returns the source without its comments and the literal text of its strings and heredocs.
+std::string hcl_code(std::string_view text) {
+  std::string code;
+  std::string open;                       // '<' stands for a heredoc
+  std::vector<std::size_t> heredoc_ends;  // as lengths of the remaining text
+  while (!text.empty()) {
+    std::size_t length = 1;
+    char kept = ' ';
+    if (open.ends_with('<') && text.size() <= heredoc_ends.back()) {
+      open.pop_back();
+      heredoc_ends.pop_back();
+    } else if (open.ends_with('<')) {
+      length = text.front() == '"' || text.front() == '\\' ? 1 : advance_in_string(text, open);
+    } else if (open.ends_with('"')) {
+      length = advance_in_string(text, open);
+    } else if (text.starts_with("<<")) {
+      open.push_back('<');
+      heredoc_ends.push_back(text.size() - heredoc_length(text));
+    } else {
+      length = advance_in_code(text, open);
+      kept = length == 1 ? text.front() : ' ';
+    }
+    code.push_back(kept);
+    text.remove_prefix(std::min(length, text.size()));
+  }
+  return code;
+}
+
 }  // namespace
+
+bool hcl_calls_any(std::string_view source, std::initializer_list<std::string_view> functions) {
+  const std::string code = hcl_code(source);
+  for (std::string_view rest = code; !rest.empty();) {
+    if (!is_hcl_name_character(rest.front())) {
+      rest.remove_prefix(1);
+    } else if (std::ranges::count(functions, take_token(rest)) > 0 &&
+               trimmed(rest).starts_with('(')) {
+      return true;
+    }
+  }
+  return false;
+}
 
 std::vector<HclItem> hcl_items(std::string_view source) {
   if (constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";

@@ -3,6 +3,7 @@
 // none.
 
 #include <cstdint>
+#include <string>
 
 #include "engine/base/json.h"
 
@@ -14,5 +15,16 @@ const Json& field(const Json& object, const char* name);
 std::int64_t number_in(const Json& object, const char* name);
 /// Returns whether the field is true.
 bool flag_in(const Json& object, const char* name);
+/// Like field(), but ignores case, as Nomad does when it reads a job.
+const Json& setting(const Json& object, const std::string& name);
+/// Returns the first element of a list with this "Name", or null.
+const Json& element_named(const Json& list, const std::string& name);
+/// Returns whether a job is periodic or parameterized.
+bool is_launched_later(const Json& job);
+
+/// Returns whether a part of a plan's diff was added, edited or deleted.
+bool is_edited(const Json& diff);
+/// The same for one of its "Fields". A submitter's token does not count.
+bool is_edited_field(const Json& diff);
 
 }  // namespace runbook::nomad

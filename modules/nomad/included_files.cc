@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include "modules/hcl.h"
 #include "modules/input_text.h"
 #include "modules/nomad/program.h"
 
@@ -44,14 +45,18 @@ std::set<std::string> differing_job_fields(const Json& left, const Json& right) 
   return paths;
 }
 
-void report_ambiguous_files(Call& call, const std::filesystem::path& file) {
+void report_ambiguous_files(Call& call, const std::filesystem::path& file,
+                            const std::string& source) {
   const std::string problem = fmt::format(
       "{} reads a relative path that has different contents in {} and in the project "
       "root",
       file.string(), file.parent_path().string());
-  const std::string hint = fmt::format(
-      R"(rename one of the files, or write the paths from the project root, as in file("{}/NAME"))",
-      file.parent_path().string());
+  const std::string hint =
+      hides_file_errors(source)
+          ? "use absolute paths, or move the job file to the project root"
+          : fmt::format(
+                R"(rename one of the files, or write the paths from the project root, as in file("{}/NAME"))",
+                file.parent_path().string());
   if (call.host().edition >= 2) {
     refuse(Code::nomad_job_invalid, problem, hint);
   }
@@ -71,7 +76,29 @@ std::vector<std::string> literal_file_arguments(const std::string& source) {
   return paths;
 }
 
+bool has_included_file(const std::filesystem::path& directory, const std::string& source) {
+  return std::ranges::any_of(literal_file_arguments(source), [&](const std::string& path) {
+    std::error_code absent;
+    return std::filesystem::is_regular_file(directory / path, absent);
+  });
+}
+
 }  // namespace
+
+bool calls_file_function(const std::string& source) {
+  return hcl_calls_any(source, {"abspath", "basename", "dirname", "file", "filebase64",
+                                "fileexists", "fileset", "pathexpand"});
+}
+
+bool hides_file_errors(const std::string& source) {
+  return hcl_calls_any(source, {"try", "can"}) && calls_file_function(source);
+}
+
+bool includes_existing_file(Call& call, const std::string& source) {
+  const std::filesystem::path& root = call.host().root;
+  return has_included_file(root, source) ||
+         has_included_file((root / call.text_or("file", "")).parent_path(), source);
+}
 
 std::vector<std::filesystem::path> job_inputs(const std::filesystem::path& root,
                                               const std::filesystem::path& file,
@@ -108,11 +135,16 @@ Task<Json> read_with_included_files(Call& call, std::string source, std::string 
     co_return in_root.job;
   }
   if (!in_root.error && in_root.job != beside.job) {
+    // With try(), the job is also valid in the directory that has none of its files.
+    const bool has_files_in_root = has_included_file(root, source);
+    if (hides_file_errors(source) && has_files_in_root != has_included_file(directory, source)) {
+      co_return has_files_in_root ? in_root.job : beside.job;
+    }
     // Functions such as uuidv4() give another job each time.
     const Json again = co_await read_by_program(call, source, variables, directory);
     if (!std::ranges::includes(differing_job_fields(beside.job, again),
                                differing_job_fields(beside.job, in_root.job))) {
-      report_ambiguous_files(call, name);
+      report_ambiguous_files(call, name, source);
     }
   }
   co_return beside.job;

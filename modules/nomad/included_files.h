@@ -9,6 +9,13 @@
 
 namespace runbook::nomad {
 
+/// Returns whether a job calls a function that Nomad's API disables, such as file().
+bool calls_file_function(const std::string& source);
+/// Returns whether it also calls try() or can(), so that the API may not report this.
+bool hides_file_errors(const std::string& source);
+/// Returns whether it reads an existing file by a literal path.
+bool includes_existing_file(Call& call, const std::string& source);
+
 /// Parses the job in the job file's directory, or else in the project root, which is where
 /// `nomad job run` looks. If both work and the jobs differ, throws Error(nomad_job_invalid) from
 /// edition 2, and otherwise warns. Also throws as read_by_program().

@@ -4,6 +4,8 @@
 
 #include "engine/base/fs/text_file.h"
 #include "modules/declaration.h"
+#include "modules/hcl.h"
+#include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/included_files.h"
 #include "modules/nomad/program.h"
@@ -16,6 +18,7 @@ namespace {
 
 /// What is longer the servers drop, and the mark beside it.
 constexpr std::size_t kMostSource = 900'000;
+constexpr std::string_view kMarkComment = "# runbook ";
 
 std::string source_name(const Call& call) {
   return call.has("file")   ? std::filesystem::path(call.text("file")).filename().string()
@@ -73,8 +76,8 @@ Task<bool> takes_variables(Call& call, Agent& agent) {
   co_return known.at(address);
 }
 
-/// Parses a job with the nomad program, because the API cannot for the reason `why`.
-Task<Json> job_of_program(Call& call, std::string source, std::string variables, std::string why) {
+/// Parses a job with the nomad CLI. Returns null if that is not installed.
+Task<Json> job_of_installed_program(Call& call, std::string source, std::string variables) {
   if (call.is_dry_run() && !call.host().simulation->changed_files.empty()) {
     abandon_step(fmt::format("{} may read files that a dry run does not write", source_name(call)));
   }
@@ -84,10 +87,35 @@ Task<Json> job_of_program(Call& call, std::string source, std::string variables,
     if (error.code != Code::tool_missing) {
       throw;
     }
-    refuse(Code::nomad_job_invalid, fmt::format("{} {}", source_name(call), why),
-           fmt::format("install the nomad CLI to parse the job locally ({}), then runbook resume",
-                       program().program.install));
   }
+  co_return Json();
+}
+
+std::string install_cli_hint() {
+  return fmt::format("install the nomad CLI to parse the job locally ({})",
+                     program().program.install);
+}
+
+/// Parses a job with the nomad program, because the API cannot for the reason `why`.
+Task<Json> job_of_program(Call& call, std::string source, std::string variables, std::string why) {
+  Json job = co_await job_of_installed_program(call, std::move(source), std::move(variables));
+  if (job.is_null()) {
+    refuse(Code::nomad_job_invalid, fmt::format("{} {}", source_name(call), why),
+           install_cli_hint() + ", then runbook resume");
+  }
+  co_return job;
+}
+
+/// The API would use the fallback values, which are right only if the files do not exist.
+void report_unread_files(Call& call, const std::string& source) {
+  const std::string problem = fmt::format(
+      "{} reads other files, which Nomad's API does not allow, and try() or can() hides that error",
+      source_name(call));
+  if (includes_existing_file(call, source)) {
+    refuse(Code::nomad_job_invalid, problem, install_cli_hint() + ", then runbook resume");
+  }
+  call.warn("unread_files",
+            fmt::format("{}. The job gets the fallback values; {}", problem, install_cli_hint()));
 }
 
 /// Returns the function that the API refused to call, such as "file()".
@@ -101,6 +129,13 @@ std::string disabled_function(const std::string& message) {
 }
 
 Task<Json> job_of_hcl(Call& call, Agent& agent, std::string source, std::string variables) {
+  if (hides_file_errors(source)) {
+    Json job = co_await job_of_installed_program(call, source, variables);
+    if (!job.is_null()) {
+      co_return job;
+    }
+    report_unread_files(call, source);
+  }
   Json request = {{"JobHCL", source}, {"Canonicalize", false}};
   if (!variables.empty()) {
     if (!co_await takes_variables(call, agent)) {
@@ -142,14 +177,21 @@ Task<Json> named_job_of_hcl(Call& call, Agent& agent, std::string source, std::s
   }
 }
 
-/// What people see of the source in Nomad's own pages.
-Json submission_of(const Call& call, const std::string& source, const Assignments& assignments) {
+/// The source for Nomad's web UI. If it does not determine the job, the job's digest is added.
+Json submission_of(const Call& call, const std::string& source, const Assignments& assignments,
+                   const Json& job) {
   const bool is_shown = source.size() <= kMostSource && !call.holds_secret(source);
+  bool is_complete =
+      is_shown && !calls_file_function(source) && !hcl_calls_any(source, {"bcrypt", "uuidv4"});
   std::string variables;
   for (const auto& [name, assignment] : assignments) {
     const std::string& line = assignment.line;
     const bool is_hidden = call.holds_secret(line) || line.size() > kMostSource / 10;
     variables += is_hidden ? fmt::format("# {}: left out\n", name) : line;
+    is_complete = is_complete && !is_hidden;
+  }
+  if (!is_complete) {
+    variables += fmt::format("# digest {}\n", digest_of(job));
   }
   return {{"Format", is_json(source) ? "json" : "hcl2"},
           {"Source", is_shown ? source : "# left out: it is long, or holds a secret\n"},
@@ -226,12 +268,28 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
   if (file.id.empty()) {
     refuse(Code::nomad_job_invalid, fmt::format("{} does not define a job", source_name(call)));
   }
+  file.submission = submission_of(call, source, variables, file.job);
   add_submitter_tokens(call, file.job);
   if (call.flag("keep_counts")) {
     co_await keep_counts(agent, file);
   }
-  file.submission = submission_of(call, source, variables);
   co_return file;
+}
+
+Json marked_submission(const JobFile& file, const std::string& mark) {
+  Json submission = file.submission;
+  submission["Variables"] =
+      fmt::format("{}{}\n{}", kMarkComment, mark, string_field(file.submission, "Variables"));
+  return submission;
+}
+
+bool is_same_submission(const JobFile& file, const Json& stored) {
+  std::string variables = string_field(stored, "Variables");
+  if (variables.starts_with(kMarkComment)) {
+    variables.erase(0, variables.find('\n') + 1);
+  }
+  return field(stored, "Source") == file.submission.at("Source") &&
+         file.submission.at("Variables") == variables && field(stored, "VariableFlags").empty();
 }
 
 std::vector<Option> with_job(std::vector<Option> own) {

@@ -17,6 +17,11 @@ struct JobFile {
 /// job is given, or variables for JSON, and as read_text_file(), parse_json() and Agent::send().
 Task<JobFile> read_job(Call& call, Agent& agent);
 
+/// Returns the job's submission with the mark of the call that registers it.
+Json marked_submission(const JobFile& file, const std::string& mark);
+/// Returns whether a submission that Nomad has stored, with or without a mark, gives this job.
+bool is_same_submission(const JobFile& file, const Json& stored);
+
 /// Returns the options file, text, job, variables, var_files and keep_counts, the tokens of the
 /// submitter, and then `own`.
 std::vector<Option> with_job(std::vector<Option> own);

@@ -5,7 +5,9 @@
 #include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/nomad/fields.h"
+#include "modules/nomad/plan_verdict.h"
 #include "modules/nomad/reasons.h"
+#include "modules/nomad/rollout.h"
 #include "modules/nomad/shown_job.h"
 #include "modules/nomad/unlisted_changes.h"
 
@@ -39,30 +41,39 @@ Json groups_of(const Json& answer) {
   return groups;
 }
 
-/// Returns the differences that Nomad's diff omits. A token may be allowed to plan a job but not to
-/// read it; then only the groups that Nomad marks as edited are known.
-Task<std::vector<std::string>> unlisted_differences(Agent& agent, const JobFile& file,
-                                                    const Json& listed) {
-  std::vector<std::string> lines;
+/// A token may be allowed to plan a job but not to read it.
+Task<Json> readable_versions(Agent& agent, const JobFile& file) {
   try {
-    const std::optional<Json> stored = co_await agent.find(job_path(file.id));
-    if (stored) {
-      lines = differences(unlisted_changes(file.job, *stored, listed));
-    }
-    co_return lines;
+    co_return co_await versions_of(agent, file.id);
   } catch (const Error& error) {
     if (error.code != Code::nomad_forbidden) {
       throw;
     }
   }
-  for (const Json& group : field(listed, "TaskGroups")) {
-    if (string_field(group, "Type") == "Edited" && differences(group).empty()) {
-      lines.push_back(
-          fmt::format("~ group {}: changed; the details require the read-job capability",
-                      one_line(string_field(group, "Name"))));
+  co_return Json::array();
+}
+
+/// Describes a plan that changes the job.
+std::vector<std::string> plan_lines(const JobFile& file, const Json& diff, const Json& versions) {
+  std::vector<std::string> lines = differences(diff);
+  Json unlisted;
+  if (!versions.empty()) {
+    unlisted = unlisted_changes(file.job, versions.front(), diff);
+    unlisted["Objects"] = field(unplanned_changes(file.job, versions.front()), "Objects");
+    const std::vector<std::string> more = differences(unlisted);
+    lines.insert(lines.end(), more.begin(), more.end());
+  }
+  for (const Json& group : field(diff, "TaskGroups")) {
+    const std::string name = string_field(group, "Name");
+    if (is_edited(group) && differences(group).empty() &&
+        differences(element_named(field(unlisted, "TaskGroups"), name)).empty()) {
+      lines.push_back(fmt::format("~ group {}: {}", one_line(name),
+                                  versions.empty()
+                                      ? "changed; the details require the read-job capability"
+                                      : "Nomad reports a change without details"));
     }
   }
-  co_return lines;
+  return lines;
 }
 
 bool is_empty_plan(const Json& plan) {
@@ -72,10 +83,11 @@ bool is_empty_plan(const Json& plan) {
 Task<Json> plan(Call& call) {
   Agent agent(call);
   const JobFile file = co_await read_job(call, agent);
-  const Plan plan = co_await plan_of(agent, file);
+  const Json versions = co_await readable_versions(agent, file);
+  const Plan plan = co_await plan_of(agent, file, versions);
   Json result = {{"id", file.id},
                  {"index", plan.index},
-                 {"changed", !plan.differences.empty()},
+                 {"changed", plan.changed},
                  {"text", fmt::format("{}", fmt::join(plan.differences, "\n"))},
                  {"groups", groups_of(plan.answer)}};
   if (!plan.unplaced.empty()) {
@@ -99,7 +111,7 @@ Json next_launch_of(const Plan& plan) {
   return next.empty() || next.starts_with("0001-") ? Json() : Json(next);
 }
 
-Task<Plan> plan_of(Agent& agent, const JobFile& file) {
+Task<Plan> plan_of(Agent& agent, const JobFile& file, const Json& versions) {
   Json request = {{"Job", file.job}, {"Diff", true}};
   Plan plan;
   try {
@@ -110,11 +122,14 @@ Task<Plan> plan_of(Agent& agent, const JobFile& file) {
   }
   const std::string type = string_field(file.job, "Type");
   plan.index = number_in(plan.answer, "JobModifyIndex");
-  plan.differences = differences(field(plan.answer, "Diff"));
-  if (plan.index != 0) {
-    const std::vector<std::string> more =
-        co_await unlisted_differences(agent, file, field(plan.answer, "Diff"));
-    plan.differences.insert(plan.differences.end(), more.begin(), more.end());
+  const Json& diff = field(plan.answer, "Diff");
+  plan.changed = plan.index == 0 ||
+                 (!versions.empty() && !unplanned_changes(file.job, versions.front()).is_null());
+  if (!plan.changed) {
+    plan.changed = co_await changes_job(agent, file, diff, versions);
+  }
+  if (plan.changed) {
+    plan.differences = plan_lines(file, diff, versions);
   }
   plan.unplaced =
       unplaced_text(field(plan.answer, "FailedTGAllocs"), type == "system" || type == "sysbatch");

@@ -92,7 +92,7 @@ std::string registration_note(const Call& call, const JobFile& file, const Plan&
   for (const std::string& line : plan.differences) {
     note += "\n" + (hides_old_values ? without_old_value(call, line) : line);
   }
-  if (!plan.unplaced.empty()) {
+  if (!plan.unplaced.empty() && !is_launched_later(file.job)) {
     note += "\nwaits for nodes: " + plan.unplaced;
   }
   return note;

@@ -56,16 +56,13 @@ void check_index(const Call& call, const Agent& agent, const JobFile& file, std:
 }
 
 ChangeRequest registration(const JobFile& file, Json& intent) {
-  Json submission = file.submission;
-  submission["Variables"] = fmt::format("# runbook {}\n{}", intent.at("mark").get<std::string>(),
-                                        submission.at("Variables").get<std::string>());
   intent["sends"] = true;
   return {"PUT",
           "/v1/jobs",
           {{"Job", file.job},
            {"EnforceIndex", true},
            {"JobModifyIndex", intent.at("before")},
-           {"Submission", submission}}};
+           {"Submission", marked_submission(file, string_field(intent, "mark"))}}};
 }
 
 /// Whether Nomad replaces failed allocations of a service: a group with reschedule { attempts = 0 }
@@ -121,7 +118,7 @@ bool replaces_stopped_allocations(const Plan& plan, const Json& job,
 
 Task<ChangeRequest> request_for(Agent& agent, const JobFile& file, const Plan& plan,
                                 const Json& versions, Json& intent) {
-  if (!plan.differences.empty() || versions.empty()) {
+  if (plan.changed) {
     co_return registration(file, intent);
   }
   const Json& job = versions.front();
@@ -142,7 +139,7 @@ Task<Plan> plan_with_versions(Agent& agent, const JobFile& file, Json& versions)
   Plan plan;
   for (int looks = 1;; ++looks) {  // until nobody changes it between the two
     versions = co_await versions_of(agent, file.id);
-    plan = co_await plan_of(agent, file);
+    plan = co_await plan_of(agent, file, versions);
     if (plan.index == (versions.empty() ? 0 : number_in(versions.front(), "JobModifyIndex"))) {
       break;
     }
@@ -157,8 +154,15 @@ Task<Plan> plan_with_versions(Agent& agent, const JobFile& file, Json& versions)
   co_return plan;
 }
 
-void require_placement(const Call& call, const JobFile& file, const Plan& plan) {
-  if (!plan.unplaced.empty() && !call.has("wait_for_nodes")) {
+void require_placement(Call& call, const JobFile& file, const Plan& plan) {
+  if (plan.unplaced.empty() || call.has("wait_for_nodes")) {
+    return;
+  }
+  if (is_launched_later(file.job)) {
+    call.announce(
+        fmt::format("warning: no node can run job {} now, so its launches will wait for one: {}",
+                    file.id, plan.unplaced));
+  } else {
     refuse(Code::nomad_unplaceable,
            fmt::format("job {} cannot be placed: {}", file.id, plan.unplaced),
            "add capacity (nomad node status lists the nodes), or set wait_for_nodes = \"10m\" if "
@@ -209,7 +213,7 @@ Task<void> note_registration(Call& call, const Agent& agent, const JobFile& file
     co_await call.remember(Memory::run, file_namespace_key(call, file.id), space);
   }
   const std::string key = original_job_key(call, agent, file.id);
-  if (!versions.empty() && !plan.differences.empty() && call.recall(Memory::run, key).is_null()) {
+  if (!versions.empty() && plan.changed && call.recall(Memory::run, key).is_null()) {
     const Json digest = digest_of(versions.front());
     co_await call.remember(Memory::run, key, digest);
   }
@@ -306,7 +310,7 @@ Task<Preview> preview_run_job(Call& call) {
   if (!repeated.empty()) {
     repeated.insert(0, "\n");
   }
-  if (!plan.differences.empty() || versions.empty()) {
+  if (plan.changed) {
     co_return new_version_preview(call, agent, file, versions,
                                   registration_note(call, file, plan, versions) + repeated);
   }

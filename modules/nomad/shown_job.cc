@@ -20,8 +20,6 @@ namespace runbook::nomad {
 
 namespace {
 
-/// A new token is no other job, and one of them is never the same.
-constexpr std::array<std::string_view, 3> kTokens{"ConsulToken", "NomadTokenID", "VaultToken"};
 /// Texts and headers in which credentials have no name of their own.
 constexpr std::array<std::string_view, 4> kSecretFields{"EmbeddedTmpl", "GetterHeaders",
                                                         "GetterOptions", "Payload"};
@@ -36,6 +34,9 @@ bool has_name(const Names& names, std::string_view name) {
 
 /// Of a field of a job, or of a difference: "Env[DB_PASSWORD]", "auth[0][password]".
 bool is_hidden(std::string_view name) {
+  if (name.find("[Header][") != std::string_view::npos) {
+    return true;
+  }
   const std::string_view first = name.substr(0, name.find('['));
   std::string last(name.ends_with(']') ? name.substr(name.rfind('[') + 1) : name);
   std::ranges::replace_if(
@@ -79,19 +80,19 @@ std::string shown_value(const Json& fields, const Json& changed, const char* sid
 void add_differences(const Json& node, const std::string& where, bool is_new,
                      std::vector<std::string>& lines) {
   for (const Json& changed : field(node, "Fields")) {
-    const std::string name = string_field(changed, "Name"), type = string_field(changed, "Type");
+    const std::string name = string_field(changed, "Name");
     const std::string old = shown_value(field(node, "Fields"), changed, "Old");
     const std::string now = shown_value(field(node, "Fields"), changed, "New");
     const bool is_default = is_new && !name.ends_with(']') && has_name(kDefaults, now);
-    if (type == "None" || type.empty() || has_name(kTokens, name) || is_default) {
+    if (!is_edited_field(changed) || is_default) {
       continue;
     }
-    const bool is_edited = !old.empty() && !now.empty();
+    const bool has_both = !old.empty() && !now.empty();
     lines.push_back(fmt::format("{} {}{}: {}{}{}",
-                                is_edited     ? '~'
+                                has_both      ? '~'
                                 : old.empty() ? '+'
                                               : '-',
-                                where, one_line(name), old, is_edited ? " -> " : "", now));
+                                where, one_line(name), old, has_both ? " -> " : "", now));
   }
   for (const auto& [kind, label] :
        {std::pair("Objects", ""), std::pair("TaskGroups", "group "), std::pair("Tasks", "task ")}) {

@@ -25,7 +25,7 @@ void reject_masked_job(const Json& job, const std::string& name);
 void reject_masked_source(Call& call, const Json& job);
 
 /// Returns the differences that a plan has under "Diff", one line each: "~ group g, task t,
-/// Env[PORT]: 80 -> 81". Empty if the job stays as it is.
+/// Env[PORT]: 80 -> 81". Only for display: Nomad does not list every change.
 std::vector<std::string> differences(const Json& diff);
 
 }  // namespace runbook::nomad

@@ -1,13 +1,16 @@
 #pragma once
-// Finds the changes that Nomad leaves out of a plan's diff although it makes a new version for
-// them: a task's restart, lifecycle, scaling and csi_plugin blocks, spread, and a few more.
+// Describes the changes that Nomad's diff does not list. The results have the format of that diff.
 
 #include "engine/base/json.h"
 
 namespace runbook::nomad {
 
-/// Compares a job as it would be submitted with the stored one, and returns the changes that
-/// `listed`, the plan's "Diff", lacks. The result has the format of that diff.
+/// Compares the job's own spread and update blocks, which Nomad's plan ignores completely. Returns
+/// null if they are equal.
+Json unplanned_changes(const Json& submitted, const Json& stored);
+
+/// Returns details about the groups and tasks that `listed`, the plan's "Diff", marks as edited.
+/// Only for display: a value that returns to its default is missing.
 Json unlisted_changes(const Json& submitted, const Json& stored, const Json& listed);
 
 }  // namespace runbook::nomad

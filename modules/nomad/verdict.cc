@@ -251,9 +251,7 @@ Verdict judge_batch(const std::vector<Json>& allocations) {
 Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapshot& now) {
   const std::string type = string_field(job, "Type");
   const bool is_batch = type == "batch" || type == "sysbatch";
-  const bool starts_others =
-      field(job, "Periodic").is_object() || field(job, "ParameterizedJob").is_object();
-  if (starts_others) {
+  if (is_launched_later(job)) {
     return {.kind = Verdict::Kind::done, .status = "registered"};
   }
   const std::vector<Json> allocations = allocations_of(version, now);
