@@ -190,6 +190,19 @@ int host_step_flag(Globals& globals, lua_State* L) {
   });
 }
 
+// asked_questions(): { text, fields } of each question that the run has asked.
+int host_asked_questions(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    Json questions = Json::array();
+    for (const auto& entry : globals.session.state().questions) {
+      const event::GateOpened& asked = entry.second.asked;
+      questions.push_back(Json{{"text", asked.text}, {"fields", asked.fields}});
+    }
+    push(state, questions);
+    return 1;
+  });
+}
+
 // pause(milliseconds)
 int host_pause(Globals& globals, lua_State* L) {
   const std::chrono::milliseconds duration(luaL_checkinteger(L, 1));
@@ -213,6 +226,7 @@ std::vector<HostFunction> handle_functions() {
           {"session", host_session},
           {"command_options", host_command_options},
           {"step_flag", host_step_flag},
+          {"asked_questions", host_asked_questions},
           {"report_other_state", host_report_other_state}};
 }
 
