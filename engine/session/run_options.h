@@ -97,8 +97,9 @@ struct RunOptions {
   std::uint32_t submission = 0;
   JobWorkspace workspace = JobWorkspace::none;
 
-  /// Called when a session starts to execute the recipe. May be empty.
-  std::function<RecipeCheck(const RunOptions&)> check_recipe;
+  /// Called when a session starts to execute the recipe, with the run's recorded findings. May be
+  /// empty.
+  std::function<RecipeCheck(const RunOptions&, const std::vector<std::string>&)> check_recipe;
 
   // Of tests
   std::filesystem::path files;  ///< relative paths of parameters and calls start here; empty: root

@@ -64,14 +64,15 @@ void record_findings(EngineParts& parts, const RunOptions& options) {
   if (!options.check_recipe) {  // a quiet session cannot tell whether they were repaired
     return;
   }
-  const RecipeCheck check = options.check_recipe(options);
+  const std::vector<std::string> recorded = recorded_findings(parts.journal.state());
+  const RecipeCheck check = options.check_recipe(options, recorded);
   if (!check.note.empty() && parts.session.settings.has_terminal()) {
     parts.session.notice(check.note);
   }
   for (const std::string& warning : check.warnings) {
     parts.session.warn("warning: " + warning);
   }
-  if (check.warnings != recorded_findings(parts.journal.state())) {
+  if (check.warnings != recorded) {
     parts.journal.append(kFindingsRecord.event(check.warnings));
   }
 }

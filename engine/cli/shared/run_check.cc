@@ -74,8 +74,14 @@ std::vector<std::string> run_check_lines(const std::set<StepWarning>& findings,
   return lines;
 }
 
-// Findings are not cached, because they quote the source, which may contain a secret.
-RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules) {
+std::string key_with_findings(const std::string& key, const std::vector<std::string>& findings) {
+  return to_hex(sha256(fmt::format("{}\n{}", key, fmt::join(findings, "\n"))));
+}
+
+// The cache has only a hash of the findings, because they quote the source, which may contain a
+// secret. It confirms those that the run has `recorded`.
+RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules,
+                          const std::vector<std::string>& recorded) {
   if (is_installed(options.recipe)) {
     return {};
   }
@@ -91,12 +97,16 @@ RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules) 
     return {};
   }
   RecipeCheck result;
+  if (cached == key_with_findings(key, recorded)) {
+    result.warnings = recorded;
+    return result;
+  }
   std::string outcome = key;  // also after a failed check, which would only fail again
   try {
     Checker checker(options.root, modules.all(), checker_definitions);
     result.warnings = run_check_lines(run_check_findings(options, modules, checker), recipe);
     if (!result.warnings.empty()) {
-      outcome = "warnings";
+      outcome = key_with_findings(key, result.warnings);
     }
     if (cached.empty() && options.run.empty() && checker.without_header().contains(recipe)) {
       result.note = fmt::format("{} {}", recipe, kMissingHeaderNote);
@@ -117,8 +127,9 @@ RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules) 
 }  // namespace
 
 void enable_run_check(RunOptions& options, const ModuleList& modules) {
-  options.check_recipe = [modules](const RunOptions& session) {
-    return check_for_run(session, modules);
+  options.check_recipe = [modules](const RunOptions& session,
+                                   const std::vector<std::string>& recorded) {
+    return check_for_run(session, modules, recorded);
   };
 }
 

@@ -103,9 +103,13 @@ Task<void> EditCheck::compare() {
   bool is_due = false;
   try {
     const std::string version = version_if_edited();
+    const std::string settled = records::kEditsCompared.find(state).value_or("");
     is_due = !version.empty() &&
-             (records::kEditsCompared.find(state) != version ||
+             (!settled.starts_with(version) ||
               std::ranges::count(state.steps, State::pending, &StepState::state) > 0);
+    if (!is_due && settled.size() > version.size()) {
+      session_.notice(settled.substr(version.size()));
+    }
     if (is_due || !session_.replayed.edited.empty()) {
       std::function<void(Store&)> read = [&](Store& store) {
         versions = read_run_versions(store, run_.parts.run_id, session_.journal.protected_values());
@@ -124,10 +128,10 @@ Task<void> EditCheck::compare() {
   comparison_ = std::make_unique<StepComparison>(
       run_.parts, options_, [this](const std::string& path) { return current_text(path); },
       run_.inputs.values, std::move(versions));
-  const bool is_settled = !record(comparison_->compare_with_baselines()) && is_complete_ &&
-                          awaited_.empty() &&
+  const bool is_settled = !record(comparison_->compare_with_baselines()) && awaited_.empty() &&
                           records::kEditWarning.find(state).value_or("").empty();
-  session_.journal.append(records::kEditsCompared.event(is_settled ? version_if_edited() : ""));
+  session_.journal.append(
+      records::kEditsCompared.event(is_settled ? version_if_edited() + unreached_note_ : ""));
   if (!awaited_.empty() && session_.dry_run == nullptr) {
     watch_new_results();
   }
@@ -156,7 +160,9 @@ void EditCheck::print_notes(const ComparedSteps& compared) {
     }
   }
   if (!unreached.empty()) {
-    print(not_compared_text(listed_steps(unreached), compared.problem));
+    unreached_note_ = valid_text(
+        session_.redactor.redact(not_compared_text(listed_steps(unreached), compared.problem)));
+    print(unreached_note_);
   }
 }
 

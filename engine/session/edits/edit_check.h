@@ -55,7 +55,8 @@ class EditCheck {
   std::set<std::string> awaited_;               ///< as in Evaluation
   std::set<std::string> started_;               ///< those whose new result has not been compared
   std::set<std::string> notices_;               ///< already printed
-  bool is_complete_ = false;                    ///< every finished step was compared
+  std::string unreached_note_;
+  bool is_complete_ = false;  ///< every finished step was compared
 };
 
 }  // namespace runbook
