@@ -173,8 +173,7 @@ Suggestions steps_if_caught(const RunState& state, const std::string& run,
                          shown_step(state, caught->path) + " failed); a new run starts over" +
                          new_run_repeats(state)});
   } else {
-    steps.push_back(rewind_suggestion(state, run, caught->path,
-                                      "resets the step; then resume to run the step again"));
+    steps.push_back(rewind_suggestion(state, run, caught->path, "starts the failed step over"));
     add_undo(steps, state, run);
   }
   return steps;
@@ -236,9 +235,8 @@ std::optional<Suggestion> repair_of_error(const RunState& state, const std::stri
   if (step == nullptr || !has_result(step->state)) {
     return {};
   }
-  return repair->rewinds
-             ? rewind_suggestion(state, run, step->path, repair->meaning + "; then resume")
-             : rerun_suggestion(state, run, {step->path}, repair->meaning);
+  return repair->rewinds ? rewind_suggestion(state, run, step->path, repair->meaning)
+                         : rerun_suggestion(state, run, {step->path}, repair->meaning);
 }
 
 /// Adds the alternatives to a resume after a step of the recipe has failed.
@@ -250,8 +248,8 @@ void add_alternatives(Suggestions& steps, const RunState& state, const std::stri
         !std::exchange(steps.front().is_choice, true)) {
       steps.front().meaning.insert(0, "if nothing was rolled back: ");
     }
-    steps.push_back(rewind_suggestion(state, run, rollback.restart,
-                                      "if the change was rolled back; then resume"));
+    steps.push_back(
+        rewind_suggestion(state, run, rollback.restart, "if the change was rolled back"));
   }
   append(steps, reruns_for_missing_file(state, run, failed, error_of_step(failed)));
   const Suggestions rewinds = ways_back(state, run, failed);

@@ -38,8 +38,8 @@ Suggestions start_over(const RunState& state, const std::string& run, const Open
   if (conflict.rewind_to.empty()) {
     return {flag_answer(run, "--rerun", path, std::string(condition) + "starts the step over")};
   }
-  return {rewind_suggestion(
-      state, run, path, fmt::format("{}lets a resume start over from \"{}\"", condition, path))};
+  return {rewind_suggestion(state, run, path,
+                            fmt::format("{}starts over from \"{}\"", condition, path))};
 }
 
 /// From edition 3, one question covers all outdated steps.
@@ -116,7 +116,7 @@ Suggestions with_rollbacks_answered(const RunState& state, const std::string& ru
       const Suggestion answered = step.with("--reuse", rollback.question);
       if (step.command == "resume" && meets_stop(step) && !answered.is_same_command(step)) {
         step = answered;
-        step.meaning = "only if nothing was rolled back; " + step.meaning;
+        step.condition = "only if nothing was rolled back; ";
         step.is_recommended = false;
         step.is_choice = true;
       }
@@ -128,8 +128,8 @@ Suggestions with_rollbacks_answered(const RunState& state, const std::string& ru
       steps.insert(steps.begin(), cancel);
     }
     if (std::ranges::none_of(steps, [&](const auto& s) { return restarts(state, s, rollback); })) {
-      steps.push_back(rewind_suggestion(state, run, rollback.restart,
-                                        "to make the change again: starts over; then resume"));
+      steps.push_back(
+          rewind_suggestion(state, run, rollback.restart, "to make the change again: starts over"));
     }
   }
   return steps;
@@ -186,8 +186,8 @@ void add_narrow_rewind(Suggestions& answers, const RunState& state, const std::s
   if (open.size() == 1 && !is_under(open[0].step, open[0].restart) && broad != answers.end() &&
       broad->repeats_calls) {
     const std::string name = shown_step(state, open[0].step);
-    answers.push_back(rewind_suggestion(state, run, open[0].step,
-                                        "if only " + name + " was rolled back; then resume"));
+    answers.push_back(
+        rewind_suggestion(state, run, open[0].step, "if only " + name + " was rolled back"));
   }
 }
 
@@ -211,12 +211,12 @@ const std::string& answer_name(const Suggestion& answer) {
   return answer.name.empty() ? answer.options.front().flag : answer.name;
 }
 
-std::vector<Suggestion::Option> answer_options(const RunState& state, const OpenConflict& conflict,
-                                               const Suggestion& answer) {
+std::vector<Suggestion::Option> answer_options(const RunState& state, const Suggestion& answer) {
   if (answer.command == "resume") {
     return answer.options;
   }
-  if (!conflict.row().is_about_finished_work || !state.open_calls.empty() || !answer.has("--to")) {
+  if (!answer.has("--to") || answer.options.front().step.empty() || !state.open_calls.empty() ||
+      state.cancel || undo_has_begun(state)) {
     return {};
   }
   return {{"--from", answer.options.front().step}};

@@ -18,10 +18,8 @@ Suggestions conflict_answers(const RunState& state, const std::string& run,
 /// Returns "--reuse", "--repeat", "--new", "--rerun", a Suggestion::name, or the command "cancel"
 /// or "rewind".
 const std::string& answer_name(const Suggestion& answer);
-/// Returns the options of a resume that give this answer in a prompt or a form; none if only its
-/// own command does.
-std::vector<Suggestion::Option> answer_options(const RunState& state, const OpenConflict& conflict,
-                                               const Suggestion& answer);
+/// Returns the options of a resume that give this answer; none if only its own command does.
+std::vector<Suggestion::Option> answer_options(const RunState& state, const Suggestion& answer);
 
 /// Returns one command for each kind of answer, with its flag for every shown conflict that accepts
 /// it. They extend `resume`, or `rerun` if they discard finished work and so its approvals.

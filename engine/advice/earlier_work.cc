@@ -84,10 +84,9 @@ void add_rewind_to_reused_step(Suggestions& steps, const RunState& state, const 
     }
   }
   if (first != nullptr && state.open_calls.empty()) {  // rewind rejects an unknown outcome
-    steps.push_back(
-        rewind_suggestion(state, run, first->path,
-                          fmt::format("if {} needs the change that --reuse left out; then resume",
-                                      shown_step(state, first->path))));
+    steps.push_back(rewind_suggestion(state, run, first->path,
+                                      fmt::format("if {} needs the change that --reuse left out",
+                                                  shown_step(state, first->path))));
   }
 }
 
@@ -117,8 +116,8 @@ Suggestions ways_back(const RunState& state, const std::string& run, const StepS
   const bool needs_rewind = error_of_step(failed).detail.contains("needs_rewind");
   if (is_stuck(state, failed) || partly_done_call(state, failed) != nullptr) {
     for (const std::string& path : preceding_work(state, failed, is_stuck(state, failed) ? 3 : 1)) {
-      steps.push_back(rewind_suggestion(
-          state, run, path, "if " + shown_step(state, path) + " must run again; then resume"));
+      steps.push_back(
+          rewind_suggestion(state, run, path, "if " + shown_step(state, path) + " must run again"));
       steps.back().rank = needs_rewind ? Suggestion::Rank::main : Suggestion::Rank::unlisted;
     }
   }

@@ -24,7 +24,6 @@ namespace {
 
 using Steps = OutdatedSteps::Steps;
 using Options = std::vector<Suggestion::Option>;
-constexpr const char* kOthersKeepContent = ". The others keep the old content";
 
 std::set<std::string_view> paths_of_steps(const Steps& steps) {
   std::set<std::string_view> paths;
@@ -186,12 +185,10 @@ class InputAdvisor {
     const Steps steps = in_run_order(outdated, later);
     Suggestion answer{
         .command = "resume", .run = run, .options = rerun_options(steps), .name = name};
-    if (steps.size() < everything().size()) {
-      answer.meaning = std::string(kOthersKeepContent) + kAddRerun;
-    }
+    answer.keeps_outdated_work = steps.size() < everything().size();
     if (answer.options.size() > kMostOptions && steps.size() == everything().size()) {
       answer = rewind_suggestion(state_, run, std::string(path_segments(steps[0]->path).front()),
-                                 "resets the outdated and later steps; then resume");
+                                 "resets the outdated and later steps");
       answer.name = name;
     }
     if (std::ranges::none_of(found, [&](const auto& one) { return one.is_same_command(answer); })) {
@@ -256,13 +253,13 @@ Suggestions with_from_answer(const RunState& state, Suggestions answers) {
     return is_correcting(one) && with_finished_work(state, restarted_steps(state, one)) == repeated;
   };
   for (Suggestion& one : answers) {
-    if (!one.meaning.ends_with(kAddRerun)) {
+    if (!one.keeps_outdated_work) {
       continue;
     }
     for (const std::string& read : reads_for_gates(state, restarted_steps(state, one))) {
       one = one.with("--rerun", read);
     }
-    one.meaning = does_the_same(one) ? "" : std::string(kOthersKeepContent) + kAddRerun;
+    one.keeps_outdated_work = !does_the_same(one);
     one = with_repeated_work(state, one);
   }
   std::erase_if(answers, [&](const Suggestion& one) {

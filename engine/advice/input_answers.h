@@ -10,9 +10,6 @@
 
 namespace runbook {
 
-/// The end of a meaning, which prompts and forms omit.
-inline constexpr const char* kAddRerun = "; add --rerun for each that needs the change";
-
 /// Returns the resumes with --rerun, for all outdated steps together; none if there are none.
 /// Either there is one, which is recommended, or several. with_repeated_work() completes them.
 Suggestions answers_for_changed_inputs(const RunState& state, const std::string& run);

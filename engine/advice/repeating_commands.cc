@@ -67,12 +67,13 @@ Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
   }
   const std::string names = once_steps_text(state, calls);
   suggestion.repeats_calls |= !names.empty();
+  const std::string files = rewritten_files(state, steps);
+  suggestion.overwrites_files = !files.empty();
   if (suggestion.name.empty()) {
-    const std::string files = rewritten_files(state, steps);
     suggestion.meaning += files.empty() ? "" : "; overwrites " + files;
     suggestion.meaning += names.empty() ? "" : "; repeats " + names;
   } else {  // it answers a correction
-    suggestion.meaning.insert(0, "repeats " + repeated_steps_text(state, steps));
+    suggestion.repeated = "repeats " + repeated_steps_text(state, steps);
   }
   if (const CallState* open = call_blocking_rewind(calls);
       open != nullptr && suggestion.has("--to")) {
@@ -109,7 +110,7 @@ std::string command_with_repeats(const RunState& state, const Suggestion& sugges
   return render_command(suggestion) + repeats_comment(state, suggestion);
 }
 
-std::string new_run_repeats(const RunState& state) {
+std::string new_run_repeats(const RunState& state, const char* prefix) {
   std::string names = once_steps_text(state, calls_outside_handlers(state));
   const auto failed = std::ranges::find_if(state.steps, [&state](const StepState& step) {
     return !is_ending(step.path) && partly_done_call(state, step) != nullptr;
@@ -118,7 +119,7 @@ std::string new_run_repeats(const RunState& state) {
     names +=
         fmt::format("{}the failed command of \"{}\"", names.empty() ? "" : " and ", failed->path);
   }
-  return names.empty() ? "" : "; a new run repeats " + names;
+  return names.empty() ? "" : prefix + names;
 }
 
 Suggestion rerun_suggestion(const RunState& state, const std::string& run,
@@ -138,7 +139,7 @@ Suggestion rewind_suggestion(const RunState& state, const std::string& run, cons
     return bare.with("--to STEP");
   }
   const Suggestion rewind = with_repeated_work(state, bare.with("--to", to));
-  return rewind.meaning == bare.meaning ? rewind.with("--yes") : rewind;
+  return rewind.repeats_calls || rewind.overwrites_files ? rewind : rewind.with("--yes");
 }
 
 }  // namespace runbook

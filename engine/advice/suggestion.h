@@ -32,6 +32,10 @@ struct Suggestion {
   bool is_recommended = false;  ///< among the answers to a stop
   bool is_choice = false;       ///< runbook cannot tell whether this answer or another is right
   std::string name{};           ///< of an answer, if its first option does not distinguish it
+  bool keeps_outdated_work = false;  ///< it corrects only some of the steps that may need it
+  bool overwrites_files = false;
+  std::string condition{};  ///< precedes the meaning
+  std::string repeated{};   ///< the steps that a correction repeats; follows the condition
 
   /// Returns a copy that has the option.
   [[nodiscard]] Suggestion with(std::string flag, std::string path = {}) const {
@@ -51,8 +55,14 @@ struct Suggestion {
     copy.rank = value;
     return copy;
   }
+  /// For a prompt or a form, which gives the answer and continues the run.
+  [[nodiscard]] std::string answer_meaning() const {
+    return (is_recommended ? "recommended: " : "") + condition + repeated + meaning +
+           (keeps_outdated_work ? ". The others keep the old content" : "");
+  }
   [[nodiscard]] std::string shown_meaning() const {
-    return is_recommended ? "recommended: " + meaning : meaning;
+    return answer_meaning() + (command == "rewind" ? "; then resume" : "") +
+           (keeps_outdated_work ? "; add --rerun for each that needs the change" : "");
   }
   [[nodiscard]] bool has(std::string_view flag) const {
     return std::ranges::any_of(options, [flag](const Option& option) {

@@ -26,6 +26,7 @@
 #include "engine/io/process/first_process.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/view/errors/failure_card.h"
+#include "engine/view/errors/stop_card.h"
 #include "engine/web/actions/command_process.h"
 
 namespace runbook {
@@ -93,6 +94,19 @@ const Command& chosen_command(std::vector<std::string>& arguments) {
   return *find_command("run");
 }
 
+/// Returns false for other errors, and for the formats that scripts read.
+bool print_stop(Context& context, const Error& error) {
+  const Arguments& arguments = context.arguments;
+  const std::string output = arguments.has("output") ? arguments.text("output") : "";
+  if (!is_stop_error(error) || output == "json" || output == "quiet" || output == "markdown") {
+    return false;
+  }
+  Style style = screen_style(arguments, output_format(arguments, true));
+  style.width = style.framed ? context.err.size().columns : 0;
+  context.err.write(stop_card(error, style, context.state_option));
+  return true;
+}
+
 /// Tells `state_option` as soon as it is known: also the error that is thrown needs it.
 int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, TextStream& err,
              const ModuleList& modules, StateOption& state_option) {
@@ -146,7 +160,10 @@ int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, 
     return command.run(context);
   } catch (Error& error) {
     suggest_outer_store(parsed.arguments, error);
-    throw;
+    if (is_from_web || !print_stop(context, error)) {
+      throw;
+    }
+    return code_info(error.code).exit;
   }
 }
 

@@ -54,18 +54,38 @@ Suggestions prompt_answers(const EngineParts& parts, const OpenConflict& conflic
   return with_from_answer(state, conflict_answers(state, parts.run_id, conflict));
 }
 
-/// The list of steps gets the rows that the rest of the prompt leaves on a screen of 80 by 30.
-void add_correction_list(Prompt& prompt, const RunState& state) {
+std::size_t prompt_line_rows(const std::string& line) {
+  return 1 + line.size() / 70;
+}
+
+/// Returns the rows that the prompt leaves on a screen of 80 by 30.
+std::size_t free_prompt_rows(const Prompt& prompt) {
   constexpr std::size_t kPromptRows = 21;
   std::size_t rows = 0;
   for (const std::string& line : prompt.lines) {
-    rows += 1 + line.size() / 70;
+    rows += prompt_line_rows(line);
   }
   for (const Prompt::Choice& choice : prompt.choices) {
     rows += 1 + choice.meaning.size() / 62;
   }
-  std::ranges::move(correction_prompt_lines(state, kPromptRows - std::min(rows, kPromptRows)),
-                    std::back_inserter(prompt.lines));
+  return kPromptRows - std::min(rows, kPromptRows);
+}
+
+/// Inserts the text below the heading, as far as it fits in `rows`.
+void add_conflict_evidence(Prompt& prompt, const std::string& text, std::size_t rows) {
+  std::vector<std::string> shown;
+  std::istringstream lines(plain_text(text));
+  for (std::string line; std::getline(lines, line); rows -= prompt_line_rows(line)) {
+    if (prompt_line_rows(line) > rows) {
+      if (rows > 0) {
+        shown.push_back("  " + one_line(line, rows * 70));
+      }
+      shown.emplace_back("  (shortened; x prints the whole report)");
+      break;
+    }
+    shown.push_back("  " + line);
+  }
+  prompt.lines.insert(prompt.lines.begin() + 1, shown.begin(), shown.end());
 }
 
 Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
@@ -78,20 +98,15 @@ Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
                                        ? " is no longer current"
                                        : " conflicts with its earlier attempt")};
   if (is_correction) {
-    prompt.lines = {one_line(conflict.shown_text(), kLongestCorrection)};
-  }
-  std::istringstream lines(plain_text((is_correction ? "" : text + "\n") + conflict.details));
-  for (std::string line; std::getline(lines, line);) {
-    prompt.lines.push_back("  " + line);
+    prompt.lines = {correction_heading(conflict.shown_text())};
   }
   const Suggestions answers = prompt_answers(parts, conflict);
   for (const Suggestion& answer : answers) {
-    if (!answer_options(state, conflict, answer).empty()) {
+    if (!answer_options(state, answer).empty()) {
       const ConflictKey& key = key_of(answer_name(answer));
-      const std::string meaning = answer.shown_meaning();
-      prompt.choices.push_back({key.key, key.word, meaning.substr(0, meaning.find(kAddRerun))});
+      prompt.choices.push_back({key.key, key.word, answer.answer_meaning()});
     } else if (!is_correction || answer.command != "cancel") {
-      prompt.lines.push_back("Or leave, and run this command (" + answer.meaning + "):");
+      prompt.lines.push_back("Or leave, and run this command (" + answer.shown_meaning() + "):");
       prompt.lines.push_back("  " + render_command(answer, {}, StepTitles(state)));
     }
   }
@@ -103,9 +118,13 @@ Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
                             is_correction ? "prints the commands, to start over or decide later"
                                           : "decide later; the state is saved"});
   if (is_correction) {
-    add_correction_list(prompt, state);
+    add_conflict_evidence(prompt, conflict.details, free_prompt_rows(prompt) / 2);
+    std::ranges::move(correction_prompt_lines(state, free_prompt_rows(prompt)),
+                      std::back_inserter(prompt.lines));
   } else {
     prompt.lines.push_back(fmt::format("To fix the recipe, {}.", conflict.row().prevention));
+    // It also gets the rows that a correction needs for its notes.
+    add_conflict_evidence(prompt, text + "\n" + conflict.details, free_prompt_rows(prompt) + 3);
   }
   prompt.lines.emplace_back(must_choose(answers) ? kMustChoose : "");
   return prompt;
@@ -128,7 +147,7 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
   }
   const RunState& state = dialog.parts.session.state();
   for (const Suggestion& answer : prompt_answers(dialog.parts, conflict)) {
-    if (const auto found = answer_options(state, conflict, answer);
+    if (const auto found = answer_options(state, answer);
         options.empty() && !found.empty() &&
         typed == std::string(1, key_of(answer_name(answer)).key)) {
       options = found;
@@ -141,8 +160,8 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
       (next.*key_of(option.flag).steps).push_back(option.step);
     }
   }
-  if (!options.empty() && !(next.rerun.empty() && next.from.empty()) &&
-      conflict.row().is_about_finished_work) {
+  if (!options.empty() &&
+      (!next.from.empty() || (!next.rerun.empty() && conflict.row().is_about_finished_work))) {
     next.approve.clear();  // a gate that asks again shows other values
   }
   co_return !options.empty();

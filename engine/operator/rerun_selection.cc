@@ -12,14 +12,11 @@
 #include "engine/advice/suggested_commands.h"
 
 namespace runbook {
-namespace {
 
-/// Reads numbers and ranges, such as "1 3-5". Returns none if any part is invalid.
-std::vector<std::string> selected_paths(std::string typed,
-                                        const std::vector<CorrectionList::Entry>& candidates) {
+std::vector<std::size_t> selected_entries(std::string typed, std::size_t count) {
   std::ranges::replace(typed, ',', ' ');
   std::istringstream words(typed);
-  std::vector<std::string> paths;
+  std::vector<std::size_t> positions;
   for (std::string word; words >> word;) {
     std::istringstream range(word);
     std::size_t first = 0;
@@ -28,17 +25,15 @@ std::vector<std::string> selected_paths(std::string typed,
     if (!range.eof() && range.peek() == '-') {
       range.ignore() >> last;
     }
-    if (range.fail() || !range.eof() || first == 0 || first > last || last > candidates.size()) {
+    if (range.fail() || !range.eof() || first == 0 || first > last || last > count) {
       return {};
     }
     for (; first <= last; ++first) {
-      paths.push_back(candidates[first - 1].path);
+      positions.push_back(first - 1);
     }
   }
-  return paths;
+  return positions;
 }
-
-}  // namespace
 
 std::vector<std::string> correction_prompt_lines(const RunState& state, std::size_t rows) {
   const CorrectionList list = correction_list(state);
@@ -55,14 +50,18 @@ Task<std::vector<Suggestion::Option>> select_reruns(OperatorDialog& dialog, std:
   Prompt prompt;
   prompt.step = std::move(step);
   prompt.lines = correction_prompt_lines(state, kSelectionRows);
-  prompt.label = "numbers of the steps to repeat, such as 1 3-5";
+  prompt.label = kSelectionLabel;
   prompt.lines.emplace_back("The other steps keep the old content. To decide later, press Enter.");
   for (;;) {
     const std::optional<std::string> typed = co_await dialog.prompt(prompt, cancel);
     if (!typed || typed->find_first_not_of(' ') == std::string::npos) {
       co_return std::vector<Suggestion::Option>();
     }
-    if (const std::vector<std::string> paths = selected_paths(*typed, candidates); !paths.empty()) {
+    std::vector<std::string> paths;
+    for (const std::size_t position : selected_entries(*typed, candidates.size())) {
+      paths.push_back(candidates[position].path);
+    }
+    if (!paths.empty()) {
       const Suggestion answer =
           Suggestion{"resume", dialog.parts.run_id}.with(options_to_rerun(state, paths));
       dialog.reporter.notice("continuing as: " + render_command(answer));

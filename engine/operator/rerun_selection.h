@@ -10,6 +10,10 @@
 
 namespace runbook {
 
+inline constexpr const char* kSelectionLabel = "numbers of the steps to repeat, such as 1 3-5";
+
+/// Reads those numbers, and returns the positions from 0; none if any part is invalid.
+std::vector<std::size_t> selected_entries(std::string typed, std::size_t count);
 /// Returns the numbered steps in at most `rows` lines, and the notes about them.
 std::vector<std::string> correction_prompt_lines(const RunState& state, std::size_t rows);
 /// Returns the options of a resume; none if the question is left open. Throws as

@@ -19,6 +19,7 @@
 #include "engine/runner/waiting_report.h"
 #include "engine/session/conflict_report.h"
 #include "engine/session/context/capture.h"
+#include "engine/session/edits/changed_parameters.h"
 #include "engine/session/endings.h"
 #include "engine/session/location/closing.h"
 #include "engine/session/loop_options.h"
@@ -139,16 +140,15 @@ Task<void> RunningSession::do_purpose() {
 Task<void> RunningSession::drive_recipe() {
   std::vector<std::string> replaced = co_await replace_others();
   begin();
-  if (!replaced.empty()) {
-    co_await parts_.journal.durable();  // the screen has the run's beginning first
-  }
   for (const std::string& sentence : replaced) {
+    co_await parts_.journal.durable();        // the screen has the run's beginning first
     if (sentence.starts_with("warning: ")) {  // every output format shows it
       parts_.session.warn(sentence);
     } else {
       context_.reporter.notice(sentence);
     }
   }
+  warn_of_work_with_old_value(*run_, options_);
   former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
   if (options_.retry_failed) {
     record_retries(parts_.journal);

@@ -13,7 +13,7 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/view/errors/decision_cards.h"
 #include "engine/view/errors/failure_card.h"
-#include "engine/view/errors/parameter_card.h"
+#include "engine/view/errors/stop_card.h"
 #include "engine/view/undo_remainder.h"
 
 namespace runbook {
@@ -126,7 +126,9 @@ std::string EndingPrinter::card(const Event& event, const RunState& state,
     case RunPhase::waiting:
       return waiting_card(facts, style());
     default:
-      return failure_card(facts, style());
+      return failure_card(
+          facts, style(),
+          ended.state == RunPhase::failed && output_.can_ask && !output_.is_verbose);
   }
 }
 
@@ -148,9 +150,8 @@ std::string EndingPrinter::failure(const RunReport& ending) const {
   if (!failure_.empty()) {
     return failure_;
   }
-  if (ending.error && is_corrected_parameter(*ending.error)) {
-    return parameter_findings(*ending.error, style()) +
-           parameter_commands(*ending.error, style(), output_.state_option);
+  if (ending.error && is_stop_error(*ending.error) && !is_for_scripts) {
+    return stop_card(*ending.error, style(), output_.state_option);
   }
   if (ending.error) {
     return error_lines(*ending.error, output_.state_option);

@@ -376,6 +376,11 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
   }
   add_section(page, "Outputs", aligned(outputs, "  "));
   page += correction_section(state, titles);
+  if (facts.all_steps && phase == RunPhase::failed && state.error.is_object()) {
+    const Error error = titled_error(titles, Error::from_json(state.error));
+    page += failure_section(
+        {state, facts.row.id, error, phase, LogFile(), facts.now, facts.state_option});
+  }
   Style style;
   style.width = width;
   Card next(style, facts.state_option);

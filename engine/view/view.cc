@@ -166,10 +166,14 @@ Task<void> View::print_log(Loop& loop, std::string log, CancelPtr cancel) {
 
 // Whoever else wants to ask waits.
 Task<std::optional<std::string>> View::ask(Loop& loop, Prompt prompt, CancelPtr cancel) {
+  bool follows_colon = false;
   for (std::string& line : prompt.lines) {  // indented lines may be the recipe's own text
     if (!line.starts_with(' ')) {
       line = titled_message(titles_, line, &line == prompt.lines.data() ? prompt.step : "");
+    } else if (follows_colon) {  // the command that the previous line announces
+      line = prompt_state_.put_into(line);
     }
+    follows_colon = !line.starts_with(' ') && line.ends_with(':');
   }
   for (Prompt::Choice& choice : prompt.choices) {
     choice.meaning = titled_message(titles_, choice.meaning);

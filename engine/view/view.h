@@ -50,7 +50,8 @@ struct ShownPrompt {
 
 class View : public RunObserver {
  public:
-  explicit View(bool can_ask) : can_ask_(can_ask) {}
+  explicit View(const ViewOutput& output)
+      : can_ask_(output.can_ask), prompt_state_(output.state_option) {}
 
   bool can_ask() const override { return can_ask_; }
   /// Shows the question by prompt(), and returns as RunObserver::ask() does. REQUIRES: can_ask().
@@ -71,6 +72,7 @@ class View : public RunObserver {
   Task<void> print_log(Loop& loop, std::string log, CancelPtr cancel);
 
   const bool can_ask_;
+  const StateOption prompt_state_;
   std::weak_ptr<Latch> asking_;  ///< held by who asks or wants to; closed while a question is open
 };
 

@@ -90,7 +90,8 @@ Command status_command() {
             "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
             "latest run (default: the latest run)",
             optional},
-           {"--all", "", "list every item of large loops", optional},
+           {"--all", "", "list every item of large loops, and show the whole report of a failure",
+            optional},
            kOutputParameter,
            kStateParameter},
           status};

@@ -2,44 +2,70 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstddef>
-#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/view/errors/parameter_card.h"
+#include "engine/cli/start/choice_prompt.h"
+#include "engine/operator/rerun_selection.h"
+#include "engine/view/errors/stop_card.h"
 
 namespace runbook {
 namespace {
 
-/// Lists the answers, and returns the key of the chosen one.
-std::string choose_parameter_answer(Context& context, Json answers, std::size_t columns) {
-  constexpr std::size_t kMargin = 15;
-  answers.push_back({{"label", "[x] leave"},
-                     {"meaning", "prints the commands, to keep the old value or start over"}});
-  std::set<std::string> keys;
-  for (const Json& answer : answers) {
-    std::string label = string_field(answer, "label");
-    keys.insert(label.substr(label.find('[') + 1, 1));
-    for (const std::string& line :
-         wrapped(string_field(answer, "meaning"), columns > kMargin ? columns - kMargin : 0)) {
-      context.err.write(fmt::format("  {:<12}{}\n", std::exchange(label, {}), line));
+std::vector<Prompt::Choice> parameter_choices(const Json& detail) {
+  std::vector<Prompt::Choice> choices;
+  for (const Json& answer : detail.at("answers")) {
+    const std::string& label = string_field(answer, "label");
+    choices.push_back({label.at(label.find('[') + 1), label, string_field(answer, "meaning")});
+  }
+  if (detail.contains("selection")) {
+    choices.push_back(
+        {'s', "[s]elect", "lists the steps, and repeats those whose numbers you type"});
+  }
+  choices.push_back({'x', "[x] leave", "prints the commands, to keep the old value or start over"});
+  return choices;
+}
+
+void add_answered_names(std::vector<std::string>& list, const Json& names) {
+  for (const std::string& name : names.get<std::vector<std::string>>()) {
+    if (std::ranges::count(list, name) == 0) {
+      list.push_back(name);
     }
   }
-  std::string key;
-  while (!keys.contains(key)) {
-    key = ask_line(context, "your choice: ").value_or("x");
+}
+
+/// Returns false if the question is left open.
+bool select_parameter_reruns(Context& context, const Json& selection, RunOptions& options) {
+  for (const Json& line : selection.at("lines")) {
+    context.err.write(plain_text(line.get<std::string>()) + "\n");
   }
-  return key;
+  context.err.write("The other steps keep the old value. To decide later, press Enter.\n");
+  const Json& reruns = selection.at("reruns");
+  std::vector<std::size_t> positions;
+  for (std::string label = kSelectionLabel; positions.empty();
+       label = fmt::format("type numbers from 1 to {}", reruns.size())) {
+    const std::string typed = ask_line(context, label + ": ").value_or("");
+    if (typed.find_first_not_of(' ') == std::string::npos) {
+      return false;
+    }
+    positions = selected_entries(typed, reruns.size());
+  }
+  for (const std::size_t position : positions) {
+    add_answered_names(options.rerun, reruns.at(position));
+  }
+  return true;
 }
 
 }  // namespace
 
 bool can_ask_about_parameters(const Context& context, const RunReport& report) {
   const OutputFormat format = output_format(context.arguments, true);
-  return report.error && is_corrected_parameter(*report.error) && can_ask(context.arguments) &&
+  return report.error && report.error->code == Code::parameters_changed &&
+         report.error->detail.contains("answers") && can_ask(context.arguments) &&
          format != OutputFormat::json && format != OutputFormat::quiet;
 }
 
@@ -50,24 +76,20 @@ bool ask_about_changed_parameters(Context& context, const RunReport& report, Run
   const Error& error = *report.error;
   Style style = screen_style(context.arguments, output_format(context.arguments, true));
   style.width = context.err.size().columns;
-  context.err.write(parameter_findings(error, style) + "Continue with the new value?\n");
-  const std::string key = choose_parameter_answer(context, error.detail.at("answers"), style.width);
-  if (key == "x") {
-    context.err.write(parameter_commands(error, style, context.state_option));
+  context.err.write(stop_findings(error, style, "Continue with the new value?"));
+  const char key = ask_choice(context, parameter_choices(error.detail));
+  if (key == 'x' ||
+      (key == 's' && !select_parameter_reruns(context, error.detail.at("selection"), options))) {
+    context.err.write(stop_card(error, style, context.state_option, false));
     return false;
   }
-  const auto add = [](std::vector<std::string>& list, const Json& names) {
-    for (const Json& name : names) {
-      list.push_back(name.get<std::string>());
-    }
-  };
-  add(options.may_change, error.detail.at("parameters"));
-  if (key == "o") {
-    add(options.rerun, error.detail.at("rerun"));
-  } else if (key == "f") {
+  add_answered_names(options.may_change, error.detail.at("parameters"));
+  if (key == 'o') {
+    add_answered_names(options.rerun, error.detail.at("rerun"));
+  } else if (key == 'f') {
     options.from = string_field(error.detail, "from");
   }
-  if (key == "o" || key == "f") {
+  if (key == 'o' || key == 'f' || key == 's') {
     options.approve.clear();  // a gate that asks again shows other values
   }
   options.seen = error.detail.at("head").get<Sequence>();  // the run was not locked meanwhile

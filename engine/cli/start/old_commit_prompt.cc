@@ -12,6 +12,7 @@
 #include "engine/cli/shared/rewind_confirmation.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/cli/start/choice_prompt.h"
 #include "engine/cli/start/outdated_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
@@ -67,11 +68,10 @@ OldCommitQuestion old_commit_question(Store& store, const RunState& state,
 }
 
 /// A step cannot create its tag again while the tag exists, and only the operator deletes tags.
-std::string new_commit_choice(const Context& context, const RunState& state,
-                              const OldCommitQuestion& question, const RunOptions& rewinding) {
+std::string new_commit_command(const Context& context, const OldCommitQuestion& question,
+                               const RunOptions& rewinding) {
   if (question.tags.empty()) {
-    return fmt::format("  [f] use the new commit: run again from \"{}\"\n",
-                       shown_step(state, rewinding.from));
+    return {};
   }
   std::string command = repeated_command(rewinding, rewinding.run, "");
   for (const char* flag : {"here", "update"}) {
@@ -107,20 +107,24 @@ bool ask_about_old_commit(Context& context, Store& store, RunOptions& options) {
   RunOptions rewinding = options;
   rewinding.from = question.first->path;
   rewinding.approve.clear();  // a gate that asks again shows other values
-  context.err.write(fmt::format(
-      "HEAD has moved to {:.12}, but finished work names the old commit:\n{}\n{}"
-      "  [k] keep the old commit, which the remaining steps may deploy\n"
-      "  [x] leave, and decide later\n",
-      head, question.facts, plain_text(new_commit_choice(context, state, question, rewinding))));
-  for (std::optional<std::string> answer;
-       (answer = ask_line(context, "your choice: ")) && answer != "x";) {
-    if (answer == "k") {
-      return true;
-    }
-    if (answer == "f" && question.tags.empty()) {
-      options = std::move(rewinding);
-      return confirm_from_step(context, store, options, FromSource::prompt);
-    }
+  context.err.write(
+      fmt::format("HEAD has moved to {:.12}, but finished work names the old commit:\n{}\n{}", head,
+                  question.facts, plain_text(new_commit_command(context, question, rewinding))));
+  std::vector<Prompt::Choice> choices{
+      {'k', "[k]eep", "keeps the old commit, which the remaining steps may deploy"},
+      {'x', "[x] leave", "decide later"}};
+  if (question.tags.empty()) {
+    choices.insert(choices.begin(), {'f', "[f]rom",
+                                     fmt::format("uses the new commit: runs again from \"{}\"",
+                                                 shown_step(state, rewinding.from))});
+  }
+  const char key = ask_choice(context, std::move(choices));
+  if (key == 'k') {
+    return true;
+  }
+  if (key == 'f') {
+    options = std::move(rewinding);
+    return confirm_from_step(context, store, options, FromSource::prompt);
   }
   context.err.write("Nothing was changed.\n");
   return false;

@@ -82,6 +82,13 @@ std::string failed_step_note(const RunState& state, const std::vector<InputChang
 
 }  // namespace
 
+std::string correction_heading(std::string_view changes) {
+  constexpr std::size_t kLongest = 280;
+  constexpr std::string_view kRest = " (runbook status lists all)";
+  return changes.size() <= kLongest ? one_line(changes, kLongest)
+                                    : one_line(changes, kLongest - kRest.size()).append(kRest);
+}
+
 std::string CorrectionList::Entry::text(const RunState& state) const {
   const std::string files = rewritten_files(state, steps, 1);
   std::vector<std::string> remarks{is_outdated ? "outdated" : "", is_once ? "not idempotent" : "",

@@ -13,8 +13,8 @@
 
 namespace runbook {
 
-/// A question shows this many bytes of its list of changes; `status` shows all.
-inline constexpr std::size_t kLongestCorrection = 280;
+/// Shortens a long list of changes, and then refers to `status`.
+std::string correction_heading(std::string_view changes);
 
 struct CorrectionList {
   /// An outdated or later step, or a loop of such items, which an operator can select.

@@ -1,19 +1,24 @@
 #include "engine/session/edits/changed_parameters.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>
+#include <cstddef>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "engine/advice/input_answers.h"
 #include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/repeated_steps.h"
@@ -73,7 +78,67 @@ void complete_start_over(const Session& session, Error& error) {
   }
 }
 
+/// Adds the numbered steps, and for each of them the --rerun that includes the later gates.
+void add_parameter_selection(const RunState& state, const std::set<std::string>& users,
+                             Json& detail) {
+  constexpr std::size_t kRows = 21;
+  constexpr std::size_t kMostEntries = 60;  // which fill those rows
+  const RunState outdated = with_outdated_steps(state, users);
+  const CorrectionList list = correction_list(outdated);
+  if (list.entries.size() < 2 || list.entries.size() > kMostEntries) {
+    return;
+  }
+  detail["selection"]["lines"] = list.lines(state, kRows);
+  for (const CorrectionList::Entry& entry : list.entries) {
+    Json steps = Json::array();
+    for (const Suggestion::Option& option : options_to_rerun(outdated, {entry.path})) {
+      if (option.flag == "--rerun") {
+        steps.push_back(option.step);
+      }
+    }
+    detail["selection"]["reruns"].push_back(std::move(steps));
+  }
+}
+
 }  // namespace
+
+void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options) {
+  const Inputs& inputs = run.inputs;
+  std::vector<std::string> names = options.may_change;
+  std::erase_if(names, [&inputs](const std::string& name) {
+    return !inputs.current.contains(name) || !inputs.previous.contains(name) ||
+           inputs.current.at(name).value == inputs.previous.at(name).value;
+  });
+  if (names.empty() || options.rerun.empty()) {
+    return;
+  }
+  const RunState& state = run.parts.journal.state();
+  const RunState outdated =
+      with_outdated_steps(state, {options.rerun.begin(), options.rerun.end()});
+  const CorrectionList list = correction_list(outdated);
+  std::set<std::string_view> decided(options.rerun.begin(), options.rerun.end());
+  decided.insert(options.reuse.begin(), options.reuse.end());
+  InputHistory::Steps kept;
+  for (const CorrectionList::Entry& entry : list.entries) {
+    if (is_under_any(entry.path, decided)) {
+      continue;
+    }
+    for (const std::string& path : entry.steps) {
+      kept.push_back(state.find_step(path));
+    }
+    const Suggestion rerun = Suggestion{"resume", options.run}.with("--rerun", entry.path);
+    const std::string text = fmt::format(
+        "not repeated, so it may have the old value of {}. To repeat it: {}{}",
+        fmt::join(names, ", "), render_command(rerun), entry.is_once ? "  # not idempotent" : "");
+    record_replay_warning(
+        run.parts.journal,
+        {.step = entry.path, .kind = "changed_parameter", .call = {}, .text = text}, 0);
+  }
+  if (!kept.empty()) {
+    run.parts.session.warn("warning: the work of " + listed_steps(kept) +
+                           " is kept, and may have the old value");
+  }
+}
 
 void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Error& error) {
   const RunState& state = run.parts.journal.state();
@@ -133,8 +198,11 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
     rerun.is_recommended = rerun.is_recommended && is_complete;
     answers.insert(rerun.is_recommended ? answers.begin() : answers.end(), rerun);
   }
+  users.insert(compared.unreached.begin(), compared.unreached.end());
+  if (run.parts.session.settings.has_terminal()) {
+    add_parameter_selection(state, users, error.detail);
+  }
   if (!is_complete && options.from.empty() && !state.finished && state.open_calls.empty()) {
-    users.insert(compared.unreached.begin(), compared.unreached.end());
     const std::string first = rewind_target(state, kept_steps_in(state, options, users));
     answers.push_back(rewinding_answer(run.parts.session, first));
     error.detail["from"] = first;

@@ -8,7 +8,11 @@ namespace runbook {
 
 /// Adds the finished steps that used the old values, and the commands that continue with the new
 /// ones, to an Error(parameters_changed) of resumed_inputs(). For a prompt, the detail gains the
-/// `answers`, their options `rerun` and `from`, and `head`: the last event. Records nothing.
+/// `answers`, their options `rerun`, `from` and `selection`, and `head`: the last event. Records
+/// nothing.
 void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Error& error);
+/// If --rerun applies a corrected parameter, gives a lasting warning for each later step that is
+/// kept. Call it before the reruns are recorded.
+void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options);
 
 }  // namespace runbook

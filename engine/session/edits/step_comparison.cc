@@ -66,6 +66,21 @@ std::map<std::size_t, EvaluatedRecipe> steps_by_baseline(const RunState& state,
 
 }  // namespace
 
+RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths) {
+  RunState outdated = state;
+  const std::set<std::string_view> selected(paths.begin(), paths.end());
+  for (const StepState& step : state.steps) {
+    if (is_under_any(step.path, selected)) {
+      Event event;
+      event.sequence = outdated.last + 1;
+      event.step = step.path;
+      event.payload = records::kEditedValues.event({.found = event.sequence, .names = {""}});
+      apply(outdated, std::move(event));
+    }
+  }
+  return outdated;
+}
+
 StepComparison::StepComparison(EngineParts& parts, const RunOptions& options, SourceReader source,
                                Json parameters, RunVersions versions)
     : state_(parts.journal.state()),
@@ -213,17 +228,7 @@ EditRepair StepComparison::repair(std::set<std::string> paths) {
     };
     evaluate_recipe(context_, recipe);
   }
-  RunState outdated = state_;  // the advice reads its findings from a state
-  const std::set<std::string_view> selected(paths.begin(), paths.end());
-  for (const StepState& step : state_.steps) {
-    if (is_under_any(step.path, selected)) {
-      Event event;
-      event.sequence = outdated.last + 1;
-      event.step = step.path;
-      event.payload = records::kEditedValues.event({.found = event.sequence, .names = {""}});
-      apply(outdated, std::move(event));
-    }
-  }
+  const RunState outdated = with_outdated_steps(state_, paths);
   const std::string& run = context_.parts.run_id;
   const bool is_recommended =
       std::ranges::any_of(answers_for_changed_inputs(outdated, run), &Suggestion::is_recommended);

@@ -34,6 +34,9 @@ struct EditRepair {
   Suggestion complete;             ///< also repeats the later steps that may depend on the change
 };
 
+/// Returns a copy in which these steps have used an edited value, as input for engine/advice.
+RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths);
+
 class StepComparison {
  public:
   /// `source` and `parameters` are the current ones.

@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::size_t kNameColumns = 8;
 constexpr std::size_t kTextColumn = 2 + kNameColumns + 1;
+constexpr std::size_t kEllipsisColumns = 3;
 
 /// Returns " (status also lists undo, skip)", or nothing if all commands are printed.
 std::string omitted_commands(const Suggestions& steps, const Suggestions& printed) {
@@ -64,6 +65,17 @@ void Card::framed(std::string_view line) {
   text_ += "\n";
 }
 
+void Card::row(std::string_view name, std::string_view text) {
+  block_rows_ = name.empty() ? block_rows_ + 1 : 1;
+  if (most_rows_ == 0 || block_rows_ <= most_rows_) {
+    framed(paint(fmt::format("{:<{}}", name, kNameColumns), Color::strong, style_) + " " +
+           std::string(text));
+  } else if (block_rows_ == most_rows_ + 1) {
+    text_.insert(text_.size() - 1, style_.unicode ? " …" : "...");
+    is_shortened_ = true;
+  }
+}
+
 void Card::block(std::string_view name, std::string_view text, Color color) {
   constexpr std::size_t kNarrow = 60;
   if (style_.width != 0 && style_.width < kNarrow) {
@@ -75,16 +87,23 @@ void Card::block(std::string_view name, std::string_view text, Color color) {
     }
     return;
   }
-  for (const std::string& line : wrapped(text, room_beside(kTextColumn))) {
-    framed(paint(fmt::format("{:<{}}", name, kNameColumns), Color::strong, style_) + " " +
-           paint(line, color, style_));
-    name = {};
+  const std::size_t room = room_beside(kTextColumn + (most_rows_ == 0 ? 0 : kEllipsisColumns));
+  for (const std::string& line : wrapped(text, room)) {
+    row(std::exchange(name, {}), paint(shortened(line), color, style_));
   }
 }
 
 void Card::exact(std::string_view name, std::string_view text) {
-  framed(paint(fmt::format("{:<{}}", name, kNameColumns), Color::strong, style_) + " " +
-         one_line(text, 2000));
+  row(name, shortened(one_line(text, 2000)));
+}
+
+/// Applies limit_blocks() to a line that only the terminal wraps.
+std::string Card::shortened(const std::string& line) {
+  if (most_rows_ == 0 || kTextColumn + text_columns(line) <= most_rows_ * style_.width) {
+    return line;
+  }
+  is_shortened_ = true;
+  return cut_end(line, most_rows_ * style_.width - kTextColumn - kEllipsisColumns, style_.unicode);
 }
 
 void Card::quote(const std::vector<std::string>& lines) {
@@ -118,18 +137,43 @@ void Card::next(const Suggestions& steps, const StepTitles& titles, bool prints_
   if (steps.empty()) {
     return;
   }
-  open_ = false;
-  const Suggestions printed = prints_all ? steps : printed_steps(steps);
-  say(fmt::format("Next:{}{}", must_choose(steps) ? " choose one." : "",
-                  omitted_commands(steps, printed)));
+  Suggestions printed = prints_all ? steps : printed_steps(steps);
+  if (most_commands_ != 0 && printed.size() > most_commands_) {
+    printed.resize(most_commands_);
+  }
+  begin_answers(fmt::format("Next:{}{}", must_choose(steps) ? " choose one." : "",
+                            omitted_commands(steps, printed)));
   for (const Suggestion& step : printed) {
-    std::string meaning = titled_message(titles, step.shown_meaning()) + ".";
-    meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
-    for (const std::string& line : wrapped(meaning, room_beside(2))) {
+    answer(titled_message(titles, step.shown_meaning()) + ".",
+           {state_option_.render(step, titles)});
+  }
+}
+
+void Card::begin_answers(std::string_view heading) {
+  open_ = false;
+  say(heading);
+}
+
+void Card::answer(std::string sentence, const std::vector<std::string>& commands) {
+  if (!sentence.empty()) {
+    sentence.front() =
+        static_cast<char>(std::toupper(static_cast<unsigned char>(sentence.front())));
+    const bool has_command = commands.empty() && !commands_in(sentence).empty();
+    for (const std::string& line : wrapped(sentence, has_command ? 0 : room_beside(2))) {
       text_ += "  " + line + "\n";
     }
-    text_ += "    " + paint(state_option_.render(step, titles), Color::strong, style_) + "\n";
   }
+  for (const std::string& command : commands) {
+    text_ += "    " + paint(command, Color::strong, style_) + "\n";
+  }
+}
+
+std::size_t screen_rows(std::string_view text, std::size_t columns) {
+  std::size_t rows = 0;
+  for (const std::string& line : wrapped(text, 0)) {
+    rows += std::max<std::size_t>((text_columns(line) + columns - 1) / columns, 1);
+  }
+  return rows;
 }
 
 std::string next_lines(const Suggestions& steps, const RunState& state,

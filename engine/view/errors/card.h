@@ -2,6 +2,7 @@
 // A card: what a session says when it stops and somebody has to act. A head, named blocks, and
 // below them what to type.
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,6 +35,17 @@ class Card {
   void say(std::string_view sentence);
   /// Adds "Next:" and the printed_steps() among these, or all of them.
   void next(const Suggestions& steps, const StepTitles& titles, bool prints_all = false);
+  /// Adds a heading such as "Next:" directly below the blocks.
+  void begin_answers(std::string_view heading);
+  /// Adds a sentence below that heading, and its commands, which are never wrapped.
+  void answer(std::string sentence, const std::vector<std::string>& commands);
+
+  /// Ends each later name's blocks with an ellipsis after this many rows; 0: no limit.
+  /// REQUIRES: a width of at least 60.
+  void limit_blocks(std::size_t rows) { most_rows_ = rows; }
+  void limit_commands(std::size_t count) { most_commands_ = count; }
+  /// Returns whether limit_blocks() has omitted text.
+  bool is_shortened() const { return is_shortened_; }
 
   /// Returns the card, behind an empty line, once.
   std::string take() {
@@ -44,14 +56,21 @@ class Card {
  private:
   std::size_t room_beside(std::size_t indentation) const;
   void framed(std::string_view line);
+  void row(std::string_view name, std::string_view text);
+  std::string shortened(const std::string& line);
   void close();
 
   const Style& style_;
   const StateOption& state_option_;
   std::string text_;
   bool open_ = false;  ///< blocks may follow
+  std::size_t most_rows_ = 0, most_commands_ = 0;
+  std::size_t block_rows_ = 0;  ///< since the last name
+  bool is_shortened_ = false;
 };
 
+/// Returns the number of rows that the text takes on a screen.
+std::size_t screen_rows(std::string_view text, std::size_t columns = 80);
 /// Returns "Next:" and the commands, without a card. A single command has no explanation.
 std::string next_lines(const Suggestions& steps, const RunState& state,
                        const StateOption& state_option);

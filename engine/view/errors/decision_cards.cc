@@ -21,7 +21,6 @@
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/diff_colors.h"
 #include "engine/view/errors/offered_commands.h"
-#include "engine/view/text_width.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -169,15 +168,6 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
 }
 
-/// Returns the number of rows that the text takes on a screen of 80 columns.
-std::size_t screen_rows(const std::string& text) {
-  std::size_t rows = 0;
-  for (const std::string& line : wrapped(text, 0)) {
-    rows += std::max<std::size_t>((text_columns(line) + 79) / 80, 1);
-  }
-  return rows;
-}
-
 void add_rollback_notes(Card& card, const CardFacts& facts) {
   for (const Rollback& rollback : open_rollbacks(facts.state)) {
     card.block("note", titled_message(facts.titles, rollback.text()));
@@ -196,7 +186,7 @@ std::string correction_card(const CardFacts& facts, const std::vector<OpenConfli
   const auto render = [&](const std::vector<std::string>& lines) {
     Card card(style, facts.state_option);
     card.head(facts.error.code, Color::wait,
-              one_line(titled_message(facts.titles, title), kLongestCorrection));
+              correction_heading(titled_message(facts.titles, title)));
     if (!conflicts.front().details.empty()) {
       card.line(conflicts.front().details);
     }

@@ -198,6 +198,37 @@ std::string failure_title(const CardFacts& facts, const StepState* step) {
   return title;
 }
 
+/// Adds the heading and the blocks, each in at most `rows` rows; 0: no limit.
+void add_failure(Card& card, const CardFacts& facts, const std::vector<std::string>& output,
+                 const Suggestions& steps, std::size_t rows) {
+  const Error& error = facts.error;
+  const StepState* step = facts.state.find_step(error.path);
+  card.head(error.code, Color::bad, failure_title(facts, step));
+  card.limit_blocks(std::min<std::size_t>(rows, 1));
+  add_site(card, facts, step);
+  card.limit_blocks(rows);
+  card.block("why", error.message);
+  add_command(card, error);
+  add_failed_line(card, error);
+  card.quote(output);
+  add_other_failures(card, facts);
+  add_tolerated_failures(card, facts);
+  add_open_calls(card, facts, {});
+  if (step != nullptr && !is_ended_next(facts.state, error.to_json())) {
+    add_resume_notes(card, facts, partly_done_call(facts.state, *step) != nullptr);
+  }
+  add_next_session(card, facts, !steps.empty() && steps.front().meaning == kRepeatsCommand);
+  if (!has_redundant_hint(error)) {
+    card.limit_blocks(commands_in(error.hint).empty() ? rows : 0);  // half a command is dangerous
+    card.block("hint", facts.state_option.put_into(error.hint));
+    for (const std::string& sentence :
+         repeats_in_hint(facts.state, facts.run, Error::from_json(facts.state.error).hint)) {
+      card.block("warning", titled_message(facts.titles, sentence));
+    }
+  }
+  card.limit_blocks(0);
+}
+
 }  // namespace
 
 std::string failed_command_text(const Json& command) {
@@ -302,42 +333,52 @@ std::string log_of(const CardFacts& facts, const StepState* step) {
   return std::filesystem::exists(log, missing) ? log : "";
 }
 
-std::string failure_card(const CardFacts& facts, const Style& style) {
+std::string failure_section(const CardFacts& facts) {
+  const Style plain;
+  Card card(plain, facts.state_option);
+  add_failure(card, facts, {}, {}, 0);
+  std::string text = card.take();
+  text.pop_back();
+  return text;
+}
+
+std::string failure_card(const CardFacts& facts, const Style& style, bool is_brief) {
+  constexpr std::size_t kReportRows = 15;  // with the empty line above it
+  constexpr std::size_t kLongestBlock = 8;
   const Error& error = facts.error;
   const StepState* step = facts.state.find_step(error.path);
-  Card card(style, facts.state_option);
-  card.head(error.code, Color::bad, failure_title(facts, step));
-  add_site(card, facts, step);
-  card.block("why", error.message);
-  add_command(card, error);
-  add_failed_line(card, error);
   const std::string log = log_of(facts, step);
   const std::vector<std::string> output = last_output_lines(error.detail, log);
-  card.quote(output);
-  add_other_failures(card, facts);
-  add_tolerated_failures(card, facts);
-  add_open_calls(card, facts, {});
-  if (step != nullptr && !is_ended_next(facts.state, error.to_json())) {
-    add_resume_notes(card, facts, partly_done_call(facts.state, *step) != nullptr);
-  }
   const Suggestions steps =
       is_ended_next(facts.state, error.to_json()) ? Suggestions() : steps_of_card(facts);
-  add_next_session(card, facts, !steps.empty() && steps.front().meaning == kRepeatsCommand);
-  if (!has_redundant_hint(error)) {
-    card.block("hint", facts.state_option.put_into(error.hint));
-    for (const std::string& sentence :
-         repeats_in_hint(facts.state, facts.run, Error::from_json(facts.state.error).hint)) {
-      card.block("warning", titled_message(facts.titles, sentence));
+  const Suggestions looks = look_commands(facts.state, facts.run, facts.phase);
+  const auto render = [&](const std::vector<std::string>& quoted, std::size_t rows) {
+    Card card(style, facts.state_option);
+    add_failure(card, facts, quoted, steps, rows > kLongestBlock ? 0 : rows);
+    if (!looks.empty() && (step == nullptr || !log.empty() || !output.empty())) {
+      card.exact("log", facts.state_option.render(looks.front(), facts.titles));
+    } else if (!card.is_shortened()) {
+      card.exact("more", "runbook explain " + code_text(error.code));
+    }
+    if (card.is_shortened()) {
+      card.exact("in full",
+                 facts.state_option.render(Suggestion{"status", facts.run}.with("--all")));
+    }
+    card.limit_commands(rows == 0 || must_choose(steps) ? 0 : std::min<std::size_t>(rows, 2));
+    card.next(steps, facts.titles);
+    return card.take();
+  };
+  // The third command goes first, then the ends of the longest blocks, and last the second command.
+  const bool can_shorten = is_brief && style.width >= 80 && !steps.empty();
+  for (std::size_t rows = 0; can_shorten; rows = rows == 0 ? kLongestBlock + 1 : rows - 1) {
+    if (screen_rows(render({}, rows), style.width) <= kReportRows) {
+      return render(output, rows);
+    }
+    if (rows == 1) {  // the choices or the hint's commands are too long, so keep the text readable
+      return render(output, 3);
     }
   }
-  const Suggestions looks = look_commands(facts.state, facts.run, facts.phase);
-  if (!looks.empty() && (step == nullptr || !log.empty() || !output.empty())) {
-    card.exact("log", facts.state_option.render(looks.front(), facts.titles));
-  } else {
-    card.exact("more", "runbook explain " + code_text(error.code));
-  }
-  card.next(steps, facts.titles);
-  return card.take();
+  return render(output, 0);
 }
 
 }  // namespace runbook

@@ -25,8 +25,10 @@ struct CardFacts {
   StepTitles titles{state};
 };
 
-/// Returns the card.
-std::string failure_card(const CardFacts& facts, const Style& style);
+/// Returns the card. With `is_brief`, long text is shortened, and the card names `status --all`.
+std::string failure_card(const CardFacts& facts, const Style& style, bool is_brief = false);
+/// Returns its complete text without the command's output and the next commands, for that command.
+std::string failure_section(const CardFacts& facts);
 /// Returns the lines for an error without a run: number, message, place if it says one, hint.
 std::string error_lines(const Error& error, const StateOption& state_option);
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -11,7 +10,6 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
-#include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/start_arguments.h"
 #include "engine/journal/stops/repeated_steps.h"
 #include "engine/journal/waits/open_requests.h"
@@ -29,24 +27,13 @@ void add_restart(Suggestions& steps, const RunState& state, const std::string& r
       is_ending(string_field(state.error, "path"))) {
     return;
   }
-  const std::string repeats = new_run_repeats(state);
   const bool is_keyed = !state.created.once_for.is_null();
   steps.push_back(
       {.command = "run",
        .run = is_keyed ? run : "",
-       .meaning = "cancels this run and starts over" +
-                  (repeats.empty() ? "" : ";" + repeats.substr(repeats.find(" repeats"))),
+       .meaning = "cancels this run and starts over" + new_run_repeats(state, "; repeats "),
        .options = {{arguments}, {is_keyed ? "--fresh" : "--restart"}},
        .repeats_calls = !once_steps_text(state, calls_outside_handlers(state)).empty()});
-}
-
-void replace_rewind(Suggestion& step, const RunState& state) {
-  constexpr std::string_view kThen = "; then resume";
-  if (const std::size_t at = step.meaning.find(kThen); at != std::string::npos) {
-    step.meaning.erase(at, kThen.size());
-  }
-  step.command = "resume";
-  step.options = continuation(state, step.run).with("--from", step.options.front().step).options;
 }
 
 }  // namespace
@@ -66,16 +53,14 @@ Suggestions offered_steps(const RunState& state, const std::string& run, Suggest
   }
   steps = with_from_answer(state, std::move(steps));
   add_restart(steps, state, run);
-  const bool can_resume = state.phase == RunPhase::failed && state.open_calls.empty() &&
-                          predicted_conflicts(state).empty();
-  for (auto step = steps.begin() + 1; step != steps.end(); ++step) {
-    if (can_resume && step->command == "rewind" && !step->options.front().step.empty()) {
-      replace_rewind(*step, state);
+  for (Suggestion& step : steps) {
+    if (const auto from = answer_options(state, step); step.command == "rewind" && !from.empty()) {
+      step.command = "resume";
+      step.options = continuation(state, run).with(from).options;
     }
-    if (confirms && (step->has("--from") || step->has("--restart")) &&
-        (step->repeats_calls || !open_requests(state).empty() ||
-         !rewritten_files(state, restarted_steps(state, *step)).empty())) {
-      *step = step->with("--yes");
+    if (confirms && &step != steps.data() && (step.has("--from") || step.has("--restart")) &&
+        (step.repeats_calls || step.overwrites_files || !open_requests(state).empty())) {
+      step = step.with("--yes");
     }
   }
   return steps;

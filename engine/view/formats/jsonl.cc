@@ -16,7 +16,9 @@ namespace {
 class JsonLinesView final : public View {
  public:
   explicit JsonLinesView(ViewOutput output)
-      : View(output.can_ask), out_(output.out), err_(output.err), ending_(std::move(output)) {}
+      : View(output), out_(output.out), err_(output.err), ending_(std::move(output)) {
+    ending_.is_for_scripts = true;
+  }
   void begun(const std::string& run) override { ending_.begun(run); }
   void event(const Event& event, const RunState& state) override {
     titles_.follow(event, state);

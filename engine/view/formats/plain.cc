@@ -11,7 +11,7 @@
 namespace runbook {
 
 PlainView::PlainView(ViewOutput output)
-    : View(output.can_ask),
+    : View(output),
       output_(std::move(output)),
       progress_(output_.style),
       ending_(output_),

@@ -3,7 +3,6 @@
 #include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/ending.h"
-#include "engine/view/errors/parameter_card.h"
 #include "engine/view/prompt_line.h"
 
 namespace runbook {
@@ -13,7 +12,9 @@ namespace {
 class QuietView final : public View {
  public:
   explicit QuietView(ViewOutput output)
-      : View(output.can_ask), err_(output.err), ending_(std::move(output)) {}
+      : View(output), err_(output.err), ending_(std::move(output)) {
+    ending_.is_for_scripts = true;
+  }
   void begun(const std::string& run) override { ending_.begun(run); }
   void event(const Event& event, const RunState& state) override {
     titles_.follow(event, state);
@@ -25,11 +26,7 @@ class QuietView final : public View {
   void prompt(const ShownPrompt* prompt) override { asked_.show(err_, prompt); }
   void end(const RunReport& ending) override {
     ending_.print_results();
-    RunReport report = ending;
-    if (report.error && is_corrected_parameter(*report.error)) {
-      report.error->detail.erase("answers");  // scripts expect "error RB0108: ..."
-    }
-    ending_.print_failure(report);
+    ending_.print_failure(ending);
   }
 
  private:

@@ -45,7 +45,7 @@ std::vector<std::string> broken_lines(const ColoredLines& lines, std::size_t wid
 class TreeView final : public View {
  public:
   explicit TreeView(ViewOutput output)
-      : View(output.can_ask),
+      : View(output),
         style_(output.style),
         screen_(output.err),
         ending_(output),

@@ -234,10 +234,10 @@ class RunActionReader {
     Suggestions answers = with_from_answer(run_.state, all);  // as the form has described them
     append(answers, all);
     const auto answer = std::ranges::find(answers, form_.text(field), answer_name);
-    if (answer == answers.end() || answer_options(run_.state, conflict, *answer).empty()) {
+    if (answer == answers.end() || answer_options(run_.state, *answer).empty()) {
       reject(400, "the conflict has no such answer");
     }
-    return answer_options(run_.state, conflict, *answer);
+    return answer_options(run_.state, *answer);
   }
 
   void add_conflict_answers() {

@@ -53,7 +53,7 @@ Html conflict_buttons(const RunView& run, const StepState& step, const OpenConfl
   Html buttons;
   for (const Suggestion& answer :
        with_from_answer(run.state, conflict_answers(run.state, run.id, conflict))) {
-    if (answer_options(run.state, conflict, answer).empty()) {
+    if (answer_options(run.state, answer).empty()) {
       continue;
     }
     const std::string form =
@@ -77,9 +77,9 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
     const Suggestions answers =
         with_from_answer(run.state, conflict_answers(run.state, run.id, conflict));
     for (const Suggestion& answer : answers) {
-      std::string meaning = run.text.line(titled_message(run.titles, answer.shown_meaning()), 2000);
-      meaning.erase(std::min(meaning.find(kAddRerun), meaning.size()));
-      if (answer_options(run.state, conflict, answer).empty()) {
+      const std::string meaning =
+          run.text.line(titled_message(run.titles, answer.answer_meaning()), 2000);
+      if (answer_options(run.state, answer).empty()) {
         commands += html("<p>On the command line ({}):<br><code>{}</code></p>",
                          {meaning, run.text.line(site.state_option.render(answer, run.titles))});
         continue;

@@ -42,7 +42,7 @@ std::set<std::string> steps_of_answers(const RunView& run) {
     for (const Suggestion& answer :
          with_from_answer(run.state, conflict_answers(run.state, run.id, conflict))) {
       const std::vector<std::string> restarted =
-          restarted_steps(run.state, {.options = answer_options(run.state, conflict, answer)});
+          restarted_steps(run.state, {.options = answer_options(run.state, answer)});
       steps.insert(restarted.begin(), restarted.end());
     }
   }
