@@ -117,8 +117,10 @@ export function stopTable() {
   });
 }
 
-export function stopsReference() {
-  const rows = stopTable().map(({ kind, code, exit, condition, answers, withoutEdition, onReplay }) =>
-    [`\`${kind}\``, condition, answers, `[${code}](../engine/base/errors/${code}.md), ${exit}`, withoutEdition, onReplay]);
-  return table(['Kind', 'Condition', 'Answers', 'Error, exit code', 'Without an edition', '`on_replay`'], rows);
+/** The paragraph and list that open a stop's section in docs/stops.md. They omit the usual cases, which the page states once. */
+export function stopSummary({ code, condition, answers, withoutEdition, onReplay }) {
+  const lines = [`${condition} ([${code}](../engine/base/errors/${code}.md)).`, '', `- Answers: ${answers}`];
+  if (withoutEdition !== 'Asks at a terminal and in the web UI') lines.push(`- Without an edition: ${withoutEdition}`);
+  if (onReplay !== 'Ignored') lines.push(`- \`on_replay\`: ${onReplay}`);
+  return `${lines.join('\n')}\n`;
 }

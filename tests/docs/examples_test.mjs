@@ -9,7 +9,7 @@ import { Project, runbook, top } from '../support/project.mjs';
 import { environment, start as startProcess } from '../support/processes.mjs';
 import { waitUntil } from '../support/wait.mjs';
 import { manualPages, parse, read, updating, write } from './pages.mjs';
-import { missingLines } from './transcript.mjs';
+import { completeLines, haveSameWords, missingLines } from './transcript.mjs';
 
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 const IN_TERMINAL = '<!-- The tests run this page in a terminal. -->';
@@ -25,14 +25,14 @@ function luaCommands({ lines, start, notRun }) {
   return [{ text: `${save} && runbook check ${file}${use}`, line: start, exit: 0, shown: [] }];
 }
 
-function shellCommands({ language, lines, start }) {
+function shellCommands({ language, lines, start, complete }) {
   const commands = [];
   lines.forEach((line, index) => {
     if (language === 'console' && !line.startsWith('$ ')) {
       commands.at(-1).shown.push(line);
     } else {
       const exit = Number(/# .*exit code (\d+)/.exec(line)?.[1] ?? 0);
-      commands.push({ text: line.replace(/^\$ /, ''), line: start + index, exit, shown: [] });
+      commands.push({ text: line.replace(/^\$ /, ''), line: start + index, exit, shown: [], complete });
     }
   });
   return commands;
@@ -110,22 +110,32 @@ async function followPage(t, path) {
 
   const lines = text.split('\n');
   const problems = [];
-  commands.forEach(({ line, exit, shown }, number) => {
+  commands.forEach(({ line, exit, shown, complete }, number) => {
     const result = results[number];
     const report = (problem) => problems.push(`${path}:${line + 1}: ${problem}. The output was:\n${result.printed.join('\n')}`);
     if (result.exit !== exit) report(`exit code ${result.exit}, expected ${exit}`);
+    if (complete && shown.length > 0) {
+      const expected = completeLines(result.printed, complete);
+      if (haveSameWords(shown, expected)) return;
+      if (!updating) report(`the page does not show the complete ${complete} (UPDATE_DOCS=1 replaces it)`);
+      // Nested lists keep the indexes of the later lines.
+      lines.fill([], line + 1, line + 1 + shown.length);
+      lines[line + 1] = expected;
+      return;
+    }
     for (const { index, closest } of missingLines(shown, result.printed)) {
       if (updating && closest !== undefined) lines[line + 1 + index] = closest;
       else report(`"${shown[index]}" was not printed (UPDATE_DOCS=1 replaces it with the closest line)`);
     }
   });
   assert.ok(problems.length === 0, problems.join('\n'));
-  if (updating) write(path, lines.join('\n'));
+  if (updating) write(path, lines.flat().join('\n'));
 }
 
 describe('the examples of the manual run as shown', { concurrency: 4 }, () => {
   // The examples of the language need files and servers, which tests/engine/cli/test_explained.cc provides.
-  const pages = manualPages().filter((path) => path !== 'docs/language.md');
+  // The workflow for GitHub Actions is in examples/github, and has its own tests.
+  const pages = manualPages().filter((path) => !['docs/language.md', 'docs/github-actions.md'].includes(path));
   for (const path of pages) test(path, (t) => followPage(t, path));
 });
 
@@ -141,4 +151,13 @@ test('shown output may omit lines and differ in times, but not in words or order
   assert.deepEqual(missingLines(['09:30:00 ok   copy 1.2s', 'run 0000-quick-snail failed'], printed), []);
   assert.deepEqual(missingLines(['ok copied'], printed), [{ index: 0, closest: printed[1] }]);
   assert.deepEqual(missingLines(['ok copy', 'running copy'], printed), [{ index: 1, closest: undefined }]);
+});
+
+test('a complete report may differ in run IDs and times, but may not omit or add a line', () => {
+  const printed = ['10:00:01 FAIL copy RB0612', '', 'RB0612  failed at 2031-01-02T10:00:01.123Z', 'Next:', '  resume 0000-quick-snail', ''];
+  const report = completeLines(printed, 'report');
+  assert.deepEqual(report, ['RB0612  failed at 2025-03-01T10:15:02.000Z', 'Next:', '  resume 7f3a-lucky-heron']);
+  assert.ok(haveSameWords(report, printed.slice(2)));
+  assert.ok(!haveSameWords(report.slice(0, -1), report));
+  assert.ok(!haveSameWords([...report, 'cancel'], report));
 });

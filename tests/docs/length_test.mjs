@@ -1,13 +1,14 @@
-// The manual stays short. Words are counted as `wc -w` counts them.
+// The manual stays short. Words are counted as `wc -w` counts them, without code blocks.
+// At a limit, remove a repetition or a fact instead of compressing a sentence.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { manualPages, read } from './pages.mjs';
+import { manualPages, parse, read } from './pages.mjs';
 
-const GENERATED = ['docs/commands.md', 'docs/exit-codes.md', 'docs/language.md', 'docs/modules.md', 'docs/stops.md'];
+const GENERATED = ['docs/commands.md', 'docs/exit-codes.md', 'docs/language.md', 'docs/modules.md'];
 
 function assertAtMost(limit, paths, advice) {
-  const words = paths.reduce((sum, path) => sum + read(path).match(/\S+/g).length, 0);
+  const words = paths.reduce((sum, path) => sum + parse(read(path)).prose.match(/\S+/g).length, 0);
   assert.ok(words <= limit, `${words} words exceed the limit of ${limit}: ${advice}`);
 }
 
@@ -15,9 +16,9 @@ test('the path from installation to a resumed recipe has at most 3,000 words', (
   assertAtMost(3000, ['README.md', 'docs/getting-started.md'], 'move details to a guide');
 });
 
-test('the written pages of the manual have at most 55,000 words', () => {
+test('the written pages of the manual have at most 46,000 words', () => {
   const written = manualPages().filter((path) => !GENERATED.includes(path));
-  assertAtMost(55_000, written, 'remove repetition, and link to the reference');
+  assertAtMost(46_000, written, 'remove repetition, and link to the reference');
 });
 
 test('the rules of resuming have at most 1,200 words', () => {

@@ -32,7 +32,7 @@ export const write = (path, text) => fs.writeFileSync(join(top, path), text);
 
 /**
  * Splits a page into `prose` and fenced `blocks`. A block has `language`, `lines`, `start` (the index of its first line
- * in the page) and `notRun` (the reason in a `<!-- not run: … -->` comment directly above it).
+ * in the page), and from a comment directly above it, `notRun` (the reason) or `complete` ('report' or 'output').
  */
 export function parse(text) {
   const blocks = [];
@@ -44,7 +44,8 @@ export function parse(text) {
       open = null;
     } else if (fence) {
       const notRun = /^<!-- not run: (.+) -->$/.exec(lines[index - 1] ?? '')?.[1];
-      open = { language: fence[1], lines: [], start: index + 1, notRun };
+      const complete = /^<!-- complete (report|output) -->$/.exec(lines[index - 1] ?? '')?.[1];
+      open = { language: fence[1], lines: [], start: index + 1, notRun, complete };
       blocks.push(open);
     } else {
       (open ? open.lines : prose).push(line);

@@ -1,9 +1,17 @@
 // Compares the output that a page shows with the output that a command printed.
 
+/** Replaces the run IDs, dates and times of a line with those that the manual uses. */
+function withExampleValues(line) {
+  return line
+    .replace(/\b[0-9a-f]{4}-[a-z]+-[a-z]+\b/g, '7f3a-lucky-heron')
+    .replace(/\b\d{4}-\d\d-\d\d(?=[T ]\d\d:)/g, '2025-03-01')
+    .replace(/\d\d:\d\d:\d\d/g, '10:15:02')
+    .replace(/\.\d{3}Z/g, '.000Z');
+}
+
 /** The words of a line, without the parts that vary: run IDs, times, durations and a word that the terminal truncated. */
 function stableWords(line) {
-  return line
-    .replace(/\b[0-9a-f]{4}-[a-z]+-[a-z]+\b/g, 'RUN')
+  return withExampleValues(line)
     .replace(/\b\d\d:\d\d:\d\d\b|\b\d[\d.]*m?s\b|\S*…$/g, '')
     .split(/\s+/)
     .filter(Boolean);
@@ -33,4 +41,16 @@ export function missingLines(shown, printed) {
     rest = rest.slice(found + 1);
   });
   return missing;
+}
+
+/** The lines that a complete block must show: all `printed` ones, or for a 'report', those from its error number on. */
+export function completeLines(printed, complete) {
+  const start = complete === 'report' ? printed.findIndex((line) => /^(error )?RB\d{4}\b/.test(line)) : 0;
+  return printed.slice(Math.max(start, 0)).join('\n').trimEnd().split('\n').map(withExampleValues);
+}
+
+/** True if both lists of lines have the same words. Line breaks may differ, because they depend on the length of the run ID. */
+export function haveSameWords(shown, printed) {
+  const words = (lines) => lines.flatMap(stableWords).filter((word) => word !== '│').join(' ');
+  return words(shown) === words(printed);
 }

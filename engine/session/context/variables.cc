@@ -11,7 +11,7 @@
 namespace runbook {
 namespace {
 
-// docs/resume-checks.md lists these.
+// docs/stops.md lists these.
 constexpr std::array kSystemVariables{"ARM_SUBSCRIPTION_ID",
                                       "AWS_DEFAULT_PROFILE",
                                       "AWS_DEFAULT_REGION",

@@ -1,5 +1,5 @@
 # Plans each pull request, and deploys each push to main. Copy this file to .github/workflows/deploy.yml.
-# runbook's manual explains it in docs/cron-and-ci.md. Replace the image, DEPLOY_* and AWS_* with your own.
+# runbook's manual explains it in docs/github-actions.md. Replace the image, DEPLOY_* and AWS_* with your own.
 name: deploy
 on:
   pull_request:
