@@ -6,6 +6,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -30,6 +31,7 @@ constexpr int kPlaces = 4;  // stdin, stdout, stderr and what is attached
 
 struct Handover {
   const LaunchPlan& plan;
+  const rlimit& open_files;
   long parent;
   int error;
   LaunchStage stage;
@@ -132,6 +134,9 @@ RB_IN_CHILD int child_main(void* argument) {
   if (!place_streams(handover)) {
     _exit(127);
   }
+  if (handover.open_files.rlim_cur < handover.open_files.rlim_max) {
+    syscall(SYS_prlimit64, 0, RLIMIT_NOFILE, &handover.open_files, nullptr);  // for select(2)
+  }
   reset_signals(plan.terminal >= 0);
   if (plan.death_signal != 0 && !follow_parent(handover)) {
     _exit(127);
@@ -141,10 +146,34 @@ RB_IN_CHILD int child_main(void* argument) {
   _exit(127);
 }
 
+/// Each running command takes five descriptors. Returns the previous limit.
+rlimit raise_open_file_limit() {
+  rlimit previous{};
+  if (getrlimit(RLIMIT_NOFILE, &previous) == 0) {
+    const rlimit raised{.rlim_cur = previous.rlim_max, .rlim_max = previous.rlim_max};
+    setrlimit(RLIMIT_NOFILE, &raised);  // after a failure, fewer commands can run at once
+  }
+  return previous;
+}
+
+/// Old kernels and some sandboxes ignore or reject CLONE_PIDFD.
+void detect_unsupported_system(LaunchResult& launched) {
+  const bool is_ignored = launched.error == 0 && launched.pidfd < 0;
+  if (is_ignored) {
+    kill(launched.pid, SIGKILL);
+    launched.error = ENOSYS;
+  }
+  if (is_ignored || (launched.pid < 0 && launched.error == EINVAL) ||
+      (launched.error == ENOENT && access("/proc/self", F_OK) != 0)) {
+    launched.stage = LaunchStage::system;
+  }
+}
+
 }  // namespace
 
 LaunchResult launch(const LaunchPlan& plan) {
-  Handover handover{plan, getpid(), 0, LaunchStage::execute};
+  static const rlimit open_files = raise_open_file_limit();
+  Handover handover{plan, open_files, getpid(), 0, LaunchStage::execute};
   const auto stack = std::make_unique_for_overwrite<std::byte[]>(kStackBytes);
   sigset_t all;
   sigset_t before;
@@ -156,6 +185,7 @@ LaunchResult launch(const LaunchPlan& plan) {
   launched.error = launched.pid < 0 ? errno : handover.error;
   launched.stage = launched.pid < 0 ? LaunchStage::clone : handover.stage;
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  detect_unsupported_system(launched);
   if (launched.pid > 0 && launched.error != 0) {
     while (waitpid(launched.pid, nullptr, 0) < 0 && errno == EINTR) {
     }
@@ -169,6 +199,8 @@ LaunchResult launch(const LaunchPlan& plan) {
 
 const char* stage_text(LaunchStage stage) {
   switch (stage) {
+    case LaunchStage::system:
+      return "runbook needs Linux 5.3 or later, with pidfds and /proc";
     case LaunchStage::clone:
       return "the system could not create another process";
     case LaunchStage::session:

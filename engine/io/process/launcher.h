@@ -27,7 +27,17 @@ struct LaunchPlan {
   int terminal = -1;  ///< ≥ 0: no session of its own; its group becomes this terminal's foreground
 };
 
-enum class LaunchStage { clone, session, report, terminal, streams, directory, parent, execute };
+enum class LaunchStage {
+  system,
+  clone,
+  session,
+  report,
+  terminal,
+  streams,
+  directory,
+  parent,
+  execute
+};
 
 struct LaunchResult {
   int pid = -1;    ///< also its process group; stays set if the program cannot execute: ask `error`
@@ -38,6 +48,7 @@ struct LaunchResult {
 
 /// Starts a program, and returns once it executes, or has failed to: then nothing is left behind.
 /// The child has the default actions for signals, none blocked; with a terminal it ignores SIGTSTP.
+/// The first call raises this process's limit on open files. Children get the original limit.
 LaunchResult launch(const LaunchPlan& plan);
 
 /// Returns what has failed, for people: "its working directory cannot be entered".

@@ -219,6 +219,10 @@ std::string time_of_day(std::chrono::milliseconds from_now) {
   const std::filesystem::path cwd = plan.cwd == nullptr ? "" : plan.cwd;
   const std::filesystem::path path = (cwd / plan.executable).lexically_normal();
   std::error_code ignored;  // what cannot be looked at counts as absent
+  if (launched.stage == LaunchStage::system) {
+    refuse_start(program, stage_text(launched.stage),
+                 "mount /proc, or use a newer kernel, sandbox or emulator", launched.error);
+  }
   if (launched.stage == LaunchStage::directory && launched.error == ENOENT) {
     refuse_start(program, fmt::format("the working directory {} does not exist", cwd.string()),
                  "create it in an earlier step, or fix the cwd option", launched.error);

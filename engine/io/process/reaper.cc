@@ -17,6 +17,7 @@
 #include "engine/base/shared_lease.h"
 #include "engine/io/process/children_record.h"
 #include "engine/io/process/launcher.h"
+#include "engine/io/process/program.h"
 #include "engine/io/process/watched_command.h"
 
 namespace runbook {
@@ -147,6 +148,9 @@ FileDescriptor Reaper::start() const {
   plan.streams[1] = answer.theirs.get();
   plan.streams[2] = null.get();
   const LaunchResult launched = launch(plan);
+  if (launched.stage == LaunchStage::system) {
+    throw_launch_failed("commands", plan, launched);
+  }
   if (launched.error != 0) {
     fail(fmt::format("{}: {}", stage_text(launched.stage), strerror(launched.error)));
   }
