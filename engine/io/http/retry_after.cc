@@ -24,8 +24,10 @@ std::time_t date_in_header(const std::string* header) {
   return header == nullptr ? -1 : curl_api().getdate(header->c_str(), nullptr);
 }
 
+/// Also accepts "7s", and the "7, 7" of a repeated header.
 bool is_delay_in_seconds(const std::string& header) {
-  return header.find_first_not_of("0123456789.") == std::string::npos;
+  const auto end = header.find_first_not_of("0123456789.");
+  return end == std::string::npos || header[end] == ',' || header.substr(end) == "s";
 }
 
 std::chrono::seconds time_until_retry_date(const HttpResponse& response) {
