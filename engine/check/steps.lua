@@ -8,6 +8,8 @@ local STEPS = {
   sleep = true,
 }
 
+local RESERVED = { undo = true, finally = true, on_fail = true }
+
 local function is_inside(scope, outer)
   while scope do
     if scope == outer then
@@ -63,6 +65,16 @@ local function check_names(program)
   end
 end
 
+--- @param program Program
+local function check_reserved_names(program)
+  for _, call in ipairs(program.calls) do
+    local name = call.routine == program.recipe and naming_tree(call)
+    if name and name.tag == 'String' and RESERVED[name[1]] then
+      program:warn(call.file, name, ('"%s" is a reserved name at the top level'):format(name[1]), 'rename the step')
+    end
+  end
+end
+
 --- Functions that run where the recipe's own text does: those that it calls, and the bodies of its groups.
 local function outside_of_steps(program)
   local outside = { [program.recipe] = true }
@@ -107,6 +119,7 @@ return {
   --- @param program Program
   check = function(program)
     check_names(program)
+    check_reserved_names(program)
     check_effects(program)
     check_sleeps(program)
   end,

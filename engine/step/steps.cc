@@ -33,7 +33,8 @@ std::string take_name(const RunState& state, const Scope& outer, const std::stri
     throw Cancelled(outer.cancel->reason());
   }
   if (outer.path.empty() && is_ending(segment)) {
-    refuse(Code::step_name_invalid, fmt::format("\"{}\" is a reserved name", segment));
+    refuse(Code::step_name_invalid, fmt::format("\"{}\" is a reserved name", segment),
+           "rename the step: undo, finally and on_fail are reserved at the top level");
   }
   if (outer.attempt->replay) {
     outer.attempt->replay->check_used_fields();
