@@ -1,10 +1,13 @@
 #include "engine/session/secret_retention.h"
 
 #include <fmt/core.h>
+#include <sys/stat.h>
 
 #include <cstdlib>
+#include <filesystem>
 #include <optional>
 #include <set>
+#include <system_error>
 
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/text_file.h"
@@ -122,6 +125,20 @@ void delete_unused_encodings(EngineParts& parts, const Redactor& secrets) {
     parts.journal.append(kUnstoredSecret.event(true, name));
   }
   parts.adapter.delete_secrets(names);
+}
+
+void delete_interrupted_writes(EngineParts& parts) {
+  std::error_code absent;
+  for (const auto& entry : std::filesystem::directory_iterator(parts.run_folder, absent)) {
+    const std::string name = entry.path().filename().string();
+    struct stat status {};
+    if (name.starts_with(".runbook-") && name.ends_with(".tmp") &&
+        ::stat(entry.path().c_str(), &status) == 0 &&
+        status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000 <
+            parts.journal.state().session_started_time) {
+      std::filesystem::remove(entry.path());
+    }
+  }
 }
 
 }  // namespace runbook

@@ -20,4 +20,7 @@ std::vector<std::string> unmasked_secret_notes(const RunState& state, const Reda
 /// text. This deletes those that neither --rerun nor undo can replay. REQUIRES: the run is ending.
 void delete_unused_encodings(EngineParts& parts, const Redactor& secrets);
 
+/// Deletes the copies of secrets.json that earlier sessions were writing when they were killed.
+void delete_interrupted_writes(EngineParts& parts);
+
 }  // namespace runbook

@@ -322,7 +322,7 @@ Task<void> AttemptRunner::pause(const Error& error) const {
   session.journal.append(
       event::StepRetrying{.error = std::move(recorded), .delay_ms = delay.count()}, path, number);
   try {
-    co_await pause_step(session, path, delay, outer.cancel);
+    co_await pause_before_retry(session, path, delay, outer.cancel);
   } catch (const Cancelled& cancelled) {
     end_cut_off(cancelled.reason);
     throw;

@@ -7,6 +7,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/log.h"
+#include "engine/io/process/unstoppable.h"
 #include "engine/step/recorded_ends.h"
 
 namespace runbook {
@@ -53,7 +54,10 @@ Task<Outcome> ask_until_settled(Session& session, Probe probe, std::string path,
   std::chrono::milliseconds wait = kFirstWait;
   for (;;) {
     log_debug(fmt::format("probe of step \"{}\" started", path));
-    Outcome outcome = co_await ask_once(probe);
+    Outcome outcome = Outcome::in_progress(unstoppable_processes(path));
+    if (outcome.text.empty()) {  // otherwise the evidence may still change
+      outcome = co_await ask_once(probe);
+    }
     log_debug(fmt::format("probe of step \"{}\": {}{}{}", path, verdict_of(outcome),
                           outcome.text.empty() ? "" : ": ", outcome.text));
     if (outcome.kind != Outcome::Kind::in_progress) {

@@ -11,6 +11,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/value_outline.h"
+#include "engine/io/process/unstoppable.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/recorded_ends.h"
@@ -276,6 +277,21 @@ Task<void> pause_step(Session& session, std::string path,
     if (cancel->requested()) {
       throw;
     }
+  }
+}
+
+Task<void> pause_before_retry(Session& session, std::string path, std::chrono::milliseconds delay,
+                              CancelPtr cancel) {
+  co_await pause_step(session, path, delay, cancel);
+  for (bool is_first = true; !is_ended_by_hand(session.state(), path); is_first = false) {
+    const std::string running = unstoppable_processes(path);
+    if (running.empty()) {
+      break;
+    }
+    if (is_first) {
+      session.warn(fmt::format("{}: waiting, because {}", path, running));
+    }
+    co_await pause_step(session, path, std::chrono::milliseconds(200), cancel);
   }
 }
 

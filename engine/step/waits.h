@@ -38,4 +38,8 @@ Task<RawJson> sleep_step(Session& session, Scope& outer, StepSpec spec,
 Task<void> pause_step(Session& session, std::string path,
                       std::optional<std::chrono::milliseconds> duration, CancelPtr cancel);
 
+/// Like pause_step(), and then waits for the step's unstoppable_processes().
+Task<void> pause_before_retry(Session& session, std::string path, std::chrono::milliseconds delay,
+                              CancelPtr cancel);
+
 }  // namespace runbook

@@ -13,6 +13,7 @@
 #include "engine/io/process/program.h"
 #include "engine/io/process/reaper.h"
 #include "engine/io/process/survivors.h"
+#include "engine/io/process/unstoppable.h"
 #include "engine/io/process/watched_command.h"
 
 namespace runbook {
@@ -118,6 +119,7 @@ struct Processes::Impl {
   void forget(const Child& child, int group, bool ended_by_itself, bool is_read) {
     if (!ended_by_itself) {
       cut_off.insert(child.spec().origin.call);
+      note_interrupted_group(child.spec(), group);
     }
     if (reaper == nullptr) {
       return;

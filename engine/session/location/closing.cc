@@ -17,6 +17,7 @@
 #include "engine/files/edits/edit_tracker.h"
 #include "engine/files/edits/git_commands.h"
 #include "engine/files/edits/missing_work.h"
+#include "engine/io/process/unstoppable.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/closing_notes.h"
 #include "engine/session/secret_retention.h"
@@ -113,6 +114,7 @@ Task<void> delete_unneeded_data(EngineParts& parts, const RunOptions& options, b
                                 std::vector<std::string>& notes) {
   std::vector<std::string> holders;
   co_await delete_unneeded_copies(parts, options, has_ended, holders, notes);
+  delete_interrupted_writes(parts);
   const std::unique_ptr<Redactor> secrets = supplied_secrets(parts.vault);
   if (has_ended && !secrets->empty()) {
     delete_unused_encodings(parts, *secrets);
@@ -152,6 +154,9 @@ Task<void> close_run_files(EngineParts& parts, const RunOptions& options, RunPha
   }
   const RunState& state = parts.journal.state();
   std::vector<std::string> notes = checkout_notes(state, phase);
+  if (const std::string running = unstoppable_processes(""); !running.empty()) {
+    parts.session.warn("warning: " + running);
+  }
   const std::string warning = "warning: cannot delete the run's unneeded copies and secrets: ";
   try {
     co_await delete_unneeded_data(parts, options, is_for_good(phase), notes);
