@@ -8,6 +8,7 @@
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
 #include "modules/fs/copy.h"
+#include "modules/fs/creation_mode.h"
 #include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
@@ -127,6 +128,7 @@ Task<Json> file_sha256(Call& call) {
 }
 
 Task<Json> write(Call& call) {
+  files::warn_of_wider_access(call, call.text("path"));
   const std::string content = call.text("content");
   return change_path(
       call, "path",

@@ -82,7 +82,8 @@ Json write(const fs::path& path, const std::string& content, const WriteOptions&
   const bool changed = !holds(path, content, mode);
   if (changed) {
     using Method = FileReplacement::Method;
-    FileReplacement file(link_target(path), options.in_place ? Method::in_place : Method::rename);
+    FileReplacement file(link_target(path),
+                         options.in_place ? Method::in_place : Method::rename_unnamed);
     file.write(content);
     file.commit(
         {.forced = options.mode.empty() ? std::nullopt : std::optional(mode), .of_new_file = mode});

@@ -21,6 +21,7 @@
 #include "engine/io/http/retry_after.h"
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
+#include "modules/fs/creation_mode.h"
 #include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
@@ -324,6 +325,7 @@ Task<Json> download_file(Call& call) {
       co_return result;
     }
   }
+  files::warn_of_wider_access(call, path);
   co_await loop.blocking([&part, &mode] { part.commit(mode); });
   co_return download_result(call, part.size(), actual, true);
 }

@@ -243,7 +243,8 @@ void FileReplacement::commit(const ReplacementMode& mode) {
     return;
   }
   complete_replacement(file_.get(), target_, mode);
-  if (!has_name_) {
+  const bool was_unnamed = !has_name_;
+  if (was_unnamed) {
     const std::string source = fmt::format("/proc/self/fd/{}", file_.get());
     has_name_ =
         ::linkat(AT_FDCWD, source.c_str(), AT_FDCWD, temporary_.c_str(), AT_SYMLINK_FOLLOW) == 0;
@@ -251,6 +252,9 @@ void FileReplacement::commit(const ReplacementMode& mode) {
   }
   move_into_place(file_.get(), temporary_, target_, mode.forced);
   has_name_ = false;
+  if (was_unnamed) {  // a file system need not sync a file that has no links
+    sync_content(file_.get(), target_);
+  }
   file_.reset();  // a program cannot be executed while it is open for writing
 }
 

@@ -28,7 +28,7 @@ class FileReplacement {
  public:
   enum class Method : std::uint8_t {
     rename,
-    rename_unnamed,  ///< for large content: a crash leaves no temporary file behind
+    rename_unnamed,  ///< a crash while writing leaves no temporary file behind
     in_place,        ///< keeps the inode, and is not atomic
   };
 
