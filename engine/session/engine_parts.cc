@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/advice/conflict_answers.h"
+#include "engine/base/fs/network_filesystem.h"
 #include "engine/base/secrets/protected_values.h"
 #include "engine/io/process/children_record.h"
 #include "engine/journal/stops/edition.h"
@@ -203,6 +204,10 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
     };
   }
   connect(*this, context.reporter);
+  if (const std::string warning = unreliable_locks_warning(options.state_folder);
+      !warning.empty() && host.shared_store == nullptr) {
+    session.warn("warning: " + warning);
+  }
 }
 
 // The vault outlives the reaper, and the journal, whose last write may fail, the session.

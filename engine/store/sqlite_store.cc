@@ -338,6 +338,7 @@ void refuse_lost_journal(const std::filesystem::path& folder) {
 std::unique_ptr<Store> open_sqlite_store(const std::filesystem::path& folder, OpenMode mode,
                                          const SqliteOptions& options) {
   const std::filesystem::path path = database_file(folder);
+  reject_foreign_store(folder);
   refuse_lost_journal(folder);
   if (mode == OpenMode::create) {
     create_store_files(folder);

@@ -6,6 +6,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -18,6 +19,7 @@
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/id.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 
@@ -99,6 +101,7 @@ bool has_store_files(const std::filesystem::path& folder) {
   const std::filesystem::file_status status =
       std::filesystem::status(database_file(folder), hidden);
   if (!std::filesystem::status_known(status)) {
+    reject_foreign_store(folder);
     throw Error(Code::store_unreadable,
                 fmt::format("cannot access {}: {}", folder.string(), hidden.message()),
                 "diagnose the problem with runbook doctor");
@@ -135,6 +138,24 @@ void create_store_files(const std::filesystem::path& folder) {
   std::error_code hidden;  // then making it says why
   if (!std::filesystem::exists(database, hidden)) {
     create_database(database);
+  }
+}
+
+void reject_foreign_store(const std::filesystem::path& folder) {
+  const std::filesystem::path database = database_file(folder);
+  if (::faccessat(AT_FDCWD, database.c_str(), R_OK, AT_EACCESS) == 0 || errno != EACCES) {
+    return;
+  }
+  struct stat status {};
+  if ((::stat(database.c_str(), &status) == 0 || ::stat(folder.c_str(), &status) == 0) &&
+      status.st_uid != ::geteuid()) {
+    throw Error(
+        Code::store_unreadable,
+        fmt::format("cannot access {}: it belongs to user {}", folder.string(), status.st_uid),
+        fmt::format(
+            "a local store serves one user; others need sudo, the web UI or a shared store\n"
+            "if it should be yours: sudo chown -R {} {}",
+            ::geteuid(), shell_word(folder.string())));
   }
 }
 

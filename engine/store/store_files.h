@@ -26,4 +26,7 @@ void create_store_folder(const std::filesystem::path& folder);
 /// so at once, one of them makes it, and the others find it whole. Throws Error(store_unreadable).
 void create_store_files(const std::filesystem::path& folder);
 
+/// Throws Error(store_unreadable) if the store is inaccessible because another user owns it.
+void reject_foreign_store(const std::filesystem::path& folder);
+
 }  // namespace runbook

@@ -125,4 +125,16 @@ std::string network_filesystem(const fs::path& path) {
   return magic == kFuse ? fuse_name(fs::weakly_canonical(existing, failed)) : "";
 }
 
+std::string unreliable_locks_warning(const fs::path& directory) {
+  constexpr std::uint32_t kFakeOwner = 0x6A656A63;
+  struct statfs status {};
+  if (::statfs(directory.c_str(), &status) != 0 ||
+      static_cast<std::uint32_t>(status.f_type) != kFakeOwner) {
+    return {};
+  }
+  return directory.string() +
+         " is shared by Docker Desktop, whose locks are unreliable: a run can appear interrupted "
+         "while it executes. Move the store to a volume; see runbook explain RB5005";
+}
+
 }  // namespace runbook

@@ -12,4 +12,8 @@ namespace runbook {
 /// read_file() does.
 std::string network_filesystem(const std::filesystem::path& path);
 
+/// Returns a warning if this existing directory is shared by Docker Desktop, or else an empty
+/// string.
+std::string unreliable_locks_warning(const std::filesystem::path& directory);
+
 }  // namespace runbook

@@ -91,6 +91,9 @@ void look_at_state(const Project& project, std::vector<Finding>& findings) {
   findings.push_back(missing ? look_at_root(project) : look_at_folder(project.state));
   const fs::path folder = missing ? project.state.parent_path() : project.state;
   findings.push_back(look_at_disk(folder));
+  if (const std::string warning = unreliable_locks_warning(folder); !warning.empty()) {
+    findings.push_back({Is::remark, "disk", warning, ""});
+  }
   if (const std::string network = network_filesystem(folder); !network.empty()) {
     findings.push_back(wrong(
         "disk", Error(Code::store_on_network, fmt::format("{} is on a network file system ({})",

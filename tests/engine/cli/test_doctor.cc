@@ -146,8 +146,11 @@ TEST_CASE("What needs a state folder that cannot be looked into says so", "[cli]
     INFO((command.empty() ? "" : command.front()) << "\n" << ran.out << ran.err);
     CHECK(ran.exit == 50);
     CHECK_THAT(ran.err, ContainsSubstring("RB5002: cannot access"));
-    CHECK_THAT(ran.err, ContainsSubstring(
-                            "Permission denied\nhint: diagnose the problem with runbook doctor"));
+    CHECK_THAT(
+        ran.err,
+        ContainsSubstring(
+            getuid() == 0 ? "if it should be yours: sudo chown -R 65534 "
+                          : "Permission denied\nhint: diagnose the problem with runbook doctor"));
   }
   CHECK_THAT(as_nobody(folder, {"doctor"}).out, !ContainsSubstring("not created yet"));
   fs::permissions(folder.path() / ".runbook", fs::perms(0700));
