@@ -117,9 +117,9 @@ Task<void> Leases::Impl::acquire(std::string name, std::string holder,
                                  std::chrono::milliseconds timeout, CancelPtr cancel) {
   Entry& entry = entries[name];
   Loop& loop = session.loop;
-  const auto deadline = loop.clock().steady() + timeout;
   const bool inherited = entry.lease.has_value();
-  for (;;) {
+  // Only the pauses count, because the holder cannot release the lease during a database outage.
+  for (std::chrono::milliseconds waited{0};; waited += kLeasePoll) {
     std::optional<Lease> lease;  // of a call before this one too: it may have run out meanwhile
     std::optional<Lease> other;
     const Timestamp now = loop.clock().now();
@@ -139,7 +139,7 @@ Task<void> Leases::Impl::acquire(std::string name, std::string holder,
       }
       co_return;
     }
-    if (loop.clock().steady() >= deadline) {
+    if (waited >= timeout) {
       throw held_by(name, other ? "run " + other->holder : "another run");
     }
     co_await loop.sleep(kLeasePoll, cancel);
