@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <new>
 
 namespace runbook {
 
@@ -12,6 +13,11 @@ Error error_of(const std::exception& thrown) {
     return Error(Code::file_unreadable,
                  fmt::format("{}: {}", path.empty() ? "the current directory" : path,
                              file->code().message()));
+  }
+  if (dynamic_cast<const std::bad_alloc*>(&thrown) != nullptr) {
+    return {
+        Code::internal, "runbook ran out of memory",
+        "process large data with an external program, or allow more memory; see docs/limits.md"};
   }
   return Error(Code::internal, thrown.what());
 }

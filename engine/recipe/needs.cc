@@ -91,6 +91,15 @@ std::string advice(const FoundNeed& found, const KnownTools& tools) {
                    found.need.tool);
 }
 
+std::string need_hint(const FoundNeed& found, const KnownTools& tools,
+                      const std::filesystem::path& root) {
+  const std::string hint = advice(found, tools);
+  return found.problem->code != Code::tool_version
+             ? hint
+             : fmt::format("{} (with a version manager, select the version in {})", hint,
+                           root.string());
+}
+
 Task<void> look_at_need(Processes& processes, std::string path_variable, std::filesystem::path root,
                         FoundNeed& found) {
   try {
@@ -193,7 +202,7 @@ std::vector<FoundNeed> look_at_needs(const std::vector<Need>& needs,
   loop.run();
   for (FoundNeed& found : all) {
     if (found.problem) {
-      found.problem->hint = advice(found, tools);
+      found.problem->hint = need_hint(found, tools, root);
     }
   }
   return all;
@@ -218,7 +227,7 @@ Task<std::vector<FoundNeed>> look_at_needs(Processes& processes, std::vector<Nee
     FoundNeed& found = all.emplace_back(declared_need(need, tools));
     co_await look_at_need(processes, path, root, found);
     if (found.problem) {
-      found.problem->hint = advice(found, tools);
+      found.problem->hint = need_hint(found, tools, root);
     }
   }
   co_return all;

@@ -217,16 +217,22 @@ class RecipeRestart {
     asked.run.lock = lock_;
     asked.alone_of_recipe = true;
     std::vector<RunRow> runs = find_runs_to_restart(store_, project_, asked);
-    if (lock_.empty() && context_.arguments.has("on")) {  // only the job may know the new lock
-      std::erase_if(runs, [](const RunRow& row) { return !row.lock.empty(); });
-    }
+    const bool has_kept_runs =
+        lock_.empty() && context_.arguments.has("on") &&
+        std::erase_if(runs, [](const RunRow& row) { return !row.lock.empty(); }) > 0;
     for (const RunRow& row : runs) {
       check_earlier_run(row);
       asked.ignored.push_back(row.id);
     }
     if (std::optional<Rival> rival = find_rival(store_, project_, asked)) {
       rival->can_restart = false;
-      throw rival->refusal(new_run_command(rival->lock.empty()));
+      Error error = rival->refusal(new_run_command(rival->lock.empty()));
+      if (has_kept_runs) {
+        error.message +=
+            ". --restart did not cancel it, because only the job can tell whether the new run has "
+            "the same lock";
+      }
+      throw Error(error);
     }
     return runs;
   }

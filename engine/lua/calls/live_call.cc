@@ -163,7 +163,9 @@ void LiveCall::end_observing_reads() {
     watch.drain();
     session_.inputs.add_reads(*step, std::move(*reads_));
     if (watch.take_store_read()) {
-      announce(fmt::format(
+      // Quiet output, which cron sends by mail, omits notices.
+      const auto& report = session_.settings.stops.edition < 3 ? session_.notice : session_.warn;
+      report(fmt::format(
           "warning: a command has read {}, which holds logs and kept secrets. If it copies or "
           "packages the project, exclude that directory, for example in .dockerignore or "
           ".helmignore",

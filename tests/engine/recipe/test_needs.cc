@@ -70,13 +70,14 @@ TEST_CASE("All needs that are not met are one error, with the versions and the w
         "  " +
             tools.path("test-cluster") +
             " is version 1.20.9, but >=1.27 is required\n"
-            "    -> install test-cluster: https://example.com/cluster\n"
+            "    -> install test-cluster: https://example.com/cluster (with a version manager, "
+            "select the version in /)\n"
             "  " +
             tools.path("test-other") +
             " is version 1.0, but >=2 is required\n"
             "    -> install a matching version of test-other, or accept any version by writing "
             "\"*\" in "
-            "the recipe's `needs` table");
+            "the recipe's `needs` table (with a version manager, select the version in /)");
   CHECK_THAT(error.hint, ContainsSubstring("runbook doctor 'recipes/a b.lua'"));
   CHECK(error.detail.at(1) == Json{{"tool", "test-cluster"},
                                    {"needed", ">=1.27"},
