@@ -145,7 +145,7 @@ Suggestions reruns_for_missing_file(const RunState& state, const std::string& ru
   bool is_incomplete = false;
   for (const std::string& path : preceding_work(state, failed, state.steps.size())) {
     const StepState* step = state.find_step(path);
-    if (step == nullptr || !was_elsewhere(state, step->started)) {
+    if (step == nullptr || !was_on_other_host(state, step->started)) {
       continue;
     }
     Suggestion rerun = rerun_suggestion(

@@ -17,6 +17,8 @@ struct ClusterContext {
   const Project& project;
   Store& store;                                   ///< REQUIRES: it is shared
   std::function<void(const std::string&)> print;  ///< shows a line to the operator
+  /// Asks a question with the answers yes and no. Not set without a terminal.
+  std::function<bool(const std::string&)> confirm{};
 
   const StateKeys& keys() const { return store.shared()->keys(); }
 };

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "engine/cluster/file_archive.h"
+#include "engine/files/file_archive.h"
 
 namespace runbook {
 

@@ -10,10 +10,10 @@
 
 #include "engine/base/fs/temporary_directory.h"
 #include "engine/base/library_error.h"
-#include "engine/cluster/file_archive.h"
 #include "engine/cluster/job_request.h"
 #include "engine/cluster/submit.h"
 #include "engine/cluster/workspace.h"
+#include "engine/files/file_archive.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
 #include "engine/runner/runner.h"

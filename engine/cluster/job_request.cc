@@ -95,7 +95,8 @@ JobRequest JobRequest::from_json(const Json& request) {
           .is_attended = request.value("attended", false),
           .consented_sessions = request.value("consented_sessions", 0U),
           .settings = request.value("settings", std::map<std::string, std::string>()),
-          .git = request.value("git", Json())};
+          .git = request.value("git", Json()),
+          .checkout = request.value("checkout", Json())};
 }
 
 Json JobRequest::to_json() const {
@@ -107,6 +108,9 @@ Json JobRequest::to_json() const {
   }
   if (!settings.empty()) {
     request["settings"] = settings;
+  }
+  if (!checkout.is_null()) {
+    request["checkout"] = checkout;
   }
   if (!git.is_null()) {
     request["git"] = git;

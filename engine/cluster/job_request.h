@@ -25,7 +25,8 @@ struct JobRequest {
   bool is_attended = false;              ///< not among the flags, which need the team key
   std::uint32_t consented_sessions = 0;  ///< as in RunOptions; excludes the job's own sessions
   std::map<std::string, std::string> settings{};  ///< setting_fingerprints(); may be empty
-  Json git = Json::value_t::null;  ///< the GitState of the archived files, if recorded
+  Json git = Json::value_t::null;       ///< the GitState of the archived files, if recorded
+  Json checkout = Json::value_t::null;  ///< working_directory_ids() of their submitter, likewise
 
   static std::string program_version();
   static JobRequest from_json(const Json& request);

@@ -5,7 +5,7 @@
 
 #include "engine/base/json.h"
 #include "engine/cluster/cluster_context.h"
-#include "engine/cluster/file_archive.h"
+#include "engine/files/file_archive.h"
 #include "engine/recipe/cluster_settings.h"
 
 namespace runbook {

@@ -10,9 +10,9 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/tick_key.h"
-#include "engine/cluster/file_archive.h"
 #include "engine/cluster/schedule.h"
 #include "engine/cluster/submit.h"
+#include "engine/files/file_archive.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
 #include "engine/session/admission.h"

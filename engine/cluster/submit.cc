@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <utility>
@@ -15,16 +14,15 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/file_selection.h"
 #include "engine/cluster/lost_jobs.h"
+#include "engine/cluster/submitted_files.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/kept_fingerprints.h"
 #include "engine/session/admission.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/context/git_state.h"
-#include "engine/session/location/directory_change.h"
-#include "engine/session/location/run_commits.h"
+#include "engine/session/location/working_directory.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_rewind.h"
@@ -125,46 +123,6 @@ bool may_have_job(const Submission& submission) {
                                 !run_without_job(Error::from_json(submission.error)).empty());
 }
 
-/// Prints how the files differ from the recorded ones. Returns false if they do not.
-bool show_file_changes(const ClusterContext& context, const std::string& blob,
-                       const FileArchive& files) {
-  constexpr std::size_t kMostChangesListed = 50;
-  const auto changes = archive_changes(load_archive(context.store, blob), files);
-  context.print(changes.empty() ? "No file differs from those that the run has recorded."
-                                : "Changes to the run's files:");
-  std::size_t listed = 0;
-  for (const auto& [name, change] : changes) {
-    if (listed++ == kMostChangesListed) {
-      context.print(fmt::format("  and {} more", changes.size() - kMostChangesListed));
-      break;
-    }
-    context.print(fmt::format("  {:<8} {}", change, one_line(name)));
-  }
-  return !changes.empty();
-}
-
-void record_files_again(const ClusterContext& context, const ClusterSettings& cluster,
-                        const RunOptions& options, JobRequest& request) {
-  read_recipe_file(options.root, options.recipe, context.modules);  // rejects a broken recipe
-  const FileArchive files = select_files(context, cluster, options, request.paths);
-  request.version = JobRequest::program_version();
-  request.git = inspect_git(options.root);
-  if (request.files.empty() || show_file_changes(context, request.files, files)) {
-    request.files = context.store.put_blob(encrypt_archive(context.keys(), pack_archive(files)));
-    context.print(fmt::format("Recorded {}.", archive_summary(files)));
-  }
-}
-
-/// A run that moves to a cluster takes the files of this checkout.
-void check_submitted_commit(const ClusterContext& context, const RunOptions& options,
-                            const RunState& state, const std::string& cluster) {
-  const StopContext stops{.edition = recorded_edition(state)};
-  if (const auto warning = check_run_commit(context.store, state, options, stops,
-                                            is_other_directory(options, state), cluster)) {
-    append_run_events(context, options.run, {*warning});
-  }
-}
-
 /// REQUIRES: the run's lock.
 void check_resubmission(const ClusterContext& context, const RunOptions& options, bool continues) {
   const RunRow row = context.store.find_run(options.run).value();
@@ -219,7 +177,8 @@ FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher&
                      {.files = to_hex(sha256(archive)),
                       .flags = encrypt_flags(*context.store.shared(), session_flags(options)),
                       .paths = draft.paths,
-                      .git = inspect_git(options.root)});
+                      .git = inspect_git(options.root),
+                      .checkout = working_directory_ids(options)});
   record_submitted_run(context, draft, first, archive);
   context.print(fmt::format("Recorded {}.", archive_summary(files)));
   create_job(context, launcher, draft.id, first);
@@ -264,15 +223,12 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
     request.purpose = options.purpose;
     request.flags = encrypt_flags(*context.store.shared(), flags);
   }
-  if (!runs_on_cluster(state)) {
-    check_submitted_commit(context, options, state, launcher.settings().name);
-  }
+  std::vector<Payload> events;
   if (kind == Resubmission::update || !runs_on_cluster(state)) {
-    record_files_again(context, launcher.settings(), options, request);
+    events = record_files_again(context, launcher.settings(), options, state, request);
   }
   const Submission next =
       new_submission(launcher, run, previous ? previous->number + 1 : 1, std::move(request));
-  std::vector<Payload> events;
   if (!options.from.empty()) {  // recorded here, so that a restarted job cannot rewind again
     events.emplace_back(rewind_event(state, run, options.from));
   }

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "engine/cluster/file_archive.h"
+#include "engine/files/file_archive.h"
 #include "engine/store/saved_files.h"
 
 namespace runbook {

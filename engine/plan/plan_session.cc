@@ -40,6 +40,11 @@ void note_changed_inputs(Session& session, Plan& plan) {
   for (std::string& note : session.inputs.compare()) {
     plan.notes.push_back(std::move(note));
   }
+  for (const InputChange& change : session.inputs.take_unconfirmed()) {
+    if (!change.steps.empty()) {
+      plan.notes.push_back(change.text() + ". This plan keeps that work.");
+    }
+  }
   if (const auto changes = possible_changes(session.state()); !changes.empty()) {
     plan.notes.push_back(possible_changes_text(changes) + ". This plan keeps that work.");
   }

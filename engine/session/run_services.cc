@@ -176,7 +176,7 @@ bool is_server(const EngineParts& parts, const std::string& name) {
              fmt::format("the service \"{}\" has not been running since {}", name,
                          format_timestamp(status.since)),
              "rerun the step that started the service");
-  if (status.since == 0 && was_elsewhere(state, state.find_step(step)->started)) {
+  if (status.since == 0 && was_on_other_host(state, state.find_step(step)->started)) {
     gone.message = fmt::format(
         "the service \"{}\" was started in another working directory ({}), and may still be "
         "running there",
@@ -268,7 +268,7 @@ Task<void> end_services(EngineParts& parts) {
   const RunState& state = parts.journal.state();
   for (const auto& [name, recorded] : state.services) {
     const StepState* step = state.find_step(step_that_started(parts, name));
-    if (step != nullptr && !recorded.contains("ended") && was_elsewhere(state, step->started)) {
+    if (step != nullptr && !recorded.contains("ended") && was_on_other_host(state, step->started)) {
       tell(parts, fmt::format("service {}: may still be running in {}; stop it there with {}", name,
                               directory_text(state, step->started),
                               command_text("services stop", {parts.run_id, name})));

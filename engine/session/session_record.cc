@@ -18,6 +18,7 @@
 #include "engine/base/text/valid_text.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/io/process/process_table.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/records/start_arguments.h"
@@ -120,6 +121,18 @@ std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunO
       valid_text(shell_word(options.submission == 0 ? recipe : state.created.recipe) + flags));
 }
 
+/// A new container has another ID for the directory of the previous session.
+void record_same_directory(Journal& journal, const RunOptions& options, const std::string& id) {
+  const RunState& state = journal.state();
+  if (state.directories.empty()) {
+    return;
+  }
+  const std::string previous = first_directory_id(state, state.directories.back());
+  if (previous != first_directory_id(state, id) && is_directory_of(options, state.session)) {
+    journal.append(records::kSameDirectory.event(previous, id));
+  }
+}
+
 void record_root_warning(EngineParts& parts, const RunOptions& options) {
   if (!options.root_warning.empty()) {
     const std::string text = parts.vault.conceal(options.root_warning);
@@ -184,7 +197,8 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   started.options = Json{{"accept_new", options.accept_new},
                          {"rerun", options.rerun},
                          {"cancel_on_failure", options.cancel_on_failure}};
-  started.options["directory"] = working_directory_id(options);
+  started.options.update(working_directory_ids(options));
+  record_same_directory(journal, options, string_field(started.options, "directory"));
   if (options.root != journal.state().created.root) {
     started.options["root"] = options.root.string();
   }

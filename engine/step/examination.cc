@@ -188,7 +188,7 @@ void StepExaminer::settle_unknown(const CallState& call, const Outcome& outcome)
   if (spec.options.on_unknown == OnUnknown::fail) {
     fail(Error(Code::outcome_unknown, evidence));
   }
-  if (was_elsewhere(session.state(), call.begun)) {
+  if (was_on_other_host(session.state(), call.begun)) {
     session.notice(fmt::format("{}: on_unknown repeats {}, which may have taken effect in {}", path,
                                call.primitive, directory_text(session.state(), call.begun)));
   }

@@ -13,7 +13,7 @@ namespace runbook {
 namespace {
 
 bool lacks_local_evidence(const Session& session, const CallState& call, const Outcome& outcome) {
-  return outcome.evidence != Evidence::remote && was_elsewhere(session.state(), call.begun);
+  return outcome.evidence != Evidence::remote && was_on_other_host(session.state(), call.begun);
 }
 
 const LostSession* lost_session_of(const Session& session, const CallState& call) {
@@ -39,6 +39,12 @@ bool has_stale_path(const Session& session, const CallState& call, const Outcome
   return session.locations.present_form(arguments) != arguments;
 }
 
+std::string other_place_text(const RunState& state, const CallState& call) {
+  return fmt::format("another {} ({})",
+                     was_elsewhere(state, call.begun) ? "working directory" : "container or host",
+                     directory_text(state, call.begun));
+}
+
 const char* continuing_command(const RunState& state) {
   if (state.cancel && !state.finished) {
     return "cancel";
@@ -62,9 +68,9 @@ Outcome unless_unproven(const Session& session, const CallState& call, Outcome o
     outcome = Outcome::cannot_tell(
         lacks_local_evidence(session, call, outcome)
             ? fmt::format(
-                  "the call began in another working directory ({}), and its probe relies on local "
+                  "the call began in {}, and its probe relies on local "
                   "files or processes. Resume the run there, or check there whether it took effect",
-                  directory_text(session.state(), call.begun))
+                  other_place_text(session.state(), call))
             : "the call has not taken effect so far");
     outcome.is_over = true;  // probing again here cannot tell more: the operator's decision counts
   }
@@ -97,10 +103,10 @@ std::string ignored_probe_text(const Session& session, const CallState& call,
                        silent_host_text(session, call));
   }
   return fmt::format(
-      "{}: its probe reports \"not done\", but the step was interrupted in another working "
-      "directory ({}). If the probe checks only remote systems, set the step option "
+      "{}: its probe reports \"not done\", but the step was interrupted in {}. "
+      "If the probe checks only remote systems, set the step option "
       "evidence = \"remote\"",
-      call.step, directory_text(session.state(), call.begun));
+      call.step, other_place_text(session.state(), call));
 }
 
 }  // namespace runbook

@@ -11,6 +11,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/identity.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/io/directory_identity.h"
 #include "engine/store/shared_store.h"
 #include "modules/terraform/saved_plan.h"
 #include "modules/terraform/state.h"
@@ -26,6 +27,7 @@ namespace {
 
 // The fields of a record:
 //   directory, host, root  where it was written
+//   boot_directory         boot_directory_id(); absent before version 0.6.0
 //   file, version          local_state_file() and its version; "" and null for other backends
 //   unsaved                the version of kErroredState
 //   writing                present while a command may change the state: the ID of its plan, or ""
@@ -60,7 +62,7 @@ void write_record(Call& call, const Json& record) {
 std::string directory_identity(Call& call) {
   const fs::path& root = call.host().root;
   std::string facts = is_on_volume(call.host().workspace) ? "" : host_name();
-  for (const fs::path& path : {root, root / ".runbook" / "working-directory"}) {
+  for (const fs::path& path : {root, root / kDirectoryIdFile}) {
     struct statx status {};
     ::statx(AT_FDCWD, path.c_str(), 0, STATX_BASIC_STATS | STATX_BTIME, &status);  // 0 if absent
     const bool uses_change_time = status.stx_btime.tv_sec == 0 && S_ISREG(status.stx_mode);
@@ -73,11 +75,24 @@ std::string directory_identity(Call& call) {
 Json present_record(Call& call) {
   const fs::path file = local_state_file(call);
   return {{"directory", directory_identity(call)},
+          {"boot_directory", boot_directory_id(call.host().root)},
           {"host", host_name()},
           {"root", call.host().root.string()},
           {"file", file.string()},
           {"version", file.empty() ? Json() : version_of_file(call.host().root / file)},
           {"unsaved", version_of_file(folder_of(call) / kErroredState)}};
+}
+
+/// Containers that mount one project share only the files inside it.
+bool has_same_state_files(Call& call, const Json& recorded, const Json& present) {
+  const fs::path& root = call.host().root;
+  const auto is_in_project = [&root](const fs::path& file) {
+    return file.empty() || lies_below(fs::weakly_canonical(root / file), root);
+  };
+  const std::string& boot = string_field(recorded, "boot_directory");
+  return recorded.at("directory") == present.at("directory") ||
+         (!boot.empty() && boot == string_field(present, "boot_directory") &&
+          is_in_project(local_state_file(call)) && is_in_project(folder_of(call) / kErroredState));
 }
 
 /// Completes the record of an apply that has outlived the engine.
@@ -162,7 +177,7 @@ Task<void> require_known_state(Call& call) {
   }
   const Json recorded = read_record(call);
   const Json present = present_record(call);
-  if (!recorded.is_null() && recorded.at("directory") != present.at("directory")) {
+  if (!recorded.is_null() && !has_same_state_files(call, recorded, present)) {
     const Json known = with_apply_result(call, recorded);
     require_local_state(call, known, present);
     co_await require_unsaved_state(call, known, present);

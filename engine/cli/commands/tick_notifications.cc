@@ -10,9 +10,9 @@
 #include "engine/base/secrets/redactor.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/session.h"
-#include "engine/cluster/file_archive.h"
 #include "engine/cluster/job_webhooks.h"
 #include "engine/cluster/workspace.h"
+#include "engine/files/file_archive.h"
 #include "engine/notify/delivery.h"
 #include "engine/notify/notification.h"
 

@@ -17,6 +17,7 @@
 #include "engine/cli/shared/root_choice.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/check_job.h"
+#include "engine/files/git/git_problem.h"
 #include "engine/module/module.h"
 
 namespace runbook {
@@ -65,6 +66,12 @@ std::vector<Finding> check_installation(Context& context, const Project& project
     look_at_store(project, findings);
   }
   look_at_host(context.arguments, findings);
+  if (const auto problem = find_git_problem(project.root)) {
+    findings.push_back(
+        {Finding::State::remark, "checkout",
+         problem->cause + ", so a resume cannot stop for a corrected file that a command has read",
+         problem->remedy});
+  }
   const std::vector<Module>& modules = context.modules.all();
   if (context.arguments.has("recipe")) {
     look_at_recipe(modules, project, context.arguments.text("recipe"),

@@ -10,6 +10,7 @@
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/schedule_creation.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/terminal.h"
@@ -125,7 +126,10 @@ SessionPlacement::SessionPlacement(Context& context, const Project& project, Sto
 
 RunReport SessionPlacement::submit(RunOptions options, RunObserver& view) {
   const Arguments& arguments = context_.arguments;
-  const ClusterContext cluster = cluster_context(context_, project_, store_);
+  ClusterContext cluster = cluster_context(context_, project_, store_);
+  if (can_ask(arguments)) {
+    cluster.confirm = [this](const std::string& question) { return ask_yes(context_, question); };
+  }
   const bool updates_files = arguments.has("update") || (is_undo_ && options.accept_changes);
   if (is_cancel_recorded_) {
     options.reason.clear();  // without flags, the submission needs no team key

@@ -21,6 +21,7 @@
 #include "engine/cli/start/other_checkout.h"
 #include "engine/cli/start/outdated_run.h"
 #include "engine/journal/load.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
@@ -66,7 +67,9 @@ void report_withheld(Context& context, const std::vector<std::string>& sentences
 /// Returns whether this checkout is not the only one that the run has used. A CI job that is
 /// repeated in one workspace thus gets the same result each time.
 bool has_left_first_directory(const RunOptions& options, const RunState& state) {
-  return state.directories.empty() || state.directories.front() != state.directories.back() ||
+  return state.directories.empty() ||
+         first_directory_id(state, state.directories.front()) !=
+             first_directory_id(state, state.directories.back()) ||
          is_other_directory(options, state);
 }
 

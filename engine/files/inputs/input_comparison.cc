@@ -11,12 +11,15 @@
 #include "engine/base/numbers/hash.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/files/git/git_problem.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/change_doubts.h"
+#include "engine/files/inputs/file_baseline.h"
 #include "engine/files/inputs/input_tracker.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -36,7 +39,8 @@ class IgnoredInputs {
 
   bool contains(const std::string& file) {
     if (!listed_) {
-      listed_ = list_present_files(root_, false);
+      listed_ =
+          find_git_problem(root_) ? std::vector<std::string>() : list_present_files(root_, false);
     }
     const auto is_related = [&file](const std::string& name) {
       return is_under(name, file) || is_under(file, name);  // the latter is a submodule
@@ -70,6 +74,22 @@ void add_notes_of_kept_users(std::vector<std::string>& notes, const InputHistory
   }
   add_input_note(notes, file, decided, "of its on_replay");
   add_input_note(notes, file, overwritten, "the run itself also writes this file");
+}
+
+/// Earlier editions get no new stop in another container.
+bool was_used_elsewhere(const RunState& state, Sequence seen) {
+  return recorded_edition(state) < 3 ? was_on_other_host(state, seen) : was_elsewhere(state, seen);
+}
+
+/// Two checkouts may differ in files that Git does not track, so only the others show a correction.
+FileBaseline::Verdict compare_moved_input(const RunState& state, const FileBaseline& baseline,
+                                          const std::filesystem::path& root,
+                                          const std::string& file) {
+  const FileBaseline::Verdict verdict = baseline.compare_directory(root, input_path(file));
+  const bool only_warns = verdict == FileBaseline::Verdict::changed
+                              ? recorded_edition(state) < 3
+                              : baseline.may_be_same_directory;
+  return only_warns ? FileBaseline::Verdict::unknown : verdict;
 }
 
 }  // namespace
@@ -145,16 +165,18 @@ void InputTracker::accept(const std::string& file) {
 std::vector<std::string> InputTracker::record_changes(
     const std::map<std::string, FileState>& changed, const InputHistory& history) {
   const RunState& state = journal_.state();
+  const FileBaseline& baseline = *sources_.baseline;
   IgnoredInputs ignored(project_.root);
   std::vector<std::string> notes;
   for (const auto& [file, present] : changed) {
     const InputVersions versions = input_versions(state, file);
     const Sequence seen = input_last_seen(state, versions);
-    const bool has_moved = was_elsewhere(state, seen);
+    const bool has_moved = was_used_elsewhere(state, seen);
+    const bool is_ignored = has_moved && ignored.contains(input_path(file));
     // The run's outputs have their own check in another directory.
     if (version_at(versions, state.last) == kAbsentInput ||
-        (has_moved && (records::kFileState.exists(state, input_path(file)) ||
-                       ignored.contains(input_path(file))))) {
+        (has_moved && records::kFileState.exists(state, input_path(file))) ||
+        (is_ignored && !baseline.may_be_same_directory)) {
       replace_version(file, present);
       continue;
     }
@@ -163,15 +185,21 @@ std::vector<std::string> InputTracker::record_changes(
     std::string doubt = doubt_about_change(
         state, history,
         {records::kInputsVerified.find(state).value_or(0), seen, was_idle ? idle_since_ : 0});
-    if (has_moved && present.type == "directory") {
-      doubt = "the two checkouts may differ only in ignored files";
+    const bool needs_git = is_ignored || (has_moved && present.type == "directory");
+    const auto verdict = needs_git ? compare_moved_input(state, baseline, project_.root, file)
+                                   : FileBaseline::Verdict::changed;
+    if (verdict == FileBaseline::Verdict::equal) {
+      doubt = "the two checkouts differ only in files that Git does not track";
     }
-    if (doubt.empty()) {
-      add_notes_of_kept_users(notes, history, file);
-      add_version(file, present);
-    } else {
+    if (!doubt.empty()) {
       add_input_note(notes, file, history.users_of(file), doubt);
       replace_version(file, present);
+    } else if (verdict == FileBaseline::Verdict::unknown) {
+      sources_.unconfirmed.push_back({.file = file, .steps = history.users_of(file)});
+      replace_version(file, present);
+    } else {
+      add_notes_of_kept_users(notes, history, file);
+      add_version(file, present);
     }
   }
   return notes;

@@ -14,6 +14,7 @@
 #include "engine/base/fs/change_stamp.h"
 #include "engine/base/path.h"
 #include "engine/files/inputs/change_doubts.h"
+#include "engine/files/inputs/file_baseline.h"
 #include "engine/files/inputs/source_sizes.h"
 #include "engine/files/inputs/source_tracker.h"
 #include "engine/journal/locations/working_directories.h"
@@ -47,8 +48,13 @@ class SourceTracker::Comparison {
         doubt_otherwise_(
             doubt_about_change(state_, history, {snapshot_.sequence, snapshot_.sequence, 0})) {}
 
-  Notes record_changes() {
-    compare_sources();
+  Notes record_changes(bool lacks_git) {
+    // Without Git, version 0.5.0 ended a session without a snapshot.
+    only_warns_ =
+        lacks_git || snapshot_.lacks_git || (was_killed_ && tracker_.baseline->lacks_git_status);
+    if (!lacks_git) {
+      compare_sources();
+    }
     if (!has_moved_ && (!was_killed_ || idle_since_ != 0)) {
       compare_other_files();
     }
@@ -78,7 +84,10 @@ class SourceTracker::Comparison {
   void compare_sources() {
     std::shared_ptr<const SourceVersions> other;
     if (snapshot_.commit != checkout_.commit()) {
-      other = list_commit(tracker_.root_, snapshot_.commit);
+      const auto& listed = tracker_.baseline->earlier;
+      other = listed && snapshot_.sequence < state_.starts.back()
+                  ? listed
+                  : list_commit(tracker_.root_, snapshot_.commit);
       if (!other) {
         notes_.push_back(fmt::format(
             "cannot check the files that commands have read: this checkout lacks commit {:.12}",
@@ -152,7 +161,8 @@ class SourceTracker::Comparison {
                                                               !used_.reads().has_read(name)));
     }
     // An untracked file may have been committed as it was, and a snapshot may lack modified files.
-    const bool is_recorded = !committed.empty() && !was_killed_ && !snapshot_.is_partial;
+    const bool is_recorded =
+        !committed.empty() && !was_killed_ && !snapshot_.is_partial && !snapshot_.lacks_git;
     return is_recorded || present.empty() || time_of(name) > snapshot_.newest;
   }
 
@@ -195,6 +205,9 @@ class SourceTracker::Comparison {
     if (const std::string doubt = doubt_about(name); !doubt.empty()) {
       change.evidence = ChangeEvidence::weak;
       keep(readers_.find(name, change), doubt);
+    } else if (only_warns_) {
+      change.evidence = ChangeEvidence::weak;
+      tracker_.unconfirmed.push_back(readers_.find(name, change));
     } else {
       // The read during an unfinished step may have been an editor's.
       if (!change.listed_in && !present.empty() && !possible.empty() && found.steps.empty() &&
@@ -237,12 +250,20 @@ class SourceTracker::Comparison {
         continue;
       }
       const bool is_asked = !has_git && !is_own && doubt_about(name).empty();
-      const ObservedChange change{.evidence = is_asked ? ChangeEvidence::without_git
-                                                       : ChangeEvidence::weak};
-      keep(readers_.find(name, change),
-           is_own ? "the file also changed while a step was running" : kUntracked);
+      const ObservedChange change{.evidence = is_asked && !only_warns_ ? ChangeEvidence::without_git
+                                                                       : ChangeEvidence::weak};
+      if (is_asked && only_warns_) {
+        tracker_.unconfirmed.push_back(readers_.find(name, change));
+      } else {
+        keep(readers_.find(name, change),
+             is_own ? "the file also changed while a step was running" : kUntracked);
+      }
       add_version(name, change, {}, std::to_string(time));
     }
+    compare_listings(since);
+  }
+
+  void compare_listings(std::int64_t since) {
     bool has_new_entries = false;
     for (const std::string& directory : used_.reads().listings) {
       if (const std::int64_t time = time_of(directory); time > since) {
@@ -252,7 +273,7 @@ class SourceTracker::Comparison {
                     std::to_string(time));
       }
     }
-    if (has_new_entries && has_git) {
+    if (has_new_entries && !checkout_.tracked().empty()) {
       note_new_files(since);
     }
   }
@@ -304,6 +325,7 @@ class SourceTracker::Comparison {
   SourceSnapshot snapshot_;
   bool has_moved_;
   bool was_killed_;  ///< steps have acted since the snapshot
+  bool only_warns_ = false;
   Timestamp idle_since_;
   std::string doubt_when_idle_, doubt_otherwise_;
   std::set<std::string> sources_;
@@ -324,11 +346,15 @@ SourceTracker::Notes SourceTracker::compare(Timestamp idle_since) {
     return notes;
   }
   try {
-    const Checkout checkout(root_);
+    bool lacks_git = false;
+    const Checkout checkout = baseline->open_checkout(root_, lacks_git);
     const UsedSources used(journal_.state(), vault_, history, root_);
-    std::ranges::move(Comparison(*this, history, used, checkout, idle_since).record_changes(),
-                      std::back_inserter(notes));
-    record_source_snapshot(journal_, root_, take_snapshot(checkout, used, false), checkout, used);
+    std::ranges::move(
+        Comparison(*this, history, used, checkout, idle_since).record_changes(lacks_git),
+        std::back_inserter(notes));
+    SourceSnapshot snapshot = take_snapshot(checkout, used, false);
+    snapshot.lacks_git = lacks_git;
+    record_source_snapshot(journal_, root_, snapshot, checkout, used);
     has_begun_ = true;
   } catch (const Error& error) {
     notes.push_back("cannot check the files that commands have read: " + error.message);

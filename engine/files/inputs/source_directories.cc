@@ -11,6 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/base/fs/change_stamp.h"
 #include "engine/base/path.h"
+#include "engine/files/git/git_problem.h"
 #include "engine/files/git/tracked_files.h"
 
 namespace runbook {
@@ -50,10 +51,12 @@ bool search_directories(const std::filesystem::path& root, std::size_t limit,
   return true;
 }
 
-SourceDirectories tracked_directories(const std::filesystem::path& root) {
+SourceDirectories tracked_directories(const std::filesystem::path& root, bool is_job) {
   constexpr std::size_t kMostDirectories = 10'000;
   try {
-    const std::set<std::string> names = list_tracked_directories(root);
+    const std::set<std::string> names =
+        is_job ? std::set<std::string>(list_installed_files(root).directories())
+               : list_tracked_directories(root);
     if (names.size() > kMostDirectories) {
       return {.problem = "the checkout has more than 10,000 directories"};
     }
@@ -68,6 +71,9 @@ SourceDirectories tracked_directories(const std::filesystem::path& root) {
 SourceDirectories find_source_directories(const std::filesystem::path& root) {
   constexpr std::size_t kMostWithoutGit = 1'000;
   constexpr std::size_t kSmallCheckout = 200;  // starting git would take longer than the search
+  if (link_status(root, kInstalledNamesFile).st_mode != 0) {
+    return tracked_directories(root, true);
+  }
   const std::filesystem::path top = git_work_tree(root);
   SourceDirectories found;
   if (top.empty()) {
@@ -75,7 +81,12 @@ SourceDirectories find_source_directories(const std::filesystem::path& root) {
     return found;
   }
   if (!search_directories(top, kSmallCheckout, found.names)) {
-    return tracked_directories(root);
+    found = tracked_directories(root, false);
+    if (found.names.size() <= 1 && find_git_problem(root)) {
+      found.problem.clear();
+      search_directories(root, kMostWithoutGit, found.names);
+    }
+    return found;
   }
   for (std::string& name : found.names) {
     name = name_from_root(root, top, std::move(name));

@@ -12,8 +12,8 @@ struct SourceDirectories {
   std::string problem{};             ///< why directories with tracked files are missing
 };
 
-/// Returns all directories of a small checkout, and those with tracked files of a large one.
-/// Without Git, returns the first 1,000 directories of the project.
+/// Returns all directories of a small checkout, and those with tracked files of a large one or a
+/// job. Without Git, returns the first 1,000 directories of the project.
 SourceDirectories find_source_directories(const std::filesystem::path& root);
 
 }  // namespace runbook

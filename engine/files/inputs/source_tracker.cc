@@ -6,11 +6,13 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <memory>
 #include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/fs/change_stamp.h"
 #include "engine/files/git/git_refs.h"
+#include "engine/files/inputs/file_baseline.h"
 #include "engine/files/inputs/source_sizes.h"
 
 namespace runbook {
@@ -50,7 +52,8 @@ std::string kept_work_note(const InputChange& change, const std::string& reason)
 }
 
 SourceTracker::SourceTracker(Journal& journal, const SecretVault& vault, std::filesystem::path root)
-    : journal_(journal),
+    : baseline(std::make_shared<const FileBaseline>()),
+      journal_(journal),
       vault_(vault),
       root_(std::move(root)),
       acting_since_(SystemClock().now() * kNanosecondsPerMillisecond) {}
@@ -70,7 +73,7 @@ void SourceTracker::begin() {
   const RunState& state = journal_.state();
   journal_.append(records::kSourceSnapshot.event(
       {.sequence = state.starts.empty() ? 0 : state.starts.back(),
-       .commit = GitRefs(root_).resolve("HEAD"),
+       .commit = baseline->archived ? baseline->archive : GitRefs(root_).resolve("HEAD"),
        .own = records::kSourceSnapshot.find(state).value_or(SourceSnapshot()).own,
        .newest = acting_since_}));
 }
@@ -123,10 +126,12 @@ SourceTracker::Notes SourceTracker::record() {
     return notes;
   }
   try {
-    const Checkout checkout(root_);
+    bool lacks_git = false;
+    const Checkout checkout = baseline->open_checkout(root_, lacks_git);
     const std::set<std::string> known = records::kSourceSnapshot.find(state).value().own;
     const UsedSources used(state, vault_, history, root_);
-    const SourceSnapshot snapshot = take_snapshot(checkout, used, true);
+    SourceSnapshot snapshot = take_snapshot(checkout, used, true);
+    snapshot.lacks_git = lacks_git;
     const FileReaders readers(history);
     for (const std::string& name : snapshot.own) {
       const bool is_noted = !known.contains(name) && checkout.tracked().contains(name);

@@ -65,7 +65,8 @@ bool are_refs_kept(const RunState& state, const std::string& path, const Json& r
   const StepState* step = state.find_step(path);
   const auto session = record.at("session").get<std::uint32_t>();
   if (step != nullptr && step->session > session &&
-      state.directories.at(step->session - 1) == state.directories.at(session - 1)) {
+      first_directory_id(state, state.directories.at(step->session - 1)) ==
+          first_directory_id(state, state.directories.at(session - 1))) {
     adopted["session"] = step->session;
   }
   return are_edits_kept(state, path, adopted, rerun);

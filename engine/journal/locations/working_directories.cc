@@ -17,7 +17,20 @@ std::size_t session_index_at(const RunState& state, Sequence event) {
 
 }  // namespace
 
+std::string first_directory_id(const RunState& state, const std::string& id) {
+  return records::kSameDirectory.find(state, id).value_or(id);
+}
+
 bool was_elsewhere(const RunState& state, Sequence event) {
+  if (!was_on_other_host(state, event)) {
+    return false;
+  }
+  const std::string& id = state.directories.at(session_index_at(state, event));
+  return id.empty() ||
+         first_directory_id(state, id) != first_directory_id(state, state.directories.back());
+}
+
+bool was_on_other_host(const RunState& state, Sequence event) {
   if (state.directories.empty()) {
     return false;
   }

@@ -66,6 +66,9 @@ void to_json(Json& json, const SourceSnapshot& snapshot) {
   json = {{"sequence", snapshot.sequence}, {"commit", snapshot.commit},
           {"modified", snapshot.modified}, {"partial", snapshot.is_partial},
           {"own", snapshot.own},           {"newest", std::to_string(snapshot.newest)}};
+  if (snapshot.lacks_git) {
+    json["lacks_git"] = true;
+  }
 }
 
 void from_json(const Json& json, SourceSnapshot& snapshot) {
@@ -74,6 +77,7 @@ void from_json(const Json& json, SourceSnapshot& snapshot) {
   json.at("modified").get_to(snapshot.modified);
   json.at("partial").get_to(snapshot.is_partial);
   json.at("own").get_to(snapshot.own);
+  snapshot.lacks_git = json.value("lacks_git", false);
   snapshot.newest = std::strtoll(json.at("newest").get<std::string>().c_str(), nullptr, 10);
 }
 

@@ -15,6 +15,8 @@ namespace records {
 inline constexpr RunRecord<std::string> kPossiblyListed{"later sources", "possibly listed "};
 /// Applies while there are possible_changes().
 inline constexpr RunRecord<std::string> kListingWarning{"later sources", "listing warning"};
+/// Why the latest resume could not use Git; empty if it could.
+inline constexpr RunRecord<std::string> kGitWarning{"later sources", "unusable git"};
 
 }  // namespace records
 

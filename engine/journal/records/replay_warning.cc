@@ -48,6 +48,12 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
   if (std::string text = records::kEditWarning.find(state).value_or(""); !text.empty()) {
     warnings.push_back({.step = {}, .kind = "edited_value", .call = {}, .text = std::move(text)});
   }
+  if (std::string text = records::kGitWarning.find(state).value_or(""); !text.empty()) {
+    std::erase_if(warnings,
+                  [](const ReplayWarning& one) { return one.kind == "unrecorded_edits"; });
+    warnings.push_back(
+        {.step = {}, .kind = "unrecorded_edits", .call = {}, .text = std::move(text)});
+  }
   if (const auto text = records::kListingWarning.find(state);
       text && !possible_changes(state).empty()) {
     warnings.push_back({.step = {},

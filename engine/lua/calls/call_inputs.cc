@@ -106,8 +106,7 @@ const StepState* observed_step(const Session& session, const Scope* scope, Call&
   const Host& host = call.host();
   if (scope == nullptr || scope->mode != Mode::act || !scope->in_step() ||
       is_call_of_module(*scope->attempt) || call.keeps() || session.dry_run != nullptr ||
-      host.answers != nullptr || host.workspace != JobWorkspace::none ||
-      session.settings.root.empty() || is_ending(scope->attempt->path)) {
+      host.answers != nullptr || session.settings.root.empty() || is_ending(scope->attempt->path)) {
     return nullptr;
   }
   const StepState* step = session.state().find_step(scope->attempt->path);

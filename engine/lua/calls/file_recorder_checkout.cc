@@ -13,6 +13,7 @@
 #include "engine/files/edits/copy_retention.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/read_watch.h"
+#include "engine/journal/records/possible_changes.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/store/shared_store.h"
 
@@ -30,7 +31,7 @@ bool saves_new_files(const Host& host) {
 }
 
 void warn_of_untracked_edits(Session& session, const std::string& problem) {
-  if (!problem.empty()) {
+  if (!problem.empty() && records::kGitWarning.find(session.state()).value_or("").empty()) {
     session.record_warning({}, "unrecorded_edits",
                            "this session cannot save its edits of project files: " + problem);
   }

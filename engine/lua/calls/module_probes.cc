@@ -107,7 +107,7 @@ Task<Outcome> ModuleProbes::settle(const CallState& call, Evidence declared, boo
   if (ended != failures_.end()) {
     record["failure"] = recordable(session_.vault, ended->second.to_json());
   }
-  if (was_elsewhere(session_.state(), call.begun)) {
+  if (was_on_other_host(session_.state(), call.begun)) {
     record["elsewhere"] = directory_text(session_.state(), call.begun);
   }
   Outcome outcome = read_outcome(

@@ -53,6 +53,16 @@ void compare_named_values(DifferenceKind kind, const std::optional<Map>& before,
   }
 }
 
+/// Nomad sets these variables in every task, and their defaults select nothing.
+bool is_nomad_default(const ContextDifference& difference) {
+  const auto is_default = [&difference](const std::string& value) {
+    return value == "not set" || (difference.name == "NOMAD_NAMESPACE" && value == "default") ||
+           (difference.name == "NOMAD_REGION" && value == "global");
+  };
+  return difference.kind == DifferenceKind::variable && is_default(difference.before) &&
+         is_default(difference.after);
+}
+
 std::string modified_files_summary(const GitState& git) {
   if (!git.changes) {
     return "unknown";
@@ -122,6 +132,7 @@ std::vector<ContextDifference> context_differences(const SessionContext& before,
   compare_named_values(DifferenceKind::parameter, before.parameters, after.parameters, found);
   compare_named_values(DifferenceKind::option, before.options, after.options, found);
   compare_named_values(DifferenceKind::variable, before.variables, after.variables, found);
+  std::erase_if(found, is_nomad_default);
   compare_named_values(DifferenceKind::cluster_setting, before.cluster, after.cluster, found);
   if (before.git && after.git) {
     compare_git_states(*before.git, *after.git, found);

@@ -3,14 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "engine/base/ci_variable.h"
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/files/edits/missing_work.h"
+#include "engine/files/git/git_problem.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/possible_changes.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/stops/repeat_from.h"
+#include "engine/session/location/earlier_files.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/session/location/uncommitted_changes.h"
 #include "engine/session/location/working_directory.h"
@@ -38,7 +44,7 @@ bool is_other_directory(const RunOptions& options, const RunState& state) {
   if (state.directories.back().empty()) {  // a released version
     return state.places.back() != SessionPlace{.host = host_name(), .root = options.root.string()};
   }
-  return state.directories.back() != working_directory_id(options);
+  return !is_directory_of(options, state.session);
 }
 
 std::map<std::string, std::string> source_differences(
@@ -68,6 +74,7 @@ DirectoryChange::DirectoryChange(const RunContext& context, const RunOptions& op
                                  PreparedRun& run, SharedStore* shared)
     : files(options, run, context.reporter),
       store_(context.store),
+      reporter_(context.reporter),
       options_(options),
       run_(run),
       state_(run.parts.journal.state()) {
@@ -132,19 +139,68 @@ void DirectoryChange::check_sources() {
 
 void DirectoryChange::check_files() {
   if (has_moved_ && options_.purpose == Purpose::run && options_.submission == 0) {
-    if (!options_.accept_changes && !options_.accept_files &&
-        must_stop(StopKind::changed_commit, run_.parts.session.settings.stops)) {
-      reject_uncommitted_changes(state_, options_, files.run_files());
+    if (!options_.accept_changes && !options_.accept_files) {
+      check_other_files();
     }
     if (!commit_warning_) {
       branch_warning_ = other_branch_warning(state_, options_);
     }
   }
   files.check(notices, warnings);
+  if (options_.purpose == Purpose::run && options_.call_answers == nullptr) {
+    run_.parts.session.inputs.set_baseline(
+        find_file_baseline(store_, state_, options_, has_moved_, files.run_files()));
+  }
+}
+
+void DirectoryChange::check_other_files() {
+  const StopContext& stops = run_.parts.session.settings.stops;
+  const std::vector<std::string> others = check_uncommitted_changes(
+      state_, options_, files.run_files(), must_stop(StopKind::changed_commit, stops));
+  if (others.empty()) {
+    return;
+  }
+  if (stops.edition >= 3 && options_.dry_run == nullptr && reporter_.observer.can_ask() &&
+      !is_ci_variable_set()) {
+    Prompt prompt;
+    prompt.lines = {plain_text(
+        fmt::format("The run last ran in {}. This checkout has uncommitted files of its own: {}.",
+                    origin_, file_list(others, ", ")))};
+    prompt.choices = {
+        {'c', "[c]ontinue", "the remaining steps may use them, under the approvals already given"},
+        {'x', "e[x]it", "change nothing"}};
+    if (ask_before_session(reporter_, std::move(prompt)) != "c") {
+      throw other_files_error(options_, others);
+    }
+  }
+  warnings.push_back(run_.parts.redactor.redact(other_files_warning(others)));
+  files_warning_ = other_files_event(warnings.back());
+}
+
+void DirectoryChange::record_git_warning() {
+  const std::optional<GitState>& git = run_.session_context.git;
+  const bool has_failed = git && !git->changes && options_.submission == 0;
+  std::string text;
+  if (const auto problem = has_failed ? find_git_problem(options_.root) : std::nullopt) {
+    text =
+        run_.parts.redactor.redact(fmt::format("{}, so a resume may miss corrected files, and "
+                                               "cannot save its edits for another checkout; {}",
+                                               problem->cause, problem->remedy));
+    run_.parts.session.warn("warning: " + text);
+  }
+  if (text != records::kGitWarning.find(state_).value_or("")) {
+    run_.parts.journal.append(records::kGitWarning.event(text));
+  }
 }
 
 void DirectoryChange::record() {
   files.record();
+  if (state_.sessions > 1 && options_.purpose == Purpose::run) {
+    record_git_warning();
+  }
+  if (files_warning_) {
+    run_.parts.journal.append(*files_warning_);
+  }
   if (commit_warning_) {
     run_.parts.journal.append(*commit_warning_);
   }

@@ -34,7 +34,8 @@ class DirectoryChange {
   /// Throws Error(sources_differ), unless --accept-changes is given. A cancel and an undo pass,
   /// because they execute the recorded sources.
   void check_sources();
-  /// See reject_uncommitted_changes() and OutputCheck::check().
+  /// See check_uncommitted_changes() and OutputCheck::check(). Also sets the session's
+  /// FileBaseline.
   void check_files();
   /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: all
   /// checks have passed, and the start of the session is recorded.
@@ -45,14 +46,18 @@ class DirectoryChange {
   std::vector<std::string> warnings;  ///< likewise, for every output format
 
  private:
+  void check_other_files();
+  void record_git_warning();
   std::string command(const std::string& flags) const;
 
   Store& store_;
+  RunReporter& reporter_;
   const RunOptions& options_;
   PreparedRun& run_;
   const RunState& state_;
   bool has_moved_ = false;
   std::optional<event::ValueRecorded> commit_warning_;
+  std::optional<event::ValueRecorded> files_warning_;
   std::optional<OldCommit> old_commit_;
   std::optional<std::string> branch_warning_;
   std::string origin_;  ///< "host:/root" of the previous session

@@ -58,7 +58,8 @@ Task<void> await_choice(Loop& loop, RunReporter& reporter, Prompt prompt, Cancel
   loop.stop();
 }
 
-/// Asks before the session's own loop runs. A signal leaves the question open.
+}  // namespace
+
 std::optional<std::string> ask_before_session(RunReporter& reporter, Prompt prompt) {
   SystemClock clock;
   Loop loop(clock);
@@ -71,8 +72,6 @@ std::optional<std::string> ask_before_session(RunReporter& reporter, Prompt prom
   loop.run();
   return choice;
 }
-
-}  // namespace
 
 OutputCheck::OutputCheck(const RunOptions& options, PreparedRun& run, RunReporter& reporter)
     : options_(options),

@@ -3,6 +3,7 @@
 // Git state that it still lacks.
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,9 @@
 #include "engine/session/prepared_run.h"
 
 namespace runbook {
+
+/// Asks before the session's own loop runs. A signal leaves the question open.
+std::optional<std::string> ask_before_session(RunReporter& reporter, Prompt prompt);
 
 class OutputCheck {
  public:

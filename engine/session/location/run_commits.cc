@@ -18,6 +18,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/other_commit.h"
+#include "engine/journal/submission.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/given_answers.h"
 #include "engine/session/repeated_command.h"
@@ -45,6 +46,7 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
                                                const RunState& state) {
   std::vector<RecordedCommand> commands;
   auto heads = recorded_heads(state);
+  std::string archive;
   store.read_events(run, 0, [&](StoredEvent& stored) {
     if (!stored.step.empty()) {
       return;
@@ -54,6 +56,8 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
       const auto context = recorded_context(*started, state.created).value_or(SessionContext());
       commands.push_back({.first_commit = context.git.value_or(GitState()).commit});
       commands.back().later_commits = heads[static_cast<std::uint32_t>(commands.size())];
+      commands.back().git.commit = commands.back().first_commit;
+      commands.back().archive = is_job_session(*started) ? archive : "";
       if (started->options.contains(kGivenAnswers)) {
         commands.back().answers = started->options.at(kGivenAnswers);
       }
@@ -61,6 +65,9 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
       const Json* git = records::kGitAtEnd.read(*recorded);
       if (git != nullptr && !commands.empty() && !string_field(*git, "commit").empty()) {
         commands.back().later_commits.push_back(string_field(*git, "commit"));
+        commands.back().git = git->get<GitState>();
+      } else if (const Json* submission = records::kSubmission.read(*recorded)) {
+        archive = string_field(submission->at("request"), "files");
       }
     }
   });

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/journal/records/session_context.h"
 #include "engine/journal/run_state.h"
 #include "engine/session/run_options.h"
 #include "engine/store/store.h"
@@ -20,6 +21,8 @@ struct RecordedCommand {
   std::string first_commit{};                ///< empty if it is unknown
   std::vector<std::string> later_commits{};  ///< to which HEAD moved during the session
   Json answers = Json::value_t::null;        ///< given_answers(); null for a version before 0.3.0
+  std::string archive{};                     ///< the blob of a job's files
+  GitState git{};  ///< at its end; only the first commit if no end is recorded
 };
 
 /// Returns an entry for each session, the oldest first. The run's state has only the latest.

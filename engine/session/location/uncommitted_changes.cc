@@ -4,15 +4,21 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <sstream>
+#include <utility>
 
 #include "engine/base/error.h"
+#include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/files/edits/git_commands.h"
 #include "engine/files/edits/missing_work.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/io/process/git_query.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/repeated_command.h"
@@ -40,61 +46,133 @@ std::string stash_command_text(const std::filesystem::path& top, const GitPaths&
   return command;
 }
 
-}  // namespace
+Error uncommitted_error(const RunOptions& options, const std::string& message,
+                        const std::string& remedy) {
+  return {Code::run_outdated, message,
+          fmt::format("{} {}\nor run the remaining steps with the files here, under the "
+                      "approvals already given: {}",
+                      remedy, repeated_command(options, options.run, {}),
+                      repeated_command(options, options.run, "--accept-changes")),
+          Json{{"run", options.run}}};
+}
 
-void reject_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                const std::vector<std::string>& run_files) {
-  const GitState before =
-      recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
-  GitPaths modified;
-  const GitState here = inspect_git(options.root, &modified);
-  if (!before.changes || !here.changes || here.commit.empty() || here.changes == before.changes) {
-    return;
+class UncommittedChanges {
+ public:
+  UncommittedChanges(const RunState& state, const RunOptions& options, GitPaths run_files)
+      : state_(state),
+        options_(options),
+        run_files_(std::move(run_files)),
+        top_(git_work_tree(options.root)),
+        start_(recorded_context(state.session, state.created)
+                   .value_or(SessionContext())
+                   .git.value_or(GitState())),
+        end_(recorded_context(state).value_or(SessionContext()).git.value_or(GitState())) {}
+
+  GitPaths check(bool may_stop) const {
+    GitPaths modified;
+    const GitState here = inspect_git(options_.root, &modified);
+    if (!here.changes || here.commit.empty()) {
+      return {};
+    }
+    const GitState& before = end_.changes ? end_ : start_;
+    GitPaths added;
+    GitPaths shared;
+    for (const std::string& path : modified) {
+      if (here.changes != before.changes && !is_run_file(path)) {
+        (std::ranges::count(before.files, path) == 0 ? added : shared).push_back(path);
+      }
+    }
+    // Without a recorded end, a killed command may have made the edits.
+    if (may_stop && end_.changes && here.changes != end_.changes) {
+      reject_differences(added, shared);
+    }
+    std::istringstream untracked(git_output(
+        top_, {"ls-files", "-z", "--others", "--exclude-standard", "--exclude=.runbook"}));
+    for (std::string path; std::getline(untracked, path, '\0');) {
+      if (!is_run_file(path) && std::ranges::count(before.files, path) == 0) {
+        added.push_back(path);
+      }
+    }
+    return added;
   }
-  const std::filesystem::path top = git_work_tree(options.root);
-  const auto is_run_file = [&](const std::string& path) {
-    const std::string name = name_from_root(options.root, top, path);
-    return std::ranges::any_of(run_files, [&name](const std::string& own) {
+
+ private:
+  bool is_run_file(const std::string& path) const {
+    const std::string name = name_from_root(options_.root, top_, path);
+    return std::ranges::any_of(run_files_, [&name](const std::string& own) {
       return is_under(name, own) || is_under(own, name);
     });
-  };
-  const auto stop = [&](const char* difference, const GitPaths& paths, const std::string& remedy) {
-    throw Error(Code::run_outdated,
-                fmt::format("run {} last ran in {}, {} uncommitted changes of {}", options.run,
-                            directory_text(state, state.last), difference,
-                            plain_text(file_list(paths, ", "))),
-                fmt::format("{} {}\nor run the remaining steps with the files here, under the "
-                            "approvals already given: {}",
-                            remedy, repeated_command(options, options.run, {}),
-                            repeated_command(options, options.run, "--accept-changes")),
-                Json{{"run", options.run}});
-  };
+  }
 
-  GitPaths added;
-  GitPaths shared;
-  for (const std::string& path : modified) {
-    if (!is_run_file(path)) {
-      (std::ranges::count(before.files, path) == 0 ? added : shared).push_back(path);
+  [[noreturn]] void stop(const char* difference, const GitPaths& paths,
+                         const std::string& remedy) const {
+    throw uncommitted_error(options_,
+                            fmt::format("run {} last ran in {}, {} uncommitted changes of {}",
+                                        options_.run, directory_text(state_, state_.last),
+                                        difference, plain_text(file_list(paths, ", "))),
+                            remedy);
+  }
+
+  void reject_differences(const GitPaths& added, const GitPaths& shared) const {
+    if (!added.empty()) {
+      stop("without this checkout's", added,
+           "set your changes aside: " + stash_command_text(top_, added, shared) + " &&");
+    }
+    // A file that only changed during the session is the work of a step, which has its own checks.
+    GitPaths missing = start_.files;
+    std::erase_if(missing, [&](const std::string& path) {
+      return std::ranges::count(end_.files, path) == 0 || std::ranges::count(shared, path) > 0 ||
+             is_run_file(path) || !git_succeeds(top_, {"cat-file", "-e", "HEAD:" + path});
+    });
+    if (!missing.empty()) {
+      stop("and this checkout lacks its", missing,
+           "resume there, or make the same changes here, then:");
     }
   }
-  if (!added.empty()) {
-    stop("without this checkout's", added,
-         "set your changes aside: " + stash_command_text(top, added, shared) + " &&");
-  }
 
-  // A file that only changed during the session is the work of a step, which has its own checks.
-  GitPaths missing = recorded_context(state.session, state.created)
-                         .value_or(SessionContext())
-                         .git.value_or(GitState())
-                         .files;
-  std::erase_if(missing, [&](const std::string& path) {
-    return std::ranges::count(before.files, path) == 0 || std::ranges::count(shared, path) > 0 ||
-           is_run_file(path) || !git_succeeds(top, {"cat-file", "-e", "HEAD:" + path});
-  });
-  if (!missing.empty()) {
-    stop("and this checkout lacks its", missing,
-         "resume there, or make the same changes here, then:");
+  const RunState& state_;
+  const RunOptions& options_;
+  GitPaths run_files_;
+  std::filesystem::path top_;
+  GitState start_, end_;  ///< of the last session
+};
+
+}  // namespace
+
+std::vector<std::string> check_uncommitted_changes(const RunState& state, const RunOptions& options,
+                                                   std::vector<std::string> run_files,
+                                                   bool may_stop) {
+  for (const auto& step : unsaved_paths(state, {})) {
+    for (const std::string& path : step.second) {
+      run_files.push_back(path.substr(0, path.find_last_not_of('/') + 1));
+    }
   }
+  GitPaths files = UncommittedChanges(state, options, std::move(run_files)).check(may_stop);
+  const std::filesystem::path top = git_work_tree(options.root);
+  std::erase_if(files, [&](const std::string& path) {
+    return lies_below(top / path, options.state_folder) ||
+           records::kSource.exists(state, name_from_root(options.root, top, path));
+  });
+  return files;
+}
+
+std::string other_files_warning(const std::vector<std::string>& files) {
+  return "another checkout continues the run under its earlier approvals, with files of its own: " +
+         plain_text(valid_text(file_list(files, ", ")));
+}
+
+event::ValueRecorded other_files_event(const std::string& warning) {
+  return records::kReplayWarning.event({.kind = "other_files", .call = {}, .text = warning},
+                                       "other_files " + warning);
+}
+
+Error other_files_error(const RunOptions& options, const std::vector<std::string>& files) {
+  return uncommitted_error(
+      options,
+      fmt::format("run {} was not resumed with this checkout's {}", options.run,
+                  plain_text(file_list(files, ", "))),
+      "set your changes aside: " +
+          git_command_text(git_work_tree(options.root), {"stash", "push", "-u"}) + " &&");
 }
 
 }  // namespace runbook

@@ -1,17 +1,27 @@
 #pragma once
-// The check that another working directory has modified the same tracked files as the last session.
+// The check that another working directory has the same uncommitted files as the last session.
 
 #include <string>
 #include <vector>
 
+#include "engine/base/error.h"
 #include "engine/journal/run_state.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {
 
-/// Throws Error(run_outdated) if only one of the two has modified a file or submodule. `run_files`
-/// are exempt: the run itself has changed them.
-void reject_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                const std::vector<std::string>& run_files);
+/// Returns the files that this checkout has added or modified, and the last session had not,
+/// relative to its top. Ignored files are exempt, and so are `run_files`, which have their own
+/// checks. With `may_stop`, throws Error(run_outdated) if it is certain that only one of the two
+/// has modified a tracked file or submodule.
+std::vector<std::string> check_uncommitted_changes(const RunState& state, const RunOptions& options,
+                                                   std::vector<std::string> run_files,
+                                                   bool may_stop);
+
+/// Returns the text of the lasting warning about such files, and its record.
+std::string other_files_warning(const std::vector<std::string>& files);
+event::ValueRecorded other_files_event(const std::string& warning);
+/// Returns the error for an operator who declines to use them.
+Error other_files_error(const RunOptions& options, const std::vector<std::string>& files);
 
 }  // namespace runbook

@@ -162,12 +162,7 @@ void add_finding_of_changes(Session& session, std::vector<InputChange> changes,
   }
 }
 
-void warn_of_possible_changes(Session& session) {
-  std::vector<InputChange> changes = possible_changes(session.state());
-  accept_reused_steps(session, changes);
-  if (changes.empty()) {
-    return;
-  }
+std::string rerun_advice_for(const Session& session, const std::vector<InputChange>& changes) {
   std::map<std::uint32_t, const StepState*> steps;
   for (const InputChange& change : changes) {
     for (const StepState* step : change.steps) {
@@ -178,12 +173,39 @@ void warn_of_possible_changes(Session& session) {
   for (const auto& step : steps) {
     rerun.options.push_back({"--rerun", step.second->path});
   }
-  const std::string text = fmt::format(
-      "{}. If that work needs the change, repeat it, and add --rerun for each step that has used "
-      "its output: {}",
-      possible_changes_text(changes), command_with_repeats(session.state(), rerun));
+  return ". If that work needs the change, repeat it, and add --rerun for each step that has used "
+         "its output: " +
+         command_with_repeats(session.state(), rerun);
+}
+
+void warn_of_possible_changes(Session& session) {
+  std::vector<InputChange> changes = possible_changes(session.state());
+  accept_reused_steps(session, changes);
+  if (changes.empty()) {
+    return;
+  }
+  const std::string text = possible_changes_text(changes) + rerun_advice_for(session, changes);
   session.journal.append(records::kListingWarning.event(session.vault.conceal(text)));
   session.warn("warning: " + text);
+}
+
+/// The warning belongs to one of the steps, so the rerun ends it.
+void warn_of_unconfirmed_changes(Session& session) {
+  std::vector<InputChange> changes = session.inputs.take_unconfirmed();
+  if (changes.empty()) {
+    return;
+  }
+  const InputHistory history(session.state());
+  for (InputChange& change : changes) {
+    std::erase_if(change.steps, [&](const StepState* step) {
+      return history.usage_of(*step)->keeps_result || history.was_overwritten(change.file, *step);
+    });
+  }
+  accept_reused_steps(session, changes);
+  if (!changes.empty()) {
+    session.record_warning(changes.front().steps.front()->path, "unconfirmed_change",
+                           changes_text(changes) + rerun_advice_for(session, changes));
+  }
 }
 
 }  // namespace
@@ -224,6 +246,7 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
   }
   add_finding_of_changes(session, std::move(changes), findings);
   warn_of_possible_changes(session);
+  warn_of_unconfirmed_changes(session);
 }
 
 void check_edited_values(Session& session) {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "engine/base/fs/file.h"
-#include "engine/cluster/file_archive.h"
 #include "engine/cluster/workspace.h"
+#include "engine/files/file_archive.h"
 #include "tests/support/catch.h"
 #include "tests/support/expect_error.h"
 #include "tests/support/temporary_folder.h"

@@ -1,4 +1,4 @@
-#include "engine/cluster/file_archive.h"
+#include "engine/files/file_archive.h"
 
 #include <zlib.h>
 
