@@ -8,8 +8,10 @@ set -eu
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
 list=$top/debian-packages.txt
 [ $# -gt 0 ] || set -- build node
+sections=$*
 
 say() { printf 'setup: %s\n' "$*" >&2; }
+suggest_docker() { say "to build runbook with Docker instead, run: sh '$top/engine/packages/docker_build.sh'"; }
 
 is_installed() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]; }
 
@@ -38,13 +40,14 @@ choose() {
     if has_candidate "$package"; then printf '%s\n' "$package"; return; fi
   done
   say "apt cannot find any of these packages: $1"
+  suggest_docker
   return 1
 }
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; return; fi
   if ! command -v sudo >/dev/null 2>&1; then
-    say "installing packages requires root, and sudo is not available. Run as root: $*"
+    say "installing packages requires root, and sudo is not available. Run as root: sh '$top/examples/setup.sh' $sections"
     exit 40
   fi
   sudo "$@"
@@ -53,8 +56,9 @@ as_root() {
 install_missing() {
   missing=$1
   if ! command -v apt-get >/dev/null 2>&1; then
-    say "apt-get is not available. Install the equivalents of these packages:"
-    printf '%s\n' "$missing" >&2
+    say "apt-get is not available, so the equivalents of the packages in $list must be installed already"
+    suggest_docker
+    command -v cmake >/dev/null 2>&1 || exit 40
     return
   fi
   say "missing packages: $(printf '%s' "$missing" | tr '\n' ',')"
@@ -108,6 +112,10 @@ for section in "$@"; do
   missing=$(printf '%s\n%s' "$missing" "$(missing_of "$section")" | sed '/^$/d')
 done
 [ -z "$missing" ] || install_missing "$missing"
+
+case " $sections $(pkgconf --static --libs libcrypto 2>/dev/null)" in
+  *' build '*jitterentropy*) [ -z "$(missing_of entropy)" ] || install_missing "$(missing_of entropy)" ;;
+esac
 
 for section in "$@"; do
   if [ "$section" = node ]; then fetch_chain; fi

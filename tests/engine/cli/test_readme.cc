@@ -32,6 +32,7 @@ const std::map<std::string, std::string> kNotRun = {
      "takes a minute, in the second tier"},
     {"build/tests/modules/eth/campaign/test_campaign '[.campaign]'",
      "takes three minutes, in the second tier"},
+    {"sh engine/packages/docker_build.sh", "docker_build_test.mjs runs it"},
     {"sh engine/packages/build.sh", kPackages},
     {"cpack --config build/gcc/CPackConfig.cmake -B build/packages", kPackages},
     {"docker build -t runbook -f engine/packages/Dockerfile build/packages", kPackages},
