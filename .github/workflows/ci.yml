@@ -36,7 +36,7 @@ jobs:
       - uses: ./.github/actions/prepare
         with:
           tools: ci
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with: &compiler-cache
           path: /root/.cache/ccache
           key: ccache-${{ github.sha }}
@@ -45,6 +45,22 @@ jobs:
         env:
           RUNBOOK_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: env -i --default-signal HOME=/root LANG=C.UTF-8 PATH="$PATH" RUNBOOK_BASE="$RUNBOOK_BASE" .ci/run
+
+  # The README's command, as an ordinary user with sudo.
+  quickstart:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - *checkout
+      - run: env -i --default-signal HOME="$HOME" LANG=C.UTF-8 PATH="$PATH" sh examples/quickstart.sh
+
+  docker-build:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - *checkout
+      - run: sh engine/packages/docker_build.sh && docker run --rm runbook version
 
   # Fills one cache for all shards of the campaign.
   tools:
@@ -87,7 +103,7 @@ jobs:
         with:
           # A shard installs only its own tools, so it must not save them as the complete set.
           tools: ${{ needs.tools.result == 'success' && 'all' || 'incomplete' }}
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with: *compiler-cache
       # All shards of a workflow run, and their re-runs, have the same seed.
       - name: Run a shard of the campaign
@@ -116,7 +132,7 @@ jobs:
         run: sh engine/packages/build.sh
       - name: Build the packages
         run: sh engine/packages/release.sh package "$GITHUB_REF_NAME" packages
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages-${{ runner.arch }}
           path: packages
@@ -129,13 +145,13 @@ jobs:
     timeout-minutes: 30
     steps:
       - *checkout
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: packages-${{ runner.arch }}
           path: packages
       - name: Install and run the packages
         run: sh engine/packages/release.sh verify "$GITHUB_REF_NAME" packages ubuntu:22.04 rockylinux:9 debian:13
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: verified-${{ runner.arch }}
           path: packages
@@ -150,7 +166,7 @@ jobs:
       packages: write
     steps:
       - *checkout
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: verified-*
           merge-multiple: true

@@ -25,7 +25,7 @@ runs:
         mapfile -t processes </sys/fs/cgroup/cgroup.procs
         for pid in "${processes[@]}"; do echo "$pid" >/sys/fs/cgroup/job/cgroup.procs || [ ! -d "/proc/$pid" ]; done
         sed -E 's/\w+/+&/g' /sys/fs/cgroup/cgroup.controllers >/sys/fs/cgroup/cgroup.subtree_control
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v6
       with:
         node-version: 20
     - uses: mamba-org/setup-micromamba@v3
@@ -35,7 +35,7 @@ runs:
         generate-run-shell: false
         post-cleanup: none
     # There are no restore-keys, because setup.sh does not check the version of every installed tool.
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: |
           /root/.cache/runbook
