@@ -42,10 +42,14 @@ test(`a date in Retry-After refers to the server's clock`, async (t) => {
   assert.deepEqual(await Promise.all(dates.map((date) => backoff(t, 'http.get(url)', date))), [1000, 1000, 1000]);
 });
 
+test('Retry-After may be repeated, or have the unit s', async (t) => {
+  for (const value of ['7, 7', '7s']) assert.equal(await backoff(t, 'http.get(url)', value, '50ms'), 50);
+});
+
 test('retry.max limits Retry-After', async (t) => assert.equal(await backoff(t, 'http.get(url)', '9'.repeat(30), '50ms'), 50));
 
 test('a Retry-After that is invalid or in the past leaves the backoff unchanged', async (t) => {
-  for (const value of ['0', '-5', 'soon', 'Sat, 05 Nov 1994 08:49:37 GMT']) assert.equal(await backoff(t, 'http.get(url)', value), 10);
+  for (const value of ['0', '-5', 'soon', '500ms', '05 Nov 1994 08:49:37 GMT', 'Sat, 05 Nov 1994 08:49:37 GMT']) assert.equal(await backoff(t, 'http.get(url)', value), 10);
 });
 
 test('the retry of a single call waits for Retry-After', async (t) => {

@@ -127,6 +127,8 @@ prove_contract_release() { offline node tests/modules/safe/release_test.mjs; }
 prove_geth() { program modules/test_chains '[.geth]'; }
 # From a git URL, too, is a build of its own: packages.sh git.
 prove_packages() { sh tests/real/packages.sh deb tarball glibc container; }
+prove_docker_build() { node --test tests/engine/packages/docker_build_test.mjs; }
+prove_stalled_lock() { node --test tests/engine/store/stalled_lock_test.mjs; }
 prove_docker() { program modules/docker/test_modules_docker '[.docker]' && node --test tests/modules/docker/plan_test.mjs; }
 prove_docker_current() {
   RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \

@@ -26,6 +26,10 @@ if p.db == nil or p.db == '' or #p.db == 0 then fail 'missing' end
 log((('url=URL'):gsub('URL', p.db)) .. ('%s'):format(p.db) .. (p.db .. '/NAME'):gsub('NAME', 'a'))
 step('compare', function() return fs.read 'url' == p.db end)`,
 
+  reserved_names: `
+step('undo', function() end) --! is a reserved name
+group('database', function() step('undo', function() end) end)`,
+
   choices: `
 if p.stage == 'production' then gate 'go' end --! is never "production"
 if p.stage == 'prod' or p.name == 'production' then gate 'other' end

@@ -81,6 +81,14 @@ test('a restart replaces a run only on its own cluster', async (t) => {
   assert.deepEqual(team.effects(), ['order', 'pay', 'clean', 'order', 'pay', 'clean']);
 });
 
+test('a restart says why it keeps a run whose lock only the job can compute', async (t) => {
+  const team = cluster.team(t);
+  const project = await team.checkout(`recipe { params = { site = param.string { env = 'SITE' } }, lock = function(p) return 'site ' .. p.site end }
+    effect('pay', 'false')`, { settings: { env: { SITE: 'a' } } });
+  await expectExit(team.job(await project.submit(), 1)(), 1);
+  await expectExit(project.runbook(...RESTART, '--on', 'prod', '--detach'), 12, /RB0106.*only the job can tell[^]*runbook cancel/);
+});
+
 test('after a committed fix, a job names the step that holds the old commit', async (t) => {
   const team = cluster.team(t);
   const project = await team.checkout(`recipe { edition = 3 }

@@ -57,3 +57,9 @@ for (const [script, warnings] of [['tar -c . | wc', 1], ['tar -c --exclude .runb
     assert.equal(output.split('warning: a command has read .runbook,').length - 1, warnings, output);
   });
 }
+
+test('before edition 3, quiet output omits the warning about a copied store', async (t) => {
+  const project = await checkout(t, `step('search', function() change 'grep -r old .' end)`, undefined, 'edition = 2');
+  assert.equal(await project.exits(0, 'run', 'r.lua', '--output', 'quiet'), '');
+  assert.match(await project.exits(0, 'run', 'r.lua'), /a command has read \.runbook/);
+});
