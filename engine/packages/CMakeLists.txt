@@ -22,7 +22,7 @@ file(GLOB manual RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
 file(GLOB_RECURSE pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
   ${CMAKE_SOURCE_DIR}/docs/* ${CMAKE_SOURCE_DIR}/examples/github/* ${CMAKE_SOURCE_DIR}/engine/*.md ${CMAKE_SOURCE_DIR}/modules/*.md
   ${CMAKE_SOURCE_DIR}/recipes/*.md ${CMAKE_SOURCE_DIR}/stdlib/*.md ${CMAKE_SOURCE_DIR}/tests/*.md)
-list(FILTER pages EXCLUDE REGEX "/node_modules/")
+list(FILTER pages EXCLUDE REGEX "/node_modules/|^docs/site/")
 foreach(page IN LISTS manual pages)
   get_filename_component(directory ${page} DIRECTORY)
   install(FILES ${CMAKE_SOURCE_DIR}/${page} DESTINATION ${documents}/${directory})

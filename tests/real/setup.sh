@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age ansible arm64 arm64_machine aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
-hardhat_deploy2 keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released rsync safe sops ssh
+hardhat_deploy2 keystone_contracts kubernetes linters mkdocs nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released rsync safe sops ssh
 terraform terraform012 terraform013 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -202,6 +202,14 @@ fetch_ansible() {
     lack ansible 'pip install failed'
 }
 
+have_mkdocs() { cmp -s "$top/docs/site/requirements.txt" "$cache/mkdocs/complete"; }
+fetch_mkdocs() {
+  sh "$top/examples/setup.sh" python
+  { python3 -m venv --clear "$cache/mkdocs" &&
+    "$cache/mkdocs/bin/pip" install -q --no-deps --no-compile -r "$top/docs/site/requirements.txt"; } >&2 || lack mkdocs 'pip install failed'
+  cp "$top/docs/site/requirements.txt" "$cache/mkdocs/complete"
+}
+
 # The peer of the ssh benchmark.
 have_pyinfra() { [ -x "$cache/pyinfra/bin/pyinfra" ]; }
 fetch_pyinfra() {
@@ -335,7 +343,7 @@ fetch_keystone_contracts() {
 seconds_for() {
   case $1 in
     age | cfssl | cgroup_v1 | nginx | nix | registry | rsync | ssh) echo 5 ;;
-    cast | containerd | docker | eslint | hardhat3 | hardhat_deploy2 | postgres) echo 20 ;;
+    cast | containerd | docker | eslint | hardhat3 | hardhat_deploy2 | mkdocs | postgres) echo 20 ;;
     ansible | clang | cue | keystone_contracts | pyinfra | safe) echo 40 ;;
     arm64 | browser | debian | debian_image | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;

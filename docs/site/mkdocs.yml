@@ -1,0 +1,36 @@
+# The manual as a site: sh docs/site/build.sh. hooks.py adds the pages and the navigation.
+site_name: runbook
+site_description: Operational procedures as checkpointed, resumable steps
+docs_dir: assets
+site_dir: ../../build/site
+hooks: [hooks.py]
+extra_css: [manual.css]
+
+strict: true
+validation:
+  links: { not_found: warn, anchors: warn, absolute_links: warn, unrecognized_links: warn }
+not_in_nav: '*'
+
+# Web fonts, repo_url and the offline plugin would each make the browser contact another host.
+theme:
+  name: material
+  font: false
+  features: [navigation.prune, navigation.footer, content.code.copy]
+  palette:
+    - { media: '(prefers-color-scheme: light)', scheme: default }
+    - { media: '(prefers-color-scheme: dark)', scheme: slate }
+
+plugins:
+  - search:
+      separator: '[\s\-,:;=\[\](){}"`/]+|\.(?!\d)'
+      # Without the filter for stop words, which would remove "until", "from" and "each".
+      pipeline: [trimmer, stemmer]
+
+markdown_extensions:
+  - pymdownx.escapeall
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      # The same anchors as on GitHub.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
