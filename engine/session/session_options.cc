@@ -29,7 +29,8 @@ std::span<const SessionOption> session_option_table() {
       {"--rerun", &RunOptions::rerun, "rerun", if_rejected, kLasting, "STEP",
        "run this step again and repeat all its side effects, including payments"},
       {"--reuse", &RunOptions::reuse, "reuse", always, kOneSession, "STEP",
-       "on a replay conflict in this step, continue with the call's earlier result"},
+       "keep this step's work although its files or code have changed; on a replay conflict, "
+       "continue with the call's earlier result"},
       {"--repeat", &RunOptions::repeat, "repeat", always, kOneSession, "STEP",
        "on a replay conflict in this step, make the call again and use its new result; also runs "
        "its failed command again"},
@@ -46,7 +47,7 @@ std::span<const SessionOption> session_option_table() {
        "in another working directory, continue although files that earlier steps left are "
        "different"},
       {"--restore-files", &RunOptions::restore_files, "", if_rejected, kOneSession, "",
-       "restore the run's saved edits in this checkout; the default in edition 3 and CI jobs"},
+       "restore the run's saved edits in this checkout; the default from edition 2 and in CI"},
       {"--accept-changes", &RunOptions::accept_changes, "accept_changes", if_rejected, kLasting, "",
        "continue although the run belongs to another commit, a later run has succeeded, or the "
        "recipe differs from that in the previous working directory"},

@@ -26,7 +26,7 @@ std::span<const EmbeddedFile> nomad_files();  // generated: nomad.lua
 Module nomad_module() {
   return {
       .name = "nomad",
-      .summary = "Manages the jobs of a Nomad cluster through its HTTP API.",
+      .summary = "Manages Nomad jobs through the HTTP API, so most job files need no CLI.",
       .functions = {nomad::plan_function(), nomad::run_job_function(), nomad::promote_function(),
                     nomad::revert_function(), nomad::stop_job_function(), nomad::job_function(),
                     nomad::logs_function(), nomad::run_function(), nomad::connect_function()},

@@ -109,7 +109,7 @@ std::string module_page(const Module& module) {
   std::string text = fmt::format("# {}\n\n{}\n", module.name, escaped_prose(module.summary));
   for (const ToolProgram& tool : module.tools) {
     text +=
-        fmt::format("\nRequires `{}`. To install it: {}\n", tool.name, escaped_prose(tool.install));
+        fmt::format("\nProgram: `{}`. To install it: {}\n", tool.name, escaped_prose(tool.install));
   }
   text += "\n| function | effect class | description |\n|---|---|---|\n";
   for (const FunctionPage& page : pages) {
