@@ -11,6 +11,7 @@ if [ -d "$site" ] && [ -n "$(ls -A "$site")" ] && [ ! -f "$site/manual.css" ]; t
 fi
 
 sh "$top/tests/real/setup.sh" mkdocs
-"${RUNBOOK_REAL_CACHE:-$HOME/.cache/runbook-real}/mkdocs/bin/python" -B -m mkdocs build \
+mkdocs=${RUNBOOK_REAL_CACHE:-$HOME/.cache/runbook-real}/mkdocs
+PYTHONPYCACHEPREFIX=$mkdocs/bytecode "$mkdocs/bin/mkdocs" build \
   --config-file "$top/docs/site/mkdocs.yml" --site-dir "$site"
 echo "To read it: python3 -m http.server --bind 127.0.0.1 --directory '$site'"

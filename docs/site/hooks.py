@@ -21,7 +21,7 @@ def resolve(page, target):
 
 
 def site_path(path):
-    """The source path of a file in the site. Code gets a page, and no directory is hidden."""
+    """The source path of a file in the site. Code and directories get a page, and .github loses its dot."""
     return path.removeprefix(".") + ("" if path.endswith((".md", ".svg", ".png")) else ".md")
 
 
@@ -32,9 +32,9 @@ def with_site_links(page, linked):
         if not match["target"]:
             return match[0]
         path = resolve(page, match["target"])
-        if (TOP / path).is_dir():
+        if (TOP / path / "README.md").is_file():
             path += "/README.md"
-        if (TOP / path).is_file():  # MkDocs reports the others.
+        if (TOP / path).exists():  # MkDocs reports the others.
             linked.append(path)
         return "](" + posixpath.relpath(site_path(path), posixpath.dirname(site_path(page)) or ".")
 
@@ -71,6 +71,8 @@ def on_files(files, config):
             continue
         if path.endswith(".md"):
             content = with_site_links(path, pending)
+        elif (TOP / path).is_dir():
+            content = f"# {path}\n\n" + "".join(f"- `{entry.name}`\n" for entry in sorted((TOP / path).iterdir()))
         elif site_path(path).endswith(".md"):
             content = f"# {path}\n\n````{Path(path).suffix[1:]}\n{read(path)}````\n"
         else:

@@ -34,7 +34,9 @@ export function commands() {
 }
 
 const flagOf = ({ name }) => /--[\w-]+/.exec(name)?.[0];
-const parameterRow = ({ name, help }) => [`\`${name.replaceAll('|', '\\|')}\``, cell(help)];
+/** The page's introduction explains once how to identify a run. */
+const withRunLink = (help) => help.replace(/^run ID or .*?(?= \(default|$)/, '[a run](#conventions)');
+const parameterRow = ({ name, help }) => [`\`${name.replaceAll('|', '\\|')}\``, cell(withRunLink(help))];
 
 /** The options that several commands describe in the same words, by flag. The first such description wins. */
 function sharedOptions(all) {
@@ -51,7 +53,8 @@ export function commandsReference() {
   const all = commands();
   const shared = sharedOptions(all);
   const isShared = (option) => shared.get(flagOf(option))?.help === option.help;
-  let text = table(['Command', 'Description'], all.map(({ name, summary }) => [`[\`${name}\`](#runbook-${name})`, cell(capitalized(summary))]));
+  const linksOf = (title) => all.filter(({ group }) => group === title).map(({ name }) => `[\`${name}\`](#runbook-${name})`);
+  let text = [...new Set(all.map(({ group }) => group))].map((title) => `- ${title}: ${linksOf(title).join(', ')}\n`).join('');
   let group = '';
   for (const command of all) {
     if (command.group !== group) text += `\n## ${(group = command.group)}\n`;
@@ -86,10 +89,21 @@ export function modulesReference() {
     [`[\`${name}\`](modules/${name}.md)`, `[guide](${guideOf(name)})`, summary]));
 }
 
+/** Replaces a long table of result fields with a link, if an earlier function of the page has the same table. */
+function withoutRepeatedResults(text) {
+  const owners = new Map();
+  return text.split(/^(?=## )/m).map((section) => section.replace(/^\| result field \|.*\n(?:\|.*\n){4,}/m, (fields) => {
+    const owner = owners.get(fields);
+    if (owner) return `The result has the same fields as that of [\`${owner}\`](#${owner.replace(/[.:]/g, '')}).\n`;
+    owners.set(fields, /^## (.+)/.exec(section)[1]);
+    return fields;
+  })).join('');
+}
+
 /** The text of docs/modules/NAME.md: the module's page, with links to the rest of the manual. */
 export function modulePage({ name, summary, text }) {
   const seeAlso = `See also the [${name} guide](../${guideOf(name)}) and [Reading the reference](../modules.md#reading-the-reference).`;
-  const linked = text.replace(summary, () => `${summary}\n\n${seeAlso}`)
+  const linked = withoutRepeatedResults(text).replace(summary, () => `${summary}\n\n${seeAlso}`)
     .replace(/^\| (RB\d{4}) \|/gm, '| [$1](../../engine/base/errors/$1.md) |');
   return `<!-- This page is generated: see tests/docs/README.md. -->\n\n${linked}`;
 }

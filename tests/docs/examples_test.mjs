@@ -136,14 +136,7 @@ describe('the examples of the manual run as shown', { concurrency: 4 }, () => {
   // The examples of the language need files and servers, which tests/engine/cli/test_explained.cc provides.
   // The workflow for GitHub Actions is in examples/github, and has its own tests.
   const pages = manualPages().filter((path) => !['docs/language.md', 'docs/github-actions.md'].includes(path));
-  for (const path of pages) test(path, (t) => followPage(t, path));
-});
-
-test('the Lua in the README passes runbook check', async (t) => {
-  const blocks = parse(read('README.md')).blocks.filter((block) => block.language === 'lua');
-  assert.ok(blocks.length > 0);
-  const commands = blocks.flatMap((block) => luaCommands({ ...block, notRun: 'it acts on real systems' }));
-  for (const { exit, printed } of await execute(commands, scratch(t), false)) assert.equal(exit, 0, printed.join('\n'));
+  for (const path of ['README.md', ...pages]) test(path, (t) => followPage(t, path));
 });
 
 test('shown output may omit lines and differ in times, but not in words or order', () => {

@@ -92,7 +92,8 @@ function wordSection(word, earlier) {
   const paragraphs = [`## ${word.name}\n`, `${prose([word.summary, ...word.details].join(' '))}\n`];
   if (word.facts.length > 0) paragraphs.push(word.facts.map(factLine).join(''));
   for (const [title, entries] of Object.entries(word.tables)) {
-    const described = entries.filter(({ description }) => description !== ''); // the call already names all arguments
+    // The call already names all arguments, and marks the optional ones.
+    const described = entries.filter(({ description }) => !['', 'may be omitted'].includes(description));
     if (title === 'Options') paragraphs.push(...optionParagraphs(word, earlier));
     else if (described.length > 0) paragraphs.push(entryTable(title, described));
   }
@@ -105,6 +106,6 @@ function wordSection(word, earlier) {
 
 export function languageReference() {
   const words = languageWords();
-  const index = table(['Name', 'Description'], words.map(({ name, summary }) => [link(name), inCell(prose(summary))]));
+  const index = `${words.map(({ name }) => name).sort().map(link).join(', ')}\n`;
   return [index, ...words.map((word, position) => wordSection(word, words.slice(0, position)))].join('\n');
 }

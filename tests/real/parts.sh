@@ -61,6 +61,8 @@ prove_campaign() {
 }
 prove_hosted_endpoints() { node tests/modules/eth/campaign/hosted/campaign_test.mjs && node tests/recipes/crib/hosted_test.mjs; }
 prove_cast() { offline node --test tests/modules/eth/cast_test.mjs; }
+prove_site() { sh docs/site/build.sh; }
+prove_site_in_browser() { prove_site && node tests/docs/site_test.mjs build/site; }
 prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_cluster_files() { offline node --test tests/engine/cluster/project_files_test.mjs; }
 prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs tests/engine/cluster/consent_test.mjs; }

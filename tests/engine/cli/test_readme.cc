@@ -184,7 +184,7 @@ bool needs_others(const Snippet& snippet) {
       "git",  "helm",      "kubectl", "minikube",  "nix",      "nomad",
       "sops", "ssh",       "systemd", "terraform", "vault"};
   if (snippet.place.starts_with("README.md:")) {
-    return true;  // its recipe uses these modules
+    return true;  // its recipe fails on purpose, and tests/docs runs it
   }
   return std::ranges::any_of(families, [&](const std::string& family) {
     return snippet.place.starts_with("modules/" + family + "/");
