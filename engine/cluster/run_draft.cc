@@ -8,15 +8,18 @@
 #include <set>
 #include <utility>
 
+#include "engine/advice/repeating_commands.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/temporary_directory.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
+#include "engine/journal/submission.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/parameters.h"
 #include "engine/recipe/profile.h"
+#include "engine/session/admission.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/recipe_lock.h"
@@ -139,10 +142,30 @@ std::string predicted_lock(const ClusterContext& context, RunOptions options, Op
   }
 }
 
+/// Returns the last answer to a changed parameter.
+std::string cluster_restart_answer(const RunState& state, const Header& header, RunOptions options,
+                                   const CheckedParameters& typed) {
+  Json kept = Json::object();
+  for (const auto& entry : state.created.parameters.items()) {
+    kept[entry.key()] = typed.values.contains(entry.key()) ? Json() : entry.value();
+  }
+  if (state.created.item_limit.is_string()) {
+    options.limit = state.created.item_limit.get<std::string>();
+  }
+  const std::string restart = as_restart_command(start_command(options, header.parameters, kept));
+  if (restart.empty() || !state.submission || !runs_on_cluster(state) ||
+      refusal_to_restart(state, options.run)) {
+    return "Cancel the run:\n  " + command_text("cancel", {options.run});
+  }
+  return fmt::format("Start over{}:\n  {} --on {}", new_run_repeats(state), restart,
+                     shell_word(state.submission->cluster));
+}
+
 /// The job compares the parameters too, including paths and URLs with secrets, but by then this
 /// command has superseded the previous job, and may have detached.
 void reject_changed_parameters(const RunState& state, const Header& header,
-                               const RunOptions& options, const CheckedParameters& typed) {
+                               const RunOptions& options, const CheckedParameters& typed,
+                               const std::string& placement) {
   const std::set<std::string> allowed = changes_allowed(state, options);
   const Json& recorded = state.created.parameters;
   std::vector<std::string> changed;
@@ -167,10 +190,10 @@ void reject_changed_parameters(const RunState& state, const Header& header,
          fmt::format("{} {} changed since the run was started", fmt::join(changed, ", "),
                      changed.size() == 1 ? "has" : "have"),
          fmt::format("List the finished steps that used the old value:\n  {0} --dry-run\n"
-                     "Use the new value. Add --rerun for each step that needs it:\n  {0}\n"
-                     "Keep the old value:\n  {1}\nCancel the run:\n  {2}",
+                     "Use the new value. Add --rerun for each step that needs it:\n  {0}{3}\n"
+                     "Keep the old value:\n  {1}{3}\n{2}",
                      resume, repeated_command(options, options.run, ""),
-                     command_text("cancel", {options.run})));
+                     cluster_restart_answer(state, header, options, typed), placement));
 }
 
 }  // namespace
@@ -208,7 +231,7 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
 }
 
 Json typed_parameters(const ClusterContext& context, const ClusterSettings& cluster,
-                      const RunOptions& options) {
+                      const RunOptions& options, bool updates_files) {
   if (options.parameters.empty() && options.parameter_files.empty()) {
     return Json::object();
   }
@@ -217,7 +240,10 @@ Json typed_parameters(const ClusterContext& context, const ClusterSettings& clus
   CheckedParameters checked = check_typed(cluster, header.parameters, options);
   checked.values.update(checked.relative_paths);
   if (!options.own_parameters) {
-    reject_changed_parameters(read_run_state(context.store, options.run), header, options, checked);
+    const std::string placement =
+        " --on " + shell_word(cluster.name) + (updates_files ? " --update" : "");
+    reject_changed_parameters(read_run_state(context.store, options.run), header, options, checked,
+                              placement);
   }
   for (const Parameter& parameter : header.parameters) {
     if (parameter.type == ParameterType::json && checked.values.contains(parameter.name)) {

@@ -33,6 +33,6 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
 /// Returns the values of -p and -P for a resume, with relative paths. Throws
 /// Error(parameters_changed), and Error(parameters_invalid), also if one of them is a secret.
 Json typed_parameters(const ClusterContext& context, const ClusterSettings& cluster,
-                      const RunOptions& options);
+                      const RunOptions& options, bool updates_files);
 
 }  // namespace runbook

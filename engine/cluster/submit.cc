@@ -188,8 +188,8 @@ FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher&
 FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& launcher,
                          const RunOptions& options, Resubmission kind, std::string_view marked) {
   const std::string& run = options.run;
-  const Json flags =
-      session_flags(options, typed_parameters(context, launcher.settings(), options));
+  const Json flags = session_flags(options, typed_parameters(context, launcher.settings(), options,
+                                                             kind == Resubmission::update));
   std::unique_ptr<RunLock> lock = context.store.lock_run(run, actor_name());
   require_head(context.store, run, options.seen);
   const RunState state = read_run_state(context.store, run);
