@@ -60,8 +60,8 @@ std::string answers_text(const StopRow& row) {
                                                    "`--reuse`",
                                                    "`--repeat`",
                                                    "`--new`",
-                                                   "`--rerun` or `rewind`",
-                                                   "`rewind` or `--rerun`",
+                                                   "`--rerun` or `--from`",
+                                                   "`--rerun` or `--from`",
                                                    "`cancel`"};
   std::string text;
   for (const auto& [type, command] : row.answers) {

@@ -131,8 +131,10 @@ std::string stop_card(const Error& error, const Style& style, const StateOption&
     card.begin_answers(error.detail.contains("answers") ? "Next: choose one." : "Next:");
   }
   for (const auto& [text, commands] : parts.answers) {
-    const char* end = text.ends_with(" then") ? ":" : ".";
-    card.answer(text.empty() ? text : text + end, commands);
+    const char* end = text.ends_with(" then") || text.ends_with(" first run") ? ":" : ".";
+    const bool may_end_with_command =
+        commands.empty() && (text.find(": ") != std::string::npos || !commands_in(text).empty());
+    card.answer(text.empty() || may_end_with_command ? text : text + end, commands);
   }
   return card.take();
 }

@@ -25,8 +25,8 @@ async function check(project, system, { header = 'edition = 2', steps = system.d
 
   if (answer === '--reuse') await project.sh('rm online'); // the next session must not ask again
   const command = project.suggestions().find((line) => line.includes(answer));
-  await project.exits(answer === '--reuse' ? 1 : 0, command.replace(' --to ', ' --yes --to '));
-  if (answer !== '--rerun') await project.exits(0, 'touch online; runbook resume');
+  await project.exits(answer === '--reuse' ? 1 : 0, command);
+  if (answer === '--reuse') await project.exits(0, 'touch online; runbook resume');
   assert.equal(await project.sh(system.version), ends);
 }
 
@@ -86,7 +86,7 @@ const KUBECTL = {
     header: 'edition = 3',
     steps: step('deploy', `k():apply 'v1.json'`), meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
-  'kubectl: undo of an apply and a patch': { steps: APPLY + PATCH, meanwhile: UNDO, answer: 'rewind' },
+  'kubectl: undo of an apply and a patch': { steps: APPLY + PATCH, meanwhile: UNDO, answer: '--from' },
   'kubectl: undo of a patched image': {
     steps: step('deploy', `k():patch('deployment/web', { spec = { template = { spec = { containers = { { name = 'web', image = 'v2' } } } } } })`),
     meanwhile: UNDO, answer: '--rerun',
@@ -145,7 +145,7 @@ const NOMAD = {
     meanwhile: 'nomad job stop -detach $JOB; if grep -r "$TOKEN" .runbook; then exit 1; fi', answer: '--rerun', prints: REMOVED,
   },
   'nomad: revert of promoted canaries': {
-    steps: step('deploy', `n:run_job 'canary.json'`) + step('promote', 'n:promote(id)'), meanwhile: REVERT, answer: 'rewind',
+    steps: step('deploy', `n:run_job 'canary.json'`) + step('promote', 'n:promote(id)'), meanwhile: REVERT, answer: '--from',
   },
   'nomad: an unchanged job, stopped in edition 2': {
     steps: step('deploy', `n:run_job 'v1.json'`), meanwhile: 'nomad job stop -detach $JOB', prints: REMOVED,

@@ -49,7 +49,7 @@ async function takeFirstSuggestion(project, { report }, pattern = /./) {
 /** The operator's reaction to a session's end: the flags of the next resume, or null if nothing can help. */
 async function react(project, plan, ended, wasInjected) {
   // Only the operator knows whether the reaction to a failure was a rollback.
-  if (ended.conflict === 'rollback') return takeFirstSuggestion(project, ended, plan.rollsBack ? /^rewind|--rerun/ : /--reuse/);
+  if (ended.conflict === 'rollback') return takeFirstSuggestion(project, ended, plan.rollsBack ? /^rewind|--from|--rerun/ : /--reuse/);
   if (plan.takesFirst && (ended.conflict || [1, 12].includes(ended.code))) return takeFirstSuggestion(project, ended);
   if (ended.conflict) {
     const answer = plan.failsCheck ? /runbook resume \S+ ([^#\n]*--(?:repeat|new) \S+)/ : /runbook resume \S+ ([^#\n]*--reuse \S+)/;

@@ -49,7 +49,7 @@ test('a rejected session suggests its own options, except for values that may be
   const output = await project.sh(`cd b; '${runbook}' resume ${flags} -p key=private --answer form.pin=private 2>&1 || true`);
   assert.match(output, /RB1226/);
   assert.doesNotMatch(output, /private/);
-  const suggested = /already given: runbook (.*)/.exec(output)[1];
+  const suggested = /already given\.\s+runbook (.*)/.exec(output)[1];
   assert.match(suggested, new RegExp(`^resume \\S+ ${flags} --accept-changes$`));
   assert.match(await project.sh(`cd b; '${runbook}' ${suggested} 2>&1`), /ok exit=0/);
 });

@@ -51,8 +51,7 @@ const std::vector<Mishap> kMishaps = {
                "  sleep('a moment', '1ms') fail 'no' end",
      .cause = kRun,
      .mend = "touch ready",
-     .ledger = "a\nb\n",
-     .after = kResume},
+     .ledger = "a\nb\n"},
     {.name = "the recipe has rolled back",
      .recipe = "step('switch', function() work 'new' end)\n"
                "if not pcall(step, 'b', function() check 'ready' end) then\n"

@@ -56,7 +56,7 @@ test('a run with another lock is named by its parameters, and --fresh comes firs
     gate 'go'`, { TOKEN: 'hunter2hunter2' });
   await project.exits(10, 'run', 'r.lua', '-p', 'env=prod');
   assert.match(await project.exits(0, 'runs'), / {2}env=prod\n/);
-  const [, command] = /that run has env=prod\nhint: .*runbook (.*--fresh.*)/.exec(await project.exits(12, 'run', 'r.lua', '-p', 'env=dev'));
+  const [, command] = /that run has env=prod\nNext:\n.*\s+runbook (.*--fresh.*)/.exec(await project.exits(12, 'run', 'r.lua', '-p', 'env=dev'));
   await project.exits(10, ...command.split(' '));
 });
 

@@ -84,7 +84,7 @@ test('--fresh is offered only where the lock of the unfinished run allows it', a
     await project.exits(1, 'run', file, '-p', 'site=a');
     const blocked = await project.exits(12, 'run', file, '-p', 'site=a');
     assert.doesNotMatch(blocked, /--fresh/);
-    assert.match(blocked, /or cancel it: .*\n.*and then start: +runbook run \S+ -p site=a/);
+    assert.match(blocked, /Or cancel it\.\n.*\n +And then start\.\s+runbook run \S+ -p site=a/);
     assert.doesNotMatch(await project.exits(12, 'run', file), /--fresh/);
     assert.equal((await project.exits(12, 'run', file, '-p', 'site=b')).includes('--fresh'), offeredForOtherSite);
   }

@@ -101,7 +101,7 @@ test('it rejects a run that is waiting, and then cancels no other run', async (t
   await project.exits(10, ...RUN);
   writeRecipe(project, CHECK);
   await project.exits(1, ...RUN, '--fresh');
-  const [, cancel] = /RB\d+.*is waiting[^]*first run: runbook (cancel \S+)/.exec(await project.exits(10, ...RESTART));
+  const [, cancel] = /RB\d+.*is waiting[^]*first run:\s+runbook (cancel \S+)/.exec(await project.exits(10, ...RESTART));
   assert.deepEqual(await states(project), ['failed', 'waiting']);
   await project.exits(0, ...cancel.split(' '));
   project.write('online', '');
@@ -228,7 +228,7 @@ test('a blocked start and a changed parameter suggest it', async (t) => {
   const params = (site) => `params = { site = param.string { default = '${site}' } }`;
   const project = projectWith(t, `${BUILD} ${CHECK}`, params('a'));
   await project.exits(1, ...RUN);
-  assert.match(await project.exits(12, ...RUN), /or cancel it and start over: +runbook run r.lua --restart\n/);
+  assert.match(await project.exits(12, ...RUN), /Or cancel it and start over\.\s+runbook run r.lua --restart\n/);
   assert.doesNotMatch(await project.exits(12, ...RUN, '--once-for', 'monday'), /--restart/);
   writeRecipe(project, `${BUILD} ${CHECK}`, params('b'));
   assert.match(await project.exits(1, 'resume'), /--may-change site -p site=….*--restart/);
@@ -244,8 +244,8 @@ test('for another commit it comes first, unless it would repeat a non-idempotent
     await commit(project);
     await project.exits(1, ...RUN, '--continue');
     await commit(project);
-    const [, hint] = /RB1235[^]*hint: ([^]*)/.exec(await project.exits(12, ...RUN, '--continue'));
-    const lines = hint.trim().split('\n');
+    const [, hint] = /RB1235[^]*Next:([^]*)/.exec(await project.exits(12, ...RUN, '--continue'));
+    const lines = hint.match(/runbook .*/g);
     assert.match(lines[0], steps === BUILD ? /runbook run r.lua --restart$/ : /runbook cancel /);
     assert.match(lines.at(-1), /--accept-changes$/);
   }
@@ -273,7 +273,7 @@ for (const [script, result] of [['sed -i s/shop/my-shop/ app.yaml', 'my-shop:1']
       shell('apply', 'test -e $OUTSIDE/online && cat app.yaml >>$DONE')`);
     await ci.job(1, ...RUN);
     ci.write('online', '');
-    if (script !== ':') assert.match(await ci.job(12, ...RESTART), /git restore .*RB1225: the new run was not started/);
+    if (script !== ':') assert.match(await ci.job(12, ...RESTART), /git restore .*RB1225 the new run was not started/);
     await ci.job(0, ...RESTART);
     assert.deepEqual(ci.done(), [result]);
   });

@@ -279,7 +279,7 @@ if not pcall(step, 'release', function() process.run { 'test', '-e', 'ready', re
   fail 'the release was rolled back'
 end
 )");
-  CHECK_THAT(run_here(folder, {"run", "release.lua"}).err, ContainsSubstring("--to release"));
+  CHECK_THAT(run_here(folder, {"run", "release.lua"}).err, ContainsSubstring("--from release"));
   folder.write("ready", "");
   CHECK(run_here(folder, {"rewind", "@last", "--to", "release", "--yes"}).exit == 0);
   CHECK(run_here(folder, {"resume"}).exit == 0);

@@ -53,9 +53,9 @@ TEST_CASE("a run whose key was rotated goes on, is undone or cancelled once some
   CHECK(type(folder.path(), kStart + "; touch ready").exit == 0);
   const Ran refused = type(folder.path(), kRotated + "runbook " + command);
   CHECK(refused.exit == 12);
-  CHECK_THAT(refused.err, ContainsSubstring("RB1322: key has changed"));
+  CHECK_THAT(refused.err, ContainsSubstring("RB1322  key has changed"));
   CHECK(folder.read("ledger") == "a first-secret\n");
-  std::string said = behind(refused.err, "if it was rotated:");
+  std::string said = behind(refused.err, "If it was rotated.\n");
   said += command.ends_with("--yes") ? " --yes" : "";
   const Ran done = type(folder.path(), kRotated + said);
   INFO(said << "\n" << done.err);

@@ -275,10 +275,10 @@ step('three', { undo = function() sh 'echo three >> log' end }, function() end)
   const Ran resumed = run(folder, {"resume"});
   CHECK(resumed.exit == 12);
   CHECK_THAT(resumed.err, ContainsSubstring("RB1222") &&
-                              ContainsSubstring("hint: continue the undo: runbook undo ") &&
+                              ContainsSubstring("Continue the undo.\n    runbook undo ") &&
                               !ContainsSubstring("RUN"));
   CHECK_THAT(run(folder, {"run", "r.lua"}).err,
-             ContainsSubstring("continue it:      runbook undo "));
+             ContainsSubstring("Continue it.\n    runbook undo "));
   const Ran rewound = run(folder, {"rewind", "@last", "--to", "one", "--yes"});
   CHECK(rewound.exit == 12);
   folder.write("mended", "");

@@ -246,8 +246,8 @@ step('pay', function() fail 'not yet' end)
   CHECK(run_runbook({"run", "nightly.lua"}, folder.path()).exit == 1);
   const Ran refused = run_runbook({"run", "nightly.lua"}, folder.path());
   CHECK(refused.exit == 12);
-  CHECK_THAT(refused.err, ContainsSubstring("hint: continue it:      runbook resume ") &&
-                              ContainsSubstring("\n      or cancel it:     runbook cancel "));
+  CHECK_THAT(refused.err, ContainsSubstring("Next:\n  Continue it.\n    runbook resume ") &&
+                              ContainsSubstring("\n  Or cancel it.\n    runbook cancel "));
   const Ran cancelled = run_runbook({"cancel", crashed}, folder.path());
   INFO(cancelled.err);
   CHECK(cancelled.exit == 0);

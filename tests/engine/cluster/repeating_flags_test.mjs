@@ -105,3 +105,75 @@ test('after a committed fix, a job names the step that holds the old commit', as
     assert.equal(((await project.status(run)).warnings ?? []).filter(({ kind }) => kind === 'outdated_commit').length, warnings);
   }
 });
+
+/** Executes each job that has not run yet, until the command has ended. Returns the command's result. */
+async function withJobs(team, executed, command) {
+  let result;
+  command.then((ended) => (result = ended));
+  await waitUntil(async () => {
+    const hasEnded = result !== undefined;
+    for (const name of team.names('jobs').filter((job) => !executed.has(job))) {
+      executed.add(name);
+      await team.job(.../^runbook-(.*)-(\d+)$/.exec(name).slice(1))().ended;
+    }
+    return hasEnded;
+  });
+  return result;
+}
+
+test('a restart on a cluster repeats its steps once, wherever its submitter is killed', async (t) => {
+  const runKilled = await journalKiller(t);
+  const restart = [...RESTART, '--on', 'prod', '--detach'];
+  for (let point = 1; ; point++) {
+    const { team, project } = await failed(t);
+    const executed = new Set(team.names('jobs'));
+    const killed = await withJobs(team, executed, runKilled(project, point, restart));
+    await waitUntil(async () => await cluster.db.sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'alice'") === '0');
+    const states = async () => JSON.parse((await project.runbook('runs', '-o', 'json')).stdout).map(({ state }) => state);
+    if (killed.signal) {
+      const recovery = (await states()).length > 1 ? ['resume', '--detach'] : restart;
+      await expectExit(withJobs(team, executed, project.runbook(...recovery)), 0);
+    }
+    assert.deepEqual([await states(), team.effects().join(' ')], [['ok', 'cancelled'], 'order pay clean order pay clean'], `point ${point}`);
+    if (!killed.signal) return assert.ok(point > 4, killed.output);
+  }
+});
+
+const CORRECTED = ['resume', '-p', 'site=b'];
+for (const [name, args, code, pattern, added, effects] of [
+  ['starts over after a failure', ['status'], 0, /runbook (run .*)/, [], 'a a'],
+  ['starts over with a corrected parameter', CORRECTED, 12, /runbook (run .*)/, ['--yes'], 'a b'],
+  ['continues with a corrected parameter', [...CORRECTED, '--update'], 12, /runbook (.*--may-change.*--on prod --update)/, ['--rerun', 'deploy'], 'a b'],
+  ['a plan gives for a corrected parameter', [...CORRECTED, '--may-change', 'site', '--dry-run'], 0, /runbook (.*--rerun deploy)/, [], 'a b'],
+]) {
+  test(`the printed command that ${name} stays on the cluster`, async (t) => {
+    const team = cluster.team(t);
+    const project = await team.checkout(`local p = recipe { edition = 3, params = { site = param.string {} } }
+      step('deploy', function() require('process').sh('echo ' .. p.site .. ' >>${team.node.path('effects')}') end)
+      step('check', function() assert(fs.exists '${team.node.path('online')}') end)`);
+    await expectExit(team.job(await project.submit('-p', 'site=a'), 1)(), 1);
+    team.node.write('online', '');
+    const output = await project.exits(code, ...args);
+    const [, command] = pattern.exec(output) ?? assert.fail(output);
+    await expectExit(withJobs(team, new Set(team.names('jobs')), project.runbook(...command.split(' '), ...added, '--detach')), 0, /Submitted/);
+    assert.deepEqual([team.effects().join(' '), (await project.status('@last')).state], [effects, 'ok']);
+  });
+}
+
+test('a job compares an edited constant with the sources in PostgreSQL, and its command repairs the run', async (t) => {
+  const team = cluster.team(t);
+  const project = await team.checkout(`recipe { edition = 3 }
+    local PORT = 'port-a'
+    step('deploy', function() fs.write('${team.node.path('live')}', PORT) end)
+    gate 'go'`);
+  const run = await project.submit();
+  await expectExit(team.job(run, 1)(), 10);
+  await project.sh('sed -i s/port-a/port-b/ r.lua');
+  await project.exits(0, 'resume', '--update', '--detach');
+  await expectExit(team.job(run, 2)(), 10, /PORT has changed since "deploy" used it/);
+  const [, command] = /To apply the change: runbook (.*)/.exec(await project.exits(0, 'status'));
+  await project.exits(0, ...command.split(' '), '--detach');
+  await expectExit(team.job(run, 3)(), 10);
+  assert.equal(team.node.read('live'), 'port-b');
+  assert.doesNotMatch(await project.exits(0, 'status'), /PORT/);
+});

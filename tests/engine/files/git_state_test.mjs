@@ -25,7 +25,7 @@ function type(ci, output, pattern) {
   assert.match(output, pattern);
   return ci.sh(`cd ${ci.directory}; runbook() { '${ci.program}' "$@"; }; ${pattern.exec(output)[1]}`);
 }
-const FIRST_ANSWER = /hint:[^:]*: (git .*?) or (run|continue) /;
+const FIRST_ANSWER = /Next:.*?[.:] (git .*?) Or (run|continue) /;
 
 async function warnings(ci) {
   return (JSON.parse(await ci.here(0, 'status', '-o', 'json')).warnings ?? []).map(({ kind }) => kind);
@@ -35,7 +35,7 @@ test('another branch is not deployed under the old approval', async (t) => {
   const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
   await ci.clone(EXPERIMENT);
   assert.match(await ci.here(0, 'resume', '--dry-run'), /would stop with RB1235/);
-  await type(ci, await ci.here(12, ...APPROVE), /RB1235.*: (git switch main && .*?) or run/);
+  await type(ci, await ci.here(12, ...APPROVE), /RB1235.*\. (git switch main && .*?) Or run/);
   assert.deepEqual(ci.done(), ['shop:1']);
   assert.deepEqual(await warnings(ci), []);
 });
@@ -61,7 +61,7 @@ test("a colleague's uncommitted changes are not deployed under the old approval"
   const ci = await gated(t, 'echo 2 >>version', 'cat app.yaml version >>$DONE', { setup: 'echo 1 >version' });
   await ci.clone('echo shop:0 >app.yaml; echo 9 >version; touch untracked');
   const output = await ci.here(12, ...APPROVE);
-  assert.match(output, /RB1235.* changes of app\.yaml hint/);
+  assert.match(output, /RB1235.* changes of app\.yaml Next/);
   await type(ci, output, FIRST_ANSWER);
   assert.deepEqual(ci.done(), ['shop:1', '1', '2']);
 });
@@ -173,7 +173,7 @@ const UNSAVED = {
   'an older tag': ['git checkout -q v1', 'git describe --tags >>$DONE', ['v1'], OLD_TAG],
 };
 for (const [name, [before, after, expected, setup]] of Object.entries(UNSAVED)) {
-  for (const [answer, pattern] of [['the Git command', FIRST_ANSWER], ['--rerun', /payments: (.*? --rerun prepare.*?) # repeats/]]) {
+  for (const [answer, pattern] of [['the Git command', FIRST_ANSWER], ['--rerun', /payments; repeats .*?\. (.*? --rerun prepare.*?) Or continue/]]) {
     test(`${name} stops the second job, and ${answer} ends like one job`, async (t) => {
       const ci = await gated(t, before, after, { setup });
       assert.match(await ci.job(12, ...APPROVE), /RB1225/);

@@ -38,7 +38,7 @@ describe('files', { concurrency: 2 }, () => {
     await p.exits(10, 'a', 'run', 'r.lua');
     for (const directory of ['copied', 'rerun', 'accepted']) await p.clone('a', directory);
     const journal = await p.exits(0, 'copied', 'show', '@last', '-o', 'json');
-    const refusal = /RB1225.*\/a that[^]*version is different \(step "bump"\)[^]*copy the files[^]*once calls.*--rerun bump[^]*--accept-files/;
+    const refusal = /RB1225.*\/a that[^]*version is different \(step "bump"\)[^]*Copy the files[^]*once calls.*\n.*--rerun bump[^]*--accept-files/;
     assert.match(await p.exits(12, 'copied', ...GO), refusal);
     assert.match(await p.exits(12, 'copied', ...GO), refusal);
     assert.match(await p.exits(12, 'copied', 'run', 'r.lua', '--continue', '-p', 'tag=y'), /RB1225[^]*new run was not started/);
@@ -131,7 +131,7 @@ describe('files', { concurrency: 2 }, () => {
     await p.exits(10, 'a', 'run', 'r.lua');
     await p.exits(0, 'a', 'rewind', '@last', '--to', 'two', '--yes');
     await p.clone('a', 'b');
-    assert.match(await p.exits(12, 'b', ...GO), /directory:\n +version is missing \(step "one"\)\nhint/);
+    assert.match(await p.exits(12, 'b', ...GO), /directory:\n +version is missing \(step "one"\)\nNext/);
     await p.sh('cp a/version b/');
     await p.exits(0, 'b', ...GO);
   });

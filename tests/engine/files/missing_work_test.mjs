@@ -82,7 +82,7 @@ test('a missing commit and tag stop before any file is restored, so --rerun edit
 
 test('a pushed commit must be checked out, and may have successors', async (t) => {
   const ci = await waitingRun(t, `${EDITION_2} ${BUMP} shell('push', 'git pack-refs --all; git push -q origin v2') gate 'go'`);
-  assert.match(await ci.job(12, ...APPROVE), /commit \w{12}: it is not checked out \(step "bump"\) hint/);
+  assert.match(await ci.job(12, ...APPROVE), /commit \w{12}: it is not checked out \(step "bump"\) Next/);
   await ci.clone(`git merge -q v2; ${COMMIT}`);
   assert.doesNotMatch(await ci.here(0, ...APPROVE), /lacks/);
 });

@@ -32,7 +32,7 @@ for (const change of ['git -C lib checkout -q origin/HEAD', 'echo 2 >lib/conf/fi
   test(`a colleague's submodule stops the resume until it is reset: ${change}`, async (t) => {
     const ci = await gated(t, [], { checkout: INIT });
     await ci.clone(`${INIT}; ${change}`);
-    const [, reset] = /changes of lib .*aside: (.*?) && runbook/.exec(await ci.here(12, ...APPROVE));
+    const [, reset] = /changes of lib .*aside\. (.*?) && runbook/.exec(await ci.here(12, ...APPROVE));
     await ci.sh(`cd work; ${reset}`);
     await ci.here(0, ...APPROVE);
     assert.equal(ci.read('work/lib/conf/file'), '1\n');

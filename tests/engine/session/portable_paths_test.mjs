@@ -211,7 +211,7 @@ for (const [source, items] of [
     await exits(project, 1, 'a', 'run', 'r.lua');
     await project.sh('mv a b; touch ready');
     for (const flags of [[], ['--paths', 'new']]) {
-      assert.match(await exits(project, 12, 'b', 'resume', ...flags), /contains an old path[^]*move the project back/);
+      assert.match(await exits(project, 12, 'b', 'resume', ...flags), /contains an old path[^]*Move the project back/);
     }
     await project.sh('mv b a');
     await exits(project, 0, 'a', 'resume');
@@ -224,7 +224,7 @@ test('the commands that a rejection suggests keep --until', async (t) => {
     step('stage', function() need 'ready' end)`);
   await exits(project, 1, 'a', 'run', 'r.lua');
   await project.sh('cp -a a b; rm b/app.conf');
-  const commands = (await exits(project, 12, 'b', 'resume', '--until', 'stage')).match(/: runbook resume .*/g);
+  const commands = (await exits(project, 12, 'b', 'resume', '--until', 'stage')).match(/ {4}runbook resume .*/g);
   assert.equal(commands.length, 3);
   for (const command of commands) assert.match(command, /--until stage/);
 });

@@ -25,7 +25,7 @@ test('a failure that is followed by a rollback has the answers of the stop that 
   const failure = await p.exits(1, 'run', 'r.lua');
   assert.match(failure, /Next: choose one/);
   p.write('online', '');
-  assert.deepEqual(next(failure), ['cancel RUN', 'resume RUN --reuse check', 'rewind RUN --to deploy']);
+  assert.deepEqual(next(failure), ['cancel RUN', 'resume RUN --reuse check', 'resume RUN --from deploy --yes']);
   assert.deepEqual(next(await p.exits(11, 'resume')), next(failure));
 });
 
@@ -49,13 +49,12 @@ test('a resume stays first if the rollback will not stop it, and is a choice unl
 
 test('a rollback of the last change can be answered without repeating an earlier payment', async (t) => {
   const p = project(t, `step('pay', function() effect 'paid' end) ${ROLLBACK}`);
-  const answers = ['cancel RUN', 'resume RUN --reuse check', 'rewind RUN --to pay'];
+  const answers = ['cancel RUN', 'resume RUN --reuse check', 'resume RUN --from pay --yes'];
   assert.deepEqual(next(await p.exits(1, 'run', 'r.lua')), answers);
   p.write('online', '');
   assert.deepEqual(next(await p.exits(11, 'resume')), answers);
-  assert.match(await p.exits(0, 'status'), /repeats "pay".*\n.*--to pay\n +If only deploy was rolled back.*\n.*--to deploy/);
-  await p.exits(0, 'rewind', '@last', '--to', 'deploy', '--yes');
-  await p.exits(0, 'resume');
+  assert.match(await p.exits(0, 'status'), /repeats "pay".*\n.*--from pay --yes\n +If only deploy was rolled back.*\n.*--from deploy/);
+  await p.exits(0, 'resume', '--from', 'deploy', '--yes');
   assert.deepEqual([p.lines('effects'), p.lines('version')], [['paid'], ['v2']]);
 });
 
@@ -190,14 +189,14 @@ test('--fresh is suggested with the calls that it repeats', async (t) => {
   await p.exits(1, ...night);
   assert.match(await p.exits(12, ...night), /RB0123[^]*--fresh.*a new run repeats "\w+" \(not idempotent\)/);
   await p.exits(1, 'run', 'r.lua');
-  assert.match(await p.exits(12, 'run', 'r.lua'), /RB0106[^]*--fresh[^]*a new run repeats "\w+" \(not idempotent\)/);
+  assert.match(await p.exits(12, 'run', 'r.lua'), /RB0106[^]*a new run repeats "\w+" \(not idempotent\)[^]*--fresh/);
 });
 
 test('a changed variable stops a run without finished steps, and the hint says so', async (t) => {
   const p = project(t, '');
   await p.fails("step('a', verify)");
   p.env.AWS_PROFILE = 'dev';
-  assert.match(await p.exits(12, 'resume'), /RB1233[^]*set the value with which the run started/);
+  assert.match(await p.exits(12, 'resume'), /RB1233[^]*Set the value with which the run started/);
 });
 
 test('cancel checks variables only if it has a handler to run', async (t) => {
@@ -213,4 +212,22 @@ test('cancel checks variables only if it has a handler to run', async (t) => {
       assert.deepEqual(p.lines('effects'), ['cleaned']);
     }
   }
+});
+
+test('a terminal deploys again after a rollback with one key', async (t) => {
+  const p = project(t, '');
+  const terminal = new TerminalRun(p, await p.fails(ROLLBACK));
+  await terminal.answer(/rewin\[d\] +to make the change again/, 'd');
+  await terminal.exits(0);
+  assert.deepEqual(p.lines('version'), ['v2']);
+});
+
+test('a stop before a session keeps a quoted value in its command, and its error line for scripts', async (t) => {
+  const p = project(t, '', 'recipe { params = { text = param.string {} } }');
+  const flags = ['-p', "text=it's; a (b),  # c: git d"];
+  await p.fails("step('check', verify)", ...flags);
+  for (const format of ['quiet', 'json']) assert.match(await p.exits(12, 'run', 'r.lua', ...flags, '-o', format), /^error RB0106: .*\nhint: /m);
+  const [, command] = /start over\.\n {4}runbook (.*)/.exec(await p.exits(12, 'run', 'r.lua', ...flags));
+  await p.sh(`'${p.program}' ${command}`);
+  assert.deepEqual((await p.json('runs')).map(({ state }) => state), ['ok', 'cancelled']);
 });

@@ -74,7 +74,7 @@ async function followAdvice(project, random, transcript) {
     const advice = printedAdvice(output);
     assert.doesNotMatch(advice[0].meaning, /; repeats /, 'the first suggestion repeats a finished call');
     if (code !== 0) {
-      assert.equal(advice[0].command, next[0], 'the error report and status disagree');
+      assert.equal(advice[0].command, next[0].replace(/rewind (\S+) --to (.*?)( --yes)?$/, 'resume $1 --from $2'), 'the error report and status disagree');
       assert.equal(output.includes('Next: choose one'), mustChoose);
     }
     repair(project, output);

@@ -27,10 +27,10 @@ const MODES = {
   CI: (project, args) => project.start('env', 'CI=true', project.program, ...args).ended,
 };
 
-/** Returns the complete commands after `Next:`, or else after `hint:`, without the program's name and the --yes of --from. */
+/** Returns the complete commands after `Next:`, without the program's name and the --yes of --from. */
 function printedAnswers(output) {
-  const advice = output.slice(output.lastIndexOf(output.includes('Next:') ? 'Next:' : 'hint:'));
-  const commands = advice.match(/(?<=runbook )(resume|mark|rewind|cancel) [^#\n]*/g) ?? [];
+  const advice = output.slice(output.lastIndexOf('Next:'));
+  const commands = advice.match(/(?<=runbook )(resume|mark|cancel) [^#\n]*/g) ?? [];
   return commands.map((command) => command.trim().replace(/(--from .*) --yes$/, '$1')).filter((command) => !command.includes('PATTERN'));
 }
 
@@ -40,7 +40,8 @@ async function stop(t, row, mode) {
   const effects = project.read('effects');
   const { code, output } = await MODES[mode](project, args);
   assert.equal(code, row.exit, `${mode}:\n${output}`);
-  assert.ok(output.includes(row.code), output);
+  assert.match(output, new RegExp(`^${row.code}  [^]*^Next:`, 'm'));
+  assert.doesNotMatch(output.slice(output.lastIndexOf('Next:')), /runbook rewind|: +runbook /);
   assert.equal(project.read('effects'), effects, output);
   return { project, answers: printedAnswers(output) };
 }
@@ -53,9 +54,9 @@ async function outcomeOf({ project, answers }) {
 async function follow(project, answer) {
   const [command] = answer.split(' ');
   const [run] = RUN_ID.exec(answer);
-  const needsYes = (command === 'rewind' || answer.includes('--from')) && !answer.includes('--yes');
+  const needsYes = answer.includes('--from') && !answer.includes('--yes');
   await project.sh(`'${project.program}' ${answer}${needsYes ? ' --yes' : ''}`);
-  if (command === 'mark' || command === 'rewind') await project.exits(0, 'resume', run);
+  if (command === 'mark') await project.exits(0, 'resume', run);
   assert.equal((await project.json('status', run)).state, command === 'cancel' ? 'cancelled' : 'ok', answer);
 }
 

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { exits, MARKUP, untidyRun } from '../cli/report_runs.mjs';
+import { corrected } from '../files/inputs/checkout.mjs';
 import { assertAccessible, launchChromium } from '../report/chromium.mjs';
 import { releaseProject } from './release.mjs';
 import { killSession, serve, servedJob, startJob, status } from './server.mjs';
@@ -242,4 +243,26 @@ test('the bitte demo passes its five gates and its failure without a warning', a
   assert.match(await demo.expect('stop the web UI'), /Demo passed/);
   demo.press('Enter');
   await demo.exits(0);
+});
+
+test('the answers to a correction and the button fit in 900 pixels, and a selection finishes the run', async (t) => {
+  const later = ['back up', 'migrate', 'warm up', 'announce'].map((name) => `step('${name}', function() process.sh 'echo >>work' end)`);
+  const project = await corrected(t, `step('render', function() fs.write('out', fs.read 'conf') end)
+    ${later.join('\n')} step('install', function() change 'cp out live' end)`);
+  await project.exits(11, 'resume');
+  const page = await open(t, await serve(project), `?run=${(await status(project)).run}`, { viewport: { width: 1280, height: 900 } });
+  await press(page, 'Reuse…');
+  await see(page, '--reuse render', 'dialog .equivalent');
+  const select = page.getByRole('radio', { name: /^Select/ });
+  for (const target of [select, page.getByRole('button', { name: 'Resume', exact: true })]) {
+    const { y, height } = await target.boundingBox();
+    assert.ok(y > 0 && y + height < 900, `${target} is at ${y}`);
+  }
+  await select.check();
+  for (const name of [/^render/, /^install/]) await page.getByRole('checkbox', { name }).check();
+  await see(page, '--rerun render --rerun install', 'dialog .equivalent');
+  await assertAccessible(page);
+  await press(page, 'Resume');
+  await see(page, 'Succeeded in');
+  assert.deepEqual([project.read('live'), project.read('work')], ['new', '\n'.repeat(4)]);
 });

@@ -86,8 +86,7 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     assert.doesNotMatch(await project.run(1), /runbook (skip|mark)/);
     project.write('fixed', '');
     await project.followDeletion();
-    await project.follow(0, 'rewind');
-    await project.exits(0, 'runbook resume');
+    await project.follow(0, '--from');
     project.assertWork(1);
   });
 

@@ -44,7 +44,7 @@ scenario('another template is only a note', { meanwhile: REVERT, code: 0, prints
 scenario('an apply that is repeated is not checked', { steps: step('deploy', `${APPLY} verify()`), meanwhile: DELETE, code: 0 });
 scenario('the run may delete the workload', { steps: DEPLOY + step('remove', kubectl('delete', `'deployment/web'`)), meanwhile: ':', code: 0 });
 scenario('a missing workload with a later patch needs a rewind', {
-  steps: DEPLOY + step('patch', PATCH), meanwhile: DELETE, code: 11, prints: /runbook rewind \S+ --to deploy/,
+  steps: DEPLOY + step('patch', PATCH), meanwhile: DELETE, code: 11, prints: /runbook resume \S+ --from deploy/,
 });
 scenario('a rerun that changes nothing is checked', {
   image: 'old', meanwhile: 'rm online; runbook resume --rerun deploy || touch online; rm image', code: 11, prints: REMOVED,

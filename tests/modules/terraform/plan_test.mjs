@@ -149,9 +149,8 @@ test('the first suggestion after a stale plan makes a new one', async (t) => {
   await project.exits(10, 'run', 'r.lua');
   await project.sh('terraform -chdir=infra apply -auto-approve -var servers=2');
   const failure = await project.exits(1, 'resume', '--approve', 'review');
-  const [, first] = /Next:.*\n.*\n +runbook (rewind \S+ --to plan --yes)\n/.exec(failure) ?? assert.fail(failure);
-  await project.exits(0, ...first.split(' '));
-  await project.exits(10, 'resume');
+  const [, first] = /Next:.*\n.*\n +runbook (resume \S+ --from plan)\n/.exec(failure) ?? assert.fail(failure);
+  await project.exits(10, ...first.split(' '));
   await project.exits(0, 'resume', '--approve', 'review');
   assert.equal(await project.sh('terraform -chdir=infra output -raw servers'), '1');
 });

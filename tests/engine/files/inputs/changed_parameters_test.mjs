@@ -21,7 +21,7 @@ test('the report names the users of the old value, and its command finishes the 
   const project = await failed(t);
   const output = await project.exits(12, 'resume', '-p', 'tag=v 2', '-p', 'site=b');
   assert.match(output, /Finished with the old value: "build"\./);
-  assert.doesNotMatch(await project.follow(0, commands(output).find((line) => line.includes('--rerun'))), /used it|old result/);
+  assert.doesNotMatch(await project.follow(0, commands(output).find((line) => line.includes('--rerun'))), /used it|old result|old value/);
   assert.deepEqual([project.read('live'), project.read('orders')], ['app:v 2', 'x\n']);
 });
 
@@ -47,6 +47,34 @@ test('a terminal can also repeat the later steps, which may depend on a file', a
   await terminal.answer(/keeps the old work of "upload"\s+\[f\]rom +repeats "build", "upload"/, 'f');
   await terminal.exits(0);
   assert.equal(project.read('live'), 'v2');
+});
+
+const THROUGH_FILE = `step('build', function() fs.write('out', p.tag) end)
+  step('order', function() process.sh 'echo x >>orders' end)
+  step('upload', function() change 'cp out live' end)`;
+
+test('a key without Enter reruns, and each kept step has a warning until it is repeated', async (t) => {
+  const project = await failed(t, THROUGH_FILE);
+  const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
+  await terminal.expect('your choice:');
+  terminal.press('o');
+  await terminal.exits(0);
+  const output = await project.follow(0, /warning: upload: .*old value of tag.*(runbook .*)/.exec(terminal.screen)[1]);
+  assert.match(output, /warning: order: /);
+  assert.doesNotMatch(output, /warning: upload/);
+  assert.equal(project.read('live'), 'v2');
+});
+
+test('a terminal selects the steps that get the new value', async (t) => {
+  const project = await failed(t, THROUGH_FILE);
+  const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
+  await terminal.answer(/\[s\]elect/, 's');
+  await terminal.shows(/2 order \(not idempotent\)[^]*numbers of the steps/);
+  terminal.press('4', 'Enter');
+  await terminal.expect('type numbers from 1 to 3');
+  terminal.press('1 3', 'Enter');
+  await terminal.exits(0);
+  assert.deepEqual([project.read('live'), project.read('orders')], ['v2', 'x\n']);
 });
 
 test("a plan's command has the parameter", async (t) => {

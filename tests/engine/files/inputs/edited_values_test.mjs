@@ -147,6 +147,8 @@ test('an unreached step is compared by its own code, with a note', async (t) => 
   const steps = `local n = attach('conf').size\nif n > 0 then ${put("'8080'")} end`;
   const project = await corrected(t, steps, "sed -i 's/function() change/function()  change/' r.lua; rm online");
   assert.match(await project.exits(1, 'resume'), /could not compare the values and helpers of "s"/);
+  assert.match(await project.exits(1, 'resume'), /could not compare the values and helpers of "s"/);
+  assert.equal((await project.exits(0, 'show', '@last', '-o', 'json')).match(/values compared/g).length, 1, 'it was compared again');
   await project.sh(`${EDIT}; touch online`);
   assert.match(await project.exits(0, 'resume', '--dry-run'), /the code of "s" has changed.*--rerun s/);
   await project.follow(0, advice(await project.exits(11, 'resume'))[0]);

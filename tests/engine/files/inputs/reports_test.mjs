@@ -73,6 +73,35 @@ describe("a failure's report has at most 14 lines besides the command's output",
   }
 });
 
+test('a terminal shortens a long message and hint, and names the command that shows them', async (t) => {
+  const project = await checkout(t, `${ORDER}
+    step('s', function() fail { ('a long cause, '):rep(60) .. ('x'):rep(3), hint = ('some advice\\n'):rep(20) .. ('y'):rep(3) } end)`);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /xxx[^]*yyy/);
+  const terminal = new TerminalRun(project, ['resume'], null, SCREEN);
+  await terminal.shows(/why +a long cause[^]*hint +some advice[^]*exit 1\./);
+  assert.ok(rows(reportIn(terminal.screen)) <= 14, terminal.screen);
+  assert.match(await project.follow(0, /in full +(.*)/.exec(terminal.screen)[1]), /xxx[^]*yyy/);
+});
+
+test('a question with long evidence fits on the screen, and leaving prints all of it', async (t) => {
+  const lines = (word) => Array.from({ length: 40 }, (_, i) => `${word} ${i} `.repeat(20)).join('\n');
+  const project = await checkout(t, "step('s', function() fs.read 'conf' fs.copy('next', 'conf') verify() end)", { conf: lines('old'), next: lines('new') });
+  await project.failAndCorrect({});
+  const terminal = new TerminalRun(project, ['resume'], null, SCREEN);
+  await terminal.shows(/conflicts with its earlier attempt[^]*x prints the whole report[^]*your choice:/);
+  terminal.press('x');
+  await terminal.shows(/new \d[^]*Next:[^]*exit 11\./);
+});
+
+test("a gate's prompt has --state in the command that refreshes its evidence", async (t) => {
+  const project = await checkout(t, `step('build', function() change 'cp conf out' end)
+    local text = step('read', function() return fs.read 'out' end)
+    gate('go', { show = { text } })`);
+  await project.exits(10, 'run', 'r.lua', '--state', 'other');
+  const terminal = new TerminalRun(project, ['resume', '--state', 'other', '--rerun', 'build']);
+  await terminal.shows(/leave and run:\s+runbook resume --state other /);
+});
+
 test('engine/advice has no more lines than in 0.5.0', () => {
   const text = readdirSync(`${top}/engine/advice`).map((name) => readFileSync(`${top}/engine/advice/${name}`, 'utf8')).join('');
   const lines = text.split('\n').length - 1;

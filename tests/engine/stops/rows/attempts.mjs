@@ -67,7 +67,7 @@ export default {
       on_fail(${isHarmful ? '' : '{ reverts = false },'} function() effect 'react' end)
       step('deploy', function() effect 'deploy' end)
       step('check', verify)`),
-    answers: [/--reuse check/, /^rewind RUN --to deploy/m],
+    answers: [/--reuse check/, /^resume RUN --from deploy/m],
   },
   failed_command: {
     async prepare(project, isHarmful) {

@@ -35,7 +35,7 @@ export default {
       const repeated = `step('deploy', function() ${APPLY} verify() end)`;
       return failsInCluster(project, `on_fail(function() ${undo} end) ${isHarmful ? DEPLOY : repeated}`);
     },
-    answers: [/--to deploy/],
+    answers: [/--from deploy/],
   },
   reverted_deployment: {
     async prepare(project, isHarmful) {
