@@ -143,7 +143,7 @@ end
 
 --- A text that is the same for the same values, whether they are secrets or not.
 local function print_of(value)
-  if type(value) ~= 'table' then
+  if type(value) ~= 'table' or next(value) == nil then
     return crypto.sha256(json.encode { value }) -- as JSON, a secret number equals the plain one
   end
   local prints = {}

@@ -158,6 +158,14 @@ TEST_CASE("What is there is not overwritten where vault keeps no versions", "[va
   CHECK(project.ask("GET", "old/web").at("data").at("a") == "b");
 }
 
+TEST_CASE("An empty list replaces an empty object, once", "[vault]") {
+  const Project project;
+  CHECK(project.run(step_of("server:put('secret/web', { hosts = {} })")).out == "it: 1\n");
+  const std::string put = step_of("server:put('secret/web', { hosts = require('data').array {} })");
+  CHECK(project.run(put).out == "it: 2\n");
+  CHECK(project.run(put).out == "it: 2\n");
+}
+
 TEST_CASE("A change that is cut off at any moment happens once", "[vault]") {
   const bool is_carried_out = GENERATE(false, true);
   Project project;
