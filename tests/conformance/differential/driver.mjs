@@ -43,7 +43,7 @@ async function deploy({ plain, module, write, direct, state }, input, name) {
   return result;
 }
 
-/** Runs the sequence for one tool in test `t`. Accepted edits accumulate; a rejected edit is reverted. */
+/** Runs the sequence for one tool in test `t`. Accepted edits accumulate; a rejected or temporary edit is reverted. */
 export async function compareEdits(t, subject) {
   const { module, recipe, edits, failure } = subject;
   const pattern = new RegExp(process.env.CONFORMANCE_CASES ?? '');
@@ -60,12 +60,12 @@ export async function compareEdits(t, subject) {
     const edited = structuredClone(input);
     edit.apply(edited);
     const { accepted, changed } = await deploy(subject, edited, edit.name);
-    if (accepted) {
-      assert.notEqual(edit, failure, `${edit.name}: the tool accepted it`);
-      counts[changed ? 'changed' : 'unchanged'] += 1;
+    assert.ok(!accepted || edit !== failure, `${edit.name}: the tool accepted it`);
+    if (accepted) counts[changed ? 'changed' : 'unchanged'] += 1;
+    else counts.rejected += 1;
+    if (accepted && !edit.temporary) {
       input = edited;
     } else {
-      counts.rejected += 1;
       const reverted = await deploy(subject, input, `${edit.name}, reverted`);
       assert.ok(reverted.accepted, `${edit.name}: the reversal failed\n${reverted.output}`);
     }

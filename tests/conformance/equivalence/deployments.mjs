@@ -189,13 +189,13 @@ export const kubernetes = {
   },
 };
 
-function includedFile(files, header, expectations) {
+function includedFile(files, header, { conf = 'file("app.conf")', ...expectations } = {}) {
   return (project) => {
     for (const [name, content] of Object.entries(files)) project.write(name, content);
     project.write('jobs/web.hcl', `job "${project.id}" {
   type = "batch"
   parameterized {}
-  meta = { conf = file("app.conf"), unique = uuidv4() }
+  meta = { conf = ${conf}, unique = uuidv4() }
   task "t" {
     driver = "raw_exec"
     config { command = "/bin/true" }
@@ -211,9 +211,12 @@ function includedFile(files, header, expectations) {
 }
 
 const AMBIGUOUS = { 'app.conf': 'root', 'jobs/app.conf': 'beside' };
+const TRY = { conf: 'try(file("app.conf"), "none")' };
 
 export const nomad = {
   'file(): in the project root': includedFile({ 'app.conf': 'root' }, ''),
+  'file(): in try()': includedFile({ 'app.conf': 'root' }, 'edition = 2', TRY),
+  'file(): a missing file in try()': includedFile({}, 'edition = 2', TRY),
   'file(): two equal files': includedFile({ 'app.conf': 'same', 'jobs/app.conf': 'same' }, 'edition = 2'),
   'file(): an ambiguous path fails': includedFile(AMBIGUOUS, 'edition = 2', { fails: /different\s+contents/ }),
   'file(): without an edition, it warns': includedFile(AMBIGUOUS, '', { warns: /different\s+contents/ }),

@@ -157,7 +157,7 @@ TEST_CASE("A Hardhat that hardhat-deploy does not work with is named", "[hardhat
              ContainsSubstring("needs Hardhat 2 or 3") && ContainsSubstring("is Hardhat 4.1.0"));
   CHECK_FALSE(project.was_called());
   project.write("node_modules/hardhat/package.json", R"({"version":"2.29.1"})");
-  CHECK_NOTHROW(project.deploy());
+  CHECK_NOTHROW(project.deploy(project.configured(Json::object())));
 }
 
 TEST_CASE("The same deploy is the same by another URL and with another key", "[hardhat_module]") {

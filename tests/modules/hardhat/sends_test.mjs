@@ -115,3 +115,10 @@ scenario('a task for Ignition pays with its own wallet', [2], CALLS.ignition_dep
     task('compile', async (args, { network: { provider } }) => { ${payByWallet()}\n${REPORT} });`);
   await expectOnePayment(project, BY_WALLET);
 });
+
+const WITH_URL = `hardhat.deploy { network = 'n', url = env 'RPC', sender = '${SENDER}' }`;
+scenario('a deploy with url and sender uses paths.deployments', [2], WITH_URL, async (project) => {
+  project.write('hardhat.config.js', `${project.read('hardhat.config.js')} module.exports.paths = { deployments: 'records' };`);
+  await project.expect(0, /Logic/);
+  assert.ok(project.exists('records/n/Logic.json'));
+});

@@ -91,14 +91,17 @@ TEST_CASE("A token that may plan but not read a job still learns of an unlisted 
              ContainsSubstring("~ group g: changed; the details require the read-job capability"));
 }
 
-TEST_CASE("Unlisted settings are compared with Nomad's defaults applied", "[nomad]") {
+TEST_CASE("Unlisted settings are described, but not Nomad's defaults", "[nomad]") {
   const Json stored = recorded_json("versions").at("Versions").at(0);
   Json listed = recorded_json("plan-changed").at("Diff");
   listed["TaskGroups"][0]["Tasks"][0]["Type"] = "Edited";
+  listed["TaskGroups"][0]["Objects"].push_back({{"Name", "RestartPolicy"}, {"Type", "Edited"}});
   const auto changes = [&](const std::string& pointer, const std::string& value) {
     Json job = Json::parse(R"({"TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t"}]}]})");
     job[Json::json_pointer(pointer)] = Json::parse(value);
-    return nomad::differences(nomad::unlisted_changes(job, stored, listed));
+    const bool is_in_group = pointer.starts_with("/TaskGroups");
+    return nomad::differences(is_in_group ? nomad::unlisted_changes(job, stored, listed)
+                                          : nomad::unplanned_changes(job, stored));
   };
   using Lines = std::vector<std::string>;
   const std::string task = "/TaskGroups/0/Tasks/0/";
@@ -109,9 +112,8 @@ TEST_CASE("Unlisted settings are compared with Nomad's defaults applied", "[noma
   CHECK(changes("/Spreads", R"([{"Attribute": "rack"}])") ==
         Lines{"+ Spread[0], Attribute: rack", "+ Spread[0], Weight: 50"});
   CHECK(changes(task + "lifecycle", R"({"hook": "prestart"})") ==
-        Lines{"+ group g, task t, Lifecycle, Hook: prestart",
-              "+ group g, task t, Lifecycle, Sidecar: false"});
-  CHECK(changes(task + "ScalingPolicies", R"([{"Policy": {"token": "hunter2"}}])").at(2) ==
+        Lines{"+ group g, task t, Lifecycle, hook: prestart"});
+  CHECK(changes(task + "ScalingPolicies", R"([{"Policy": {"token": "hunter2"}}])").at(0) ==
         "+ group g, task t, Scaling[0], Policy[token]: (redacted)");
 }
 

@@ -44,6 +44,19 @@ TEST_CASE("Variables are declared by variable and variables blocks", "[nomad]") 
   }
 }
 
+TEST_CASE("Function calls are found in code and interpolations only", "[nomad]") {
+  for (const char* source : {"a = try(file (p), 1)", R"x(a = "x${file("p")}")x",
+                             "a = <<E\n\" # %{ if file(p) }\nE\n", "a = <<E\n\"\nE\nb = file(p)"}) {
+    INFO(source);
+    CHECK(hcl_calls_any(source, {"file"}));
+  }
+  for (const char* source : {"# file(p)", "/* file(p) */", R"x(a = "file(p) $${file(p)}")x",
+                             "a = <<E\n${b} file(p)\nE\n", "file = profile(p)", "<<E\n${<<"}) {
+    INFO(source);
+    CHECK_FALSE(hcl_calls_any(source, {"file"}));
+  }
+}
+
 TEST_CASE("Truncated HCL is split without reading past its end", "[nomad]") {
   for (std::size_t length = 0; length < kDeclarations.size(); ++length) {
     const std::string_view source = kDeclarations.substr(0, length);

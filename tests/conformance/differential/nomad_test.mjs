@@ -1,0 +1,92 @@
+// Compares nomad.run_job with `nomad job run`. Run in a network namespace that has only loopback.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test from 'node:test';
+
+import { Project, cache } from '../../support/project.mjs';
+import { compareEdits } from './driver.mjs';
+
+const GENERATED = /^(\w*Index|ID|Namespace|Region|Stable|Status\w*|Stop|SubmitTime|Version|NomadTokenID)$/;
+
+function otherValue(value) {
+  if (typeof value === 'boolean') return !value;
+  return typeof value === 'number' ? value + (value >= 1e9 ? 1e9 : 1) : `${value}2`;
+}
+
+/** Returns edits that change each value of a parsed job, and that remove each value and block. */
+function editsOf(value, path = []) {
+  const key = path.at(-1);
+  if (value === null || GENERATED.test(key)) return [];
+  const edit = (verb, change) => ({
+    name: `${verb} ${path.join('.')}`,
+    apply: (job) => change(path.slice(0, -1).reduce((block, name) => block[name], job)),
+  });
+  const remove = edit('remove', (block) => (Array.isArray(block) ? block.splice(key, 1) : delete block[key]));
+  const changes = typeof value === 'object'
+    ? Object.entries(value).flatMap(([name, child]) => editsOf(child, [...path, name]))
+    : [edit('change', (block) => (block[key] = otherValue(block[key])))];
+  return value && key ? [...changes, { ...remove, temporary: true }] : changes;
+}
+
+const smallJob = (blocks) => `job "web" {
+  ${blocks}
+  group "web" {
+    restart { attempts = 0 }
+    task "app" {
+      driver = "raw_exec"
+      env { MODE = "a" }
+      config {
+        command = "/bin/sleep"
+        args = ["900"]
+      }
+    }
+  }
+}`;
+const unplacedJob = (type, blocks) => smallJob(`type = "${type}"\ndatacenters = ["nowhere"]\n${blocks}`);
+
+const JOBS = {
+  'a large service': { source: readFileSync(new URL('job.nomad.hcl', import.meta.url), 'utf8'), fields: /./ },
+  'a periodic job': { source: unplacedJob('batch', 'periodic { crons = ["0 0 1 1 *", "0 0 1 7 *"] }'), fields: / Periodic/ },
+  'a parameterized job': { source: unplacedJob('batch', 'parameterized { meta_required = ["a"] }'), fields: / Parameterized/ },
+  'a system job': { source: unplacedJob('system', 'update { stagger = "5s" }'), fields: / Update/ },
+  'a running service': {
+    source: smallJob('update {\nmin_healthy_time = "100ms"\nhealthy_deadline = "30s"\nprogress_deadline = "0s"\n}'),
+    fields: /change .*\.(Env|Config\.args|Count)/,
+    waits: true,
+  },
+};
+
+for (const [name, { source, fields, waits = false }] of Object.entries(JOBS)) {
+  test(`nomad: ${name}`, async (t) => {
+    const agent = new Project(t);
+    await agent.serveReal('nomad_agent.sh');
+    const address = agent.read('address').trim();
+    async function api(path, body) {
+      const response = await fetch(`${address}/v1/${path}`, body && { method: 'POST', body: JSON.stringify(body) });
+      const text = await response.text();
+      assert.ok(response.ok || response.status === 404, text);
+      return response.ok ? text : 'null';
+    }
+    const [plain, module] = [0, 1].map(() => new Project(t, { PATH: `${cache}/bin:${process.env.PATH}`, NOMAD_ADDR: address }));
+    for (const { id } of [plain, module]) await api('namespace', { Name: id });
+    const input = JSON.parse(await api('jobs/parse', { JobHCL: source, Canonicalize: true }));
+    const edits = editsOf(input).filter((edit) => fields.test(edit.name));
+    await compareEdits(t, {
+      plain,
+      module,
+      input,
+      edits: edits.map((edit) => ({ ...edit, always: /^change .*Artifacts\.0\.GetterSource$/.test(edit.name) })),
+      failure: waits
+        ? { name: 'a task that cannot start', apply: (job) => (job.TaskGroups[0].Tasks[0].Config.command = '/missing') }
+        : { name: 'a negative count', apply: (job) => (job.TaskGroups[0].Count = -1) },
+      write: (project, job) => project.write('job.json', JSON.stringify({ Job: { ...job, Namespace: project.id } })),
+      direct: `nomad job run -json -detach=${!waits} job.json`,
+      recipe: `local jobs = require('nomad').cluster { address = '${address}' }
+        output {
+          planned = step('plan', function() return jobs:plan('job.json').changed end),
+          changed = step('run', function() return jobs:run_job { 'job.json', wait = ${waits}, wait_for_nodes = '1m' }.changed end),
+        }`,
+      state: async ({ id }) => JSON.parse(await api(`job/web?namespace=${id}`), (key, value) => (GENERATED.test(key) ? undefined : value)),
+    });
+  });
+}
