@@ -99,7 +99,8 @@ function preview.write(name, path, content, options)
   elseif state == 'different' then
     notes[1] = 'replaces the content'
   end
-  if new_mode and new_mode ~= old_mode then
+  local changes_mode = new_mode ~= nil and new_mode ~= old_mode
+  if changes_mode then
     notes[#notes + 1] = ('changes the mode from %04o to %04o'):format(old_mode, new_mode)
   end
   if state ~= 'same' then
@@ -112,7 +113,7 @@ function preview.write(name, path, content, options)
       diff = text_diff(name, text_of(options, { path = path, size = assert(tonumber(size)) }), content)
     end
   end
-  return { changes = #notes > 0, note = table.concat(notes, '; '), diffs = diff and { diff } }
+  return { changes = state ~= 'same' or changes_mode, note = table.concat(notes, '; '), diffs = diff and { diff } }
 end
 
 --- A file, directory or symbolic link. All fields but `path` and `target` describe what a link points to.
