@@ -58,6 +58,23 @@ local function watch(options, script, ids)
   }, ids))
 end
 
+-- A shell compares the values, which may be credentials that runbook cannot mask.
+local CHANGED_VARIABLES = [=[
+actual=$(docker container inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$1") || exit
+for name in "${@:2}"; do
+  value=$(printenv -- "$name") || continue
+  [[ $'\n'$actual$'\n' == *$'\n'"$name=$value"$'\n'* ]] || printf '%s\n' "$name"
+done]=]
+
+--- Returns which of these environment variables have another value in the container: "A, B", or "" for none.
+--- @param options docker.Options
+--- @param id string
+--- @param names string[]
+--- @return string
+function containers.changed_variables(options, id, names)
+  return names[1] and watch(options, CHANGED_VARIABLES, joined({ id }, names)).text:gsub('\n', ', ') or ''
+end
+
 local WAIT_UNTIL_GONE = [[
 while [ "$(docker ps --all --quiet --filter status=removing --filter "id=$1")" ]; do sleep 0.2; done]]
 

@@ -162,12 +162,20 @@ local function wanted_container(options)
   end
   local hash = crypto.sha256(made_of)
   local env_files = flags.env_files(options.flags)
+  local function keeps_variables(one)
+    local changed = containers.changed_variables(options, one.id, flags.inherited_variables(options.flags, env_files))
+    if changed ~= '' and not options.replace then
+      handles.warn('inherited variables', ('container %s keeps its earlier value of %s; to update it, set '
+        .. 'replace = true'):format(one.name, changed))
+    end
+    return changed == '' or not options.replace
+  end
   local function is_same(one)
     local newest = client.run(options, {
       'image', 'inspect', '--format', '{{.Id}}', options[1], reads = true, quiet = true, check = false,
     })
     return one.labels['runbook.words'] == hash and (newest.code ~= 0 or newest.text == one.image)
-      and flags.has_env_files(options, one, env_files)
+      and flags.has_env_files(options, one, env_files) and keeps_variables(one)
   end
   return { words = words, env = env, hash = hash, env_files = env_files, is_same = is_same }
 end

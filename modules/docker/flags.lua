@@ -44,6 +44,7 @@ end
 
 --- @class docker.EnvFiles
 --- @field variables table<string, string> those that reach the container
+--- @field inherited table<string, boolean> true for a name without a value
 --- @field hash string
 --- @field label string for docker run --label
 
@@ -52,7 +53,7 @@ end
 --- @param list? string[]
 --- @return docker.EnvFiles?
 function flags.env_files(list)
-  local paths, variables = flags.values(list, '--env-file'), {}
+  local paths, variables, inherited = flags.values(list, '--env-file'), {}, {}
   if #paths == 0 then
     return nil
   end
@@ -63,7 +64,9 @@ function flags.env_files(list)
     for line in fs.read(path):gsub('^\239\187\191', ''):gmatch '[^\n]+' do
       local name, value = line:match '^%s*([^#=%s][^=]*)=(.-)\r?$'
       if name then
-        variables[name] = value
+        variables[name], inherited[name] = value, false
+      elseif line:find '^%s*[%w_]+\r?$' then
+        inherited[line:match '[%w_]+'] = true
       end
     end
   end
@@ -73,7 +76,22 @@ function flags.env_files(list)
     end
   end
   local hash = crypto.sha256(json.encode(variables))
-  return { variables = variables, hash = hash, label = LABEL .. '=' .. hash }
+  return { variables = variables, inherited = inherited, hash = hash, label = LABEL .. '=' .. hash }
+end
+
+--- Returns the names of the variables whose values docker takes from its own environment, as with `--env TAG`.
+--- @param list? string[]
+--- @param env_files? docker.EnvFiles
+--- @return string[]
+function flags.inherited_variables(list, env_files)
+  local inherited, names = handles.over({}, env_files and env_files.inherited), {}
+  for _, setting in ipairs(handles.joined(flags.values(list, '--env'), flags.values(list, '-e'))) do
+    inherited[setting:match '^[^=]*'] = not setting:find '='
+  end
+  for name, is_inherited in pairs(inherited) do
+    names[#names + 1] = is_inherited and name or nil
+  end
+  return names
 end
 
 --- Returns whether a container was created with the current content of the env files.

@@ -1,4 +1,6 @@
 // compose.down and docker.up beside docker compose.
+import assert from 'node:assert/strict';
+
 import { recipeOf, rejected } from '../comparison.mjs';
 import { start } from '../systems/docker.mjs';
 
@@ -48,6 +50,25 @@ async function replacement(project, image) {
   };
 }
 
+/** Starts a container that inherits TAG=1 through `flags`, and deploys it again with TAG=2. */
+const inheritedVariable = (flags, replace, expected) => async (project) => {
+  const { id } = project;
+  const options = `name = '${id}', network = 'none', replace = ${replace}, flags = { '--stop-signal=KILL', '${flags}' }`;
+  const recipe = recipeOf('docker', `docker.up { 'box:1', 'sleep', '600', ${options} }`);
+  project.write('names.env', 'TAG\nUNSET\n');
+  project.write('first.lua', recipe);
+  project.env.TAG = '1';
+  await project.exits(0, 'run', 'first.lua');
+  assert.doesNotMatch(await project.exits(0, 'plan', '--exit-code', 'first.lua'), /warning/);
+  project.env.TAG = '2';
+  return {
+    direct: `docker rm --force ${id}; docker run --detach --name ${id} --network none --stop-signal=KILL ${flags} box:1 sleep 600`,
+    recipe,
+    state: () => project.sh(`docker exec ${id} sh -c 'echo $TAG'`),
+    ...expected,
+  };
+};
+
 const PROTECT = 'mv external.yaml compose.yaml';
 const REQUIRE_VARIABLE = "echo 'services: {db: {hostname: \"${HOST:?}\"}}' >compose.override.yaml";
 const ORPHAN = { change: PROTECT, services: { old: SERVICE } };
@@ -73,6 +94,9 @@ export const docker = {
   'compose: down beside an invalid file': down({ ...otherFile('services: ['), tolerates: /ignores the Compose files/ }),
   'compose: down keeps an external volume without hooks': down({ ...WITHOUT_HOOK, change: 'mv override.yaml compose.override.yaml' }),
   'compose: run with down': down({ change: PROTECT, call: `run { 'down', '-v' }`, edition: 2, fails: /call compose.down/ }),
+  'docker: an inherited variable changes': inheritedVariable('--env=TAG', true),
+  'docker: an inherited variable of an env file changes, without replace':
+    inheritedVariable('--env-file=names.env', false, { warns: /keeps its earlier value of TAG;/ }),
   // The daemon has its own network, in which nothing listens on this port.
   'docker: the new image cannot be pulled': async (project) => rejected(project, { module: 'docker', ...await replacement(project, '127.0.0.1:1/db:2') }),
   'docker: a replacement with an anonymous volume': async (project) => {
