@@ -180,3 +180,27 @@ test('a mistake with a name that contains "userdata" fails the plan, and pcall c
     assert.match(await plan(project), /abandoned .*needs .*(known only after|result of)/);
   }
 });
+
+test('a module classifies its calls with fields, or with the wording of earlier versions', async (t) => {
+  const project = projectWith(t, `local shelf = require 'shelf'
+step('field', function() shelf.sync('it might change something', true) end)
+step('phrase', function() shelf.sync 'it may or may not change anything' end)
+step('neither', function() shelf.sync 'it might change something' end)
+step('build', function() shelf.build() end)
+step('pay', function() shelf.pay() end)`);
+  project.write('lib/shelf.lua', `local M = { preview = {} }
+--- Effect: idempotent
+--- @param note string
+--- @param will_run? boolean
+function M.sync(note, will_run) end
+function M.preview.sync(note, will_run) return { unknown = note, will_run = will_run } end
+--- Effect: once
+--- Role: convergent
+function M.build() end
+--- Effect: once
+function M.pay() end
+return M`);
+  assert.match(await plan(project), /\nfield\n {2}run [^]*\nphrase\n {2}run [^]*\nneither\n {2}unknown /);
+  const calls = (await planJson(project)).items.filter((item) => item.type === 'call');
+  assert.deepEqual(calls.filter((call) => !call.repeatable).map((call) => call.step), ['pay']);
+});
