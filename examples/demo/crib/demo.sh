@@ -42,4 +42,11 @@ run runbook resume
 
 section 'Ask the chain what was sent'
 check_chain 3 2
+pause 'give each node a job, and delete the jobs with another recipe'
+
+section 'Another recipe: delete the job that the demo has just given each node'
+printf 'chain_id: 31337\nnode_list: nodes.txt\n' >nodes.yaml
+in_helpers env -C "$PWD" runbook run recipes/crib/02_deploy_jobspecs -P nodes.yaml >/dev/null
+[ -t 1 ] || set -- -o quiet
+run runbook run recipes/crib/04_delete_ocr3_jobs -P nodes.yaml "$@"
 finish 'The deployment is complete, and nothing was sent twice.'

@@ -18,6 +18,7 @@ test('the default demo fits into 100 lines, shows lines of the shipped recipe, a
   // A long line counts as often as it wraps at 100 columns. examples/quickstart.sh prints three more lines.
   const rows = output.trimEnd().split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / 100)), 0);
   assert.ok(rows + 3 <= 100, `${rows} lines:\n${output}`);
+  assert.match(output, /\$ runbook run recipes\/crib\/04_delete_ocr3_jobs [^]*\njobs_deleted: 5\n/);
   assert.match(output, ENDING);
 
   const excerpts = [...output.matchAll(/^ {2}(recipes\/\S+)\n((?: +\d+ {2}.*\n)+)/gm)];
@@ -63,7 +64,9 @@ test("crib passes without touching the user's systems, and --keep keeps its runs
   assert.ok(output.includes(join(scratch, 'project')));
   assert.ok(!output.includes(fs.readFileSync(join(scratch, 'helpers/deployer.key'), 'utf8').trim().slice(2)));
   const runs = JSON.parse(await machine.run(0, 'runs', '--state', join(scratch, 'project/.runbook'), '-o', 'json'));
-  assert.deepEqual(runs.map((run) => `${run.recipe} ${run.state}`), ['recipes/crib/01_deploy_contracts.lua ok']);
+  assert.deepEqual(runs.map((run) => `${run.recipe} ${run.state}`).sort(),
+    ['01_deploy_contracts', '02_deploy_jobspecs', '04_delete_ocr3_jobs'].map((name) => `recipes/crib/${name}.lua ok`));
+  assert.match(fs.readFileSync(join(scratch, 'project/runbook.yaml'), 'utf8'), /^edition: 3$/m);
 });
 
 sampledTest('coophive passes', async (t) => {
@@ -103,6 +106,8 @@ sampledTest("at a terminal, the pause runs commands in the demo's environment", 
   // A user who resumes the run at the prompt does not derail the demo.
   session.child.stdin.write('runbook resume\n');
   await session.shows('demo$ ', 4);
+  session.child.stdin.write('\n');
+  await session.shows('demo$ ', 5);
   session.child.stdin.write('\n');
   assert.equal((await session.ended).code, 0, session.output);
   assert.match(session.output, /Demo passed/);
