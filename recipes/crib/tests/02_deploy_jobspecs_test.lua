@@ -156,3 +156,9 @@ crib.test('what it puts on the nodes is there once, also through crashes', funct
   at:run(CONTRACTS)
   test.equal(at:run(JOBS).outputs.jobs_written, 5)
 end)
+
+crib.test('04 deletes each job once, also through crashes', function(at)
+  at:run(CONTRACTS)
+  at:run(JOBS)
+  test.equal(at:run(DELETE).outputs.jobs_deleted, 5)
+end)

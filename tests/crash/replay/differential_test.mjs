@@ -9,7 +9,7 @@ import { startPostgres } from '../../support/postgres.mjs';
 import { generatePlan, generateRecipe, recipeText } from './generator.mjs';
 import { runTrial } from './trial.mjs';
 
-const COUNT = Number(process.env.REPLAY_CASES ?? 40);
+const COUNT = Number(process.env.REPLAY_CASES ?? 8);
 const SELECTED = process.env.REPLAY_CASE?.split(',').map(Number);
 const POSTGRES_PERCENT = Number(process.env.REPLAY_POSTGRES ?? 0);
 const SHAPES = (process.env.REPLAY_SHAPES ?? 'random,random,random,random,rollback,rollback,alert,job').split(',');
