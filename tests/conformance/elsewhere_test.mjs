@@ -27,7 +27,7 @@ class Checkouts extends Project {
   }
 
   startIn(directory, command) {
-    return this.start('sh', '-c', `cd ${directory} && echo $$ > "$HOME/pid" && exec ${runbook} ${command} ${this.state}`);
+    return this.start('sh', '-c', `cd ${directory} && echo $$ > "$HOME/pid" && exec '${runbook}' ${command} ${this.state}`);
   }
 
   async expect(code, directory, command = 'resume @last --no-input') {
@@ -183,7 +183,7 @@ async function settlesOverSsh(t) {
     if (!hasBegun) {
       // With `env` the command has a client of its own, which is held instead.
       project.install('ssh', `case "$*" in *ledger*) [ -e ${project.path('held')} ] || { ${hold(project.root)}; exit 255; } ;; esac
-        exec ${await project.sh('command -v ssh')} "$@"`);
+        exec '${await project.sh('command -v ssh')}' "$@"`);
     }
     await project.interruptWhenHeld();
     assert.equal(project.effects(), hasBegun ? 1 : 0);

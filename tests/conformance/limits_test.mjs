@@ -126,5 +126,5 @@ test('logs streams a log that is larger than its address space', async (t) => {
   project.write('recipe.lua', inStep(`require('process').run { 'echo', 'first', reads = true }`));
   await project.runbook('run', 'recipe.lua');
   await project.sh(`yes "$(printf %079d 0)" | head -n 2500000 >>$(echo .runbook/runs/*/logs/*.log)`);
-  assert.equal(await project.sh(`ulimit -v 163840; ${runbook} logs @last a | wc -l`), '2500001');
+  assert.equal(await project.sh(`ulimit -v 163840; '${runbook}' logs @last a | wc -l`), '2500001');
 });

@@ -1,7 +1,7 @@
 // Files, commands and units, on this machine and through a real sshd. Needs root.
 import { copyFileSync } from 'node:fs';
 
-import { runbook } from '../../support/paths.mjs';
+import { runbook, top } from '../../support/paths.mjs';
 import { listen } from '../../support/traps.mjs';
 
 export const systems = {
@@ -92,7 +92,7 @@ with zipfile.ZipFile(sys.stdout.buffer, "w") as archive: archive.writestr(zipfil
 async function behindAnotherProxy(project) {
   const other = project.path('other');
   await project.sh('mkdir -p other/home/d; cp key key.pub host_key host_key.pub other');
-  await project.serve(['sh', new URL('../../real/ssh_server.sh', import.meta.url).pathname, other], () => project.exists('other/ready'));
+  await project.serve(['sh', `${top}tests/real/ssh_server.sh`, other], () => project.exists('other/ready'));
   const port = /Port (\d+)/.exec(project.read('other/config'))[1];
   project.write('next', `ProxyCommand ssh -F ${other}/config -W 127.0.0.1:${port} server\n`);
   project.write('config', `Include ${project.path('proxy')}\n${project.read('config')}`);

@@ -46,7 +46,7 @@ test('the warning follows the old commit to later steps, and its command ends it
 });
 
 const PAY = "step('pay', function() sh { 'echo $SHA >>ledger', env = { SHA = sha } } end)";
-const follow = (project, output) => project.sh(`${runbook} ${[...output.matchAll(/later ones:\s+runbook (.*)/g)].at(-1)[1]}`);
+const follow = (project, output) => project.sh(`'${runbook}' ${[...output.matchAll(/later ones:\s+runbook (.*)/g)].at(-1)[1]}`);
 
 test('the command of the warning works unattended, and names the payment that it repeats', async (t) => {
   const project = await fixed(t, `${COMMIT} ${PAY} ${DEPLOY}`, { flags: ['--state', '.git/store'] });
@@ -128,7 +128,7 @@ test('for a tag, a terminal gets a command that moves it', async (t) => {
   const terminal = new TerminalRun(project, ['resume']);
   const prompt = await terminal.answer(/"tag" has tagged it as v1[^]*remote keeps/, 'x');
   await terminal.exits(12);
-  await project.sh(`${/git tag -d.*/.exec(prompt)[0].replace('runbook', runbook)} --yes`);
+  await project.sh(`${/git tag -d.*/.exec(prompt)[0].replace('runbook', `'${runbook}'`)} --yes`);
   assert.equal(await project.sh('git show v1:app'), 'good');
 });
 

@@ -38,8 +38,8 @@ const std::vector<Cause> kToolCauses = {
     {.code = "RB1401",
      .line = kGet,
      .mend = kReady,
-     .before = "mkdir few; ln -s $(command -v sh) few",
-     .start = "PATH=$PWD/few $(command -v runbook) run r.lua"},
+     .before = "mkdir few; ln -s \"$(command -v sh)\" few",
+     .start = "PATH=$PWD/few \"$(command -v runbook)\" run r.lua"},
     kubectl_says("RB1402", "error: unknown flag: --output"),
     {"RB1403", kGet, kReady, "echo 'echo no JSON' > answer"},
     kubectl_says("RB1404", "error: the moon is full"),
@@ -95,8 +95,8 @@ const std::string kDevspace = R"(
 if test -e stuck; then case "$*" in *print) ;; *) : > begun; exec sleep 600;; esac; fi
 case "$*" in *print) name=print-crib;; *) name=$(test -e ready && echo deploy || cat answer);; esac
 case $name in fatal*) echo "$name" >&2; exit 1;; esac
-cd )" + std::string(SOURCE_FOLDER) +
-                              R"(/tests/modules/devspace/recorded
+cd ')" + std::string(SOURCE_FOLDER) +
+                              R"(/tests/modules/devspace/recorded'
 cat $name.out
 if test -e $name.err; then cat $name.err >&2; fi
 exit $(cat $name.rc)

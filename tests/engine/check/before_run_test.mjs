@@ -90,7 +90,7 @@ test('a run shows three findings, and counts the others', async (t) => {
 test('only a first run at a terminal notes a missing header', async (t) => {
   const project = new Project(t, { TERM: 'xterm' });
   for (const name of ['a.lua', 'b.lua']) project.write(name, "step('a', function() end)");
-  const atTerminal = () => project.sh(`script -qec '${runbook} run a.lua' /dev/null`);
+  const atTerminal = () => project.sh(`script -qec '"${runbook}" run a.lua' /dev/null`);
   assert.match(await atTerminal(), /a.lua has no header/);
   assert.doesNotMatch(await atTerminal(), /header/);
   assert.doesNotMatch(await project.exits(0, 'run', 'b.lua'), /header/);

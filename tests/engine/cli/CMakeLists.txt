@@ -10,8 +10,9 @@ runbook_test(test_cli
 add_library(test_network_filesystem MODULE network_filesystem.cc)
 runbook_warnings(test_network_filesystem)
 add_dependencies(test_cli test_network_filesystem runbook)
+# LD_PRELOAD gets only the name of the library, because it cannot hold a path with a space.
 target_compile_definitions(test_cli PRIVATE
-  NETWORK_FILESYSTEM_LIBRARY="$<TARGET_FILE:test_network_filesystem>" BUILD_FOLDER="${CMAKE_BINARY_DIR}")
+  NETWORK_FILESYSTEM_LIBRARY="$<TARGET_FILE_NAME:test_network_filesystem>" BUILD_FOLDER="${CMAKE_BINARY_DIR}")
 
 runbook_test(test_outliving
   SOURCES test_outliving.cc test_terraform.cc

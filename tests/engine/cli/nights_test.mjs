@@ -38,7 +38,7 @@ describe('31 nights', { concurrency: true }, () => {
       if (!blocked) return;
       const command = blocked.next.find((line) => line.includes(' not-done '));
       assert.match(command, new RegExp(`^runbook mark ${blocked.run} send not-done`));
-      if (number === 15) await project.sh(command.replace('runbook', runbook));
+      if (number === 15) await project.sh(command.replace('runbook', `'${runbook}'`));
     });
     assert.deepEqual(told, {
       5: ['failed 05'], 13: ['crashed 12', 'blocked 13'], 14: ['blocked 14'], 15: ['blocked 15'], 20: ['failed 20'],

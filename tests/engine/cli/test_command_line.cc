@@ -119,16 +119,16 @@ TEST_CASE("version prints the store formats on stderr, or as JSON", "[cli]") {
 
 TEST_CASE("results that cannot be written are an error", "[cli]") {
   const Folder folder;
-  const Ran ran = run_program(
-      {"/bin/sh", "-c", std::string(RUNBOOK_BINARY) + " version >/dev/full"}, folder.path());
+  const Ran ran =
+      run_program({"/bin/sh", "-c", "'" RUNBOOK_BINARY "' version >/dev/full"}, folder.path());
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("No space left"));
 }
 
 TEST_CASE("closed standard streams are no place for a database", "[cli]") {
   const Folder folder;
-  const Ran ran = run_program(
-      {"/bin/sh", "-c", std::string(RUNBOOK_BINARY) + " version <&- >&- 2>&-"}, folder.path());
+  const Ran ran =
+      run_program({"/bin/sh", "-c", "'" RUNBOOK_BINARY "' version <&- >&- 2>&-"}, folder.path());
   CHECK(ran.exit == 0);
 }
 

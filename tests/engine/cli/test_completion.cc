@@ -20,14 +20,14 @@ Ran shell(const Folder& folder, const std::string& script) {
 /// What bash offers once `line` is typed and Tab pressed, one a line.
 std::string bash_offers(const Folder& folder, const std::string& line) {
   const Ran ran =
-      shell(folder, "source <(" RUNBOOK_BINARY
-                    " completion bash)\n"
+      shell(folder, "source <('" RUNBOOK_BINARY
+                    "' completion bash)\n"
                     "COMP_LINE=" +
                         shell_word(line) +
                         "\n"
                         "COMP_POINT=${#COMP_LINE}\n"
-                        "_runbook " RUNBOOK_BINARY
-                        "\n"
+                        "_runbook '" RUNBOOK_BINARY
+                        "'\n"
                         "[[ ${#COMPREPLY[@]} -eq 0 ]] || printf '%s\\n' \"${COMPREPLY[@]}\"");
   CHECK(ran.exit == 0);
   CHECK(ran.err.empty());
@@ -61,8 +61,9 @@ TEST_CASE("unfinished runs are offered first, and in this order", "[cli][complet
     CHECK(bash_offers(folder, "runbook " + command + " ") ==
           "7f3a-lucky-heron\n@last\n@failed\n9b22-calm-otter\n");
   }
-  CHECK_THAT(shell(folder, "source <(" RUNBOOK_BINARY " completion bash); complete -p runbook").out,
-             ContainsSubstring("-o nosort"));
+  CHECK_THAT(
+      shell(folder, "source <('" RUNBOOK_BINARY "' completion bash); complete -p runbook").out,
+      ContainsSubstring("-o nosort"));
 }
 
 TEST_CASE("bash completes the steps of the run that was named, quoted", "[cli][completion]") {

@@ -170,12 +170,12 @@ TEST_CASE("logs are printed byte for byte, and on a terminal without what would 
   const std::string log = "T out \x1b[2J\x1b]0;title\ared\tand\xff\n";
   folder.write(".runbook/runs/7f3a-lucky-heron/logs/0001-prepare.1.log", log);
   for (const char* follow : {"", " -f"}) {
-    CHECK_THAT(
-        run_program({"/bin/sh", "-c", RUNBOOK_BINARY " logs" + std::string(follow)}, folder.path())
-            .out,
-        ContainsSubstring(log));
+    CHECK_THAT(run_program({"/bin/sh", "-c", "'" RUNBOOK_BINARY "' logs" + std::string(follow)},
+                           folder.path())
+                   .out,
+               ContainsSubstring(log));
     TerminalProgram terminal({"/bin/sh", "-c",
-                              "cd '" + folder.path().string() + "' && " RUNBOOK_BINARY " logs" +
+                              "cd '" + folder.path().string() + "' && '" RUNBOOK_BINARY "' logs" +
                                   std::string(follow) + "; echo ended"});
     REQUIRE(terminal.shows("ended"));
     CHECK_THAT(terminal.screen(), ContainsSubstring("T out red\tand?\r\n"));

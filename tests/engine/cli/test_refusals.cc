@@ -175,6 +175,7 @@ TEST_CASE("A store on a network filesystem is refused", "[cli][refusals]") {
   // ASan would rather be the first library itself.
   check_refusal({"step('a', function() end)\n", "RB5005", "nfs", 50},
                 {{"LD_PRELOAD", NETWORK_FILESYSTEM_LIBRARY},
+                 {"LD_LIBRARY_PATH", BUILD_FOLDER "/tests/engine/cli"},
                  {"ASAN_OPTIONS", "verify_asan_link_order=0:detect_leaks=0"}});
 }
 

@@ -264,7 +264,7 @@ TEST_CASE("a dead stdout or stderr does not end a run", "[cli]") {
   const Folder folder;
   folder.write("fragile.lua", std::string(kFragile));
   folder.write("fixed", "");
-  const std::string command = std::string(RUNBOOK_BINARY) + " run fragile.lua 2>&1 | true";
+  const std::string command = "'" RUNBOOK_BINARY "' run fragile.lua 2>&1 | true";
   run_program({"/bin/sh", "-c", command}, folder.path());
   REQUIRE(eventually([&] { return session_status(folder).at("state") != "running"; }));
   CHECK(session_status(folder).at("state") == "ok");

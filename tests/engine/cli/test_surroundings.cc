@@ -27,7 +27,7 @@ Ran shell_in(const Folder& folder, const std::string& script) {
 Ran run_as_reader(const Folder& folder, const std::string& command) {
   const std::string user =
       geteuid() == 0 ? "setpriv --reuid 65534 --regid 65534 --clear-groups " : "";
-  return shell_in(folder, user + RUNBOOK_BINARY " " + command);
+  return shell_in(folder, user + "'" RUNBOOK_BINARY "' " + command);
 }
 
 void allow(const fs::path& folder, fs::perms permissions) {
@@ -73,7 +73,7 @@ TEST_CASE("A folder that cannot be looked into, or is gone, is no fault of the p
   CHECK(hidden.exit == 50);
   CHECK_THAT(hidden.err, ContainsSubstring("cannot access"));
   const Ran gone =
-      shell_in(folder, "mkdir gone; cd gone; rmdir ../gone; exec " RUNBOOK_BINARY " status");
+      shell_in(folder, "mkdir gone; cd gone; rmdir ../gone; exec '" RUNBOOK_BINARY "' status");
   INFO(gone.err);
   CHECK(gone.exit == 1);
   CHECK_THAT(gone.err, ContainsSubstring("RB0802") && ContainsSubstring("the current directory"));
@@ -93,7 +93,7 @@ TEST_CASE("The name of a recipe may be in another encoding", "[cli][surroundings
 TEST_CASE("Too few files are a missing prerequisite", "[cli][surroundings]") {
   const Folder folder;
   folder.write("r.lua", kEmptyRecipe);
-  const Ran ran = shell_in(folder, "ulimit -n 12; exec " RUNBOOK_BINARY " run r.lua");
+  const Ran ran = shell_in(folder, "ulimit -n 12; exec '" RUNBOOK_BINARY "' run r.lua");
   INFO(ran.err);
   CHECK(ran.exit == 40);
   CHECK_THAT(ran.err,
@@ -117,7 +117,7 @@ TEST_CASE("A store that could not be made leaves nothing", "[cli][surroundings]"
   folder.write("r.lua", kEmptyRecipe);
   // No file may be longer than 4 KiB, as on a disk that is full.
   const Ran ran =
-      shell_in(folder, "trap '' XFSZ; ulimit -f 8; exec " RUNBOOK_BINARY " run r.lua --state s");
+      shell_in(folder, "trap '' XFSZ; ulimit -f 8; exec '" RUNBOOK_BINARY "' run r.lua --state s");
   INFO(ran.err);
   CHECK(ran.exit == 50);
   CHECK(std::distance(fs::directory_iterator(folder.path() / "s"), fs::directory_iterator()) == 1);
@@ -159,7 +159,7 @@ step('look', function()
 end)
 step('fail', function() fail 'as it should' end)
 )lua");
-  const Ran ran = shell_in(folder, container + RUNBOOK_BINARY " run r.lua");
+  const Ran ran = shell_in(folder, container + "'" RUNBOOK_BINARY "' run r.lua");
   INFO(ran.err);
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("as it should"));
@@ -175,6 +175,7 @@ TEST_CASE("What lies under a FUSE mount decides whether two machines could write
         "mountinfo", "36 25 0:32 / " + home + " rw - " + type + " " + source + " rw\n");
     return run_runbook({"run", "r.lua", "--state", home + "/state"}, home,
                        {{"LD_PRELOAD", NETWORK_FILESYSTEM_LIBRARY},
+                        {"LD_LIBRARY_PATH", BUILD_FOLDER "/tests/engine/cli"},
                         {"ASAN_OPTIONS", "verify_asan_link_order=0:detect_leaks=0"},
                         {"TEST_FUSE", home},
                         {"TEST_MOUNTINFO", table.string()}});

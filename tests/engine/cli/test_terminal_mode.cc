@@ -54,7 +54,7 @@ TEST_CASE("A prompt of a driven run leaves a shell its terminal, and goes on wit
   const Folder folder;
   folder.write("r.lua", kQuestions);
   const Shell shell(program, folder);
-  shell.enter(R"(sh -c "echo \$\$ > pid; exec )" RUNBOOK_BINARY " run r.lua " + options + "\"");
+  shell.enter(R"(sh -c "echo \$\$ > pid; exec ')" RUNBOOK_BINARY "' run r.lua " + options + "\"");
   REQUIRE(shell.terminal.shows("user:"));
   const std::string stat = fmt::format("/proc/{}/stat", std::stoi(folder.read("pid")));
   // What is typed before it has stopped may be its own.
@@ -90,7 +90,7 @@ TEST_CASE("However a prompt is ended, a shell finds a terminal that shows what i
   }
   const Shell shell("dash", folder);
   shell.enter("ulimit -c 0");
-  shell.enter(R"(sh -c "echo \$\$ > pid; exec )" RUNBOOK_BINARY +
+  shell.enter(R"(sh -c "echo \$\$ > pid; exec ')" RUNBOOK_BINARY "'" +
               std::string(is_driven ? R"( run r.lua")" : R"( answer @last \"log in\"")"));
   REQUIRE(shell.terminal.shows("user:"));
   if (is_hidden) {

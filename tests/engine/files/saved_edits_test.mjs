@@ -175,7 +175,7 @@ test('git lists the tracked files once, and only for a step that may change file
   const ci = await CiJobs.create(t, `step('pure', function() end) step('read', function() sh { 'true', reads = true } end)
     if env 'ACT' == 'yes' then shell('a', 'true') shell('b', 'true') end`);
   await ci.clone();
-  ci.install('git', `echo "$*" >>$DONE; exec ${await ci.sh('command -v git')} "$@"`);
+  ci.install('git', `echo "$*" >>$DONE; exec '${await ci.sh('command -v git')}' "$@"`);
   for (const [variables, count] of [[{ ACT: 'no' }, 0], [{ ACT: 'yes', CI: '' }, 0], [{ CI: 'true' }, 1]]) {
     Object.assign(ci.env, variables);
     await ci.here(0, 'run', 'r.lua');

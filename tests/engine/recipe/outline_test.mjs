@@ -60,7 +60,7 @@ test('--help after a recipe describes the recipe', async (t) => {
 test('show, run and doctor suggest the same installed recipe', async (t) => {
   const project = new Project(t);
   project.write('usr/share/runbook/recipes/shop/boot.lua', "gate 'go'");
-  await project.sh(`mkdir usr/bin work; cp ${runbook} usr/bin/runbook`);
+  await project.sh(`mkdir usr/bin work; cp '${runbook}' usr/bin/runbook`);
   for (const command of ['show', 'run', 'doctor']) {
     assert.match(await project.sh(`cd work; ! ../usr/bin/runbook ${command} boot 2>&1`), /did you mean "?recipes\/shop\/boot.lua/);
   }

@@ -129,7 +129,7 @@ test('an invalid edition in a file below the project root only causes a warning'
   const site = new Site(t);
   site.write('ops/runbook.yaml', 'version: 1\nedition: enterprise\n');
   site.write('ops/own.lua', "step('a', function() end)");
-  assert.match(await site.sh(`mkdir -p .runbook; cd ops; ${runbook} run own.lua 2>&1`), /warning: .*ops.runbook.yaml is ignored/);
+  assert.match(await site.sh(`mkdir -p .runbook; cd ops; '${runbook}' run own.lua 2>&1`), /warning: .*ops.runbook.yaml is ignored/);
 });
 
 test('plans and tests use the edition, and a test can replace it', async (t) => {

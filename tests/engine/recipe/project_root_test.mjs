@@ -132,5 +132,5 @@ test('a runbook.yaml with only an edition is obeyed, and every session reports a
   }
   project.write('ops/runbook.yaml', 'edition: 3\n');
   project.write('ops/r.lua', '');
-  assert.match(await project.sh(`cd ops; ${runbook} run r.lua 2>&1`), /Its edition does not apply/);
+  assert.match(await project.sh(`cd ops; '${runbook}' run r.lua 2>&1`), /Its edition does not apply/);
 });

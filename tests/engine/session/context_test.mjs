@@ -155,7 +155,7 @@ test('a run that succeeds records its commit without starting git', async (t) =>
   project.write('spy/git', '#!/bin/sh\ntouch "$HOME/started"', 0o755);
   for (const layout of layouts) {
     const [commit, json] = (await project.sh(`${layout}; git rev-parse HEAD; mkdir -p .runbook; echo "step('a', function() end)" >r.lua
-      PATH=$HOME/spy:$PATH; ${runbook} run r.lua; ${runbook} status -o json`)).split('\n');
+      PATH=$HOME/spy:$PATH; '${runbook}' run r.lua; '${runbook}' status -o json`)).split('\n');
     assert.equal(JSON.parse(json).context.git.commit, commit, layout);
   }
   assert.ok(!project.exists('started'));

@@ -47,6 +47,6 @@ test('runs older than a finished run only block a new one while they execute', a
   slow.child.kill('SIGKILL');
   await slow.ended;
   assert.equal((await project.runbook('run', 'job.lua')).code, 0);
-  assert.equal((await project.sh(`${runbook} runs --failed`)).split('\n').length, 20);
+  assert.equal((await project.sh(`'${runbook}' runs --failed`)).split('\n').length, 20);
   assert.match((await project.runbook()).stdout, /and 11 more/);
 });

@@ -78,8 +78,8 @@ each('roll', list, { max_failures = 1, jobs = 1 }, function(i)
   if i == 2 then error 'down' end
   if i == 41 then process.run { 'sh', '-c', 'test -e waits || { touch waits; kill -9 $(cat pid); }; sleep 60', idempotent = true } end
 end)`);
-  await project.start('sh', '-c', `echo $$ > pid; exec ${runbook} run r.lua`).ended;
-  const command = `stty cols 100 rows 24; echo $$ > pid; exec ${runbook} resume @last`;
+  await project.start('sh', '-c', `echo $$ > pid; exec '${runbook}' run r.lua`).ended;
+  const command = `stty cols 100 rows 24; echo $$ > pid; exec '${runbook}' resume @last`;
   const terminal = project.start('script', '-qfc', command, '/dev/null');
   try {
     await waitUntil(() => terminal.output.includes('40/50 · 1 failed'), { process: terminal });
