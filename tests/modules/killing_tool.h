@@ -33,10 +33,11 @@ class KillingTool {
                                 "\"$real\" \"$@\" & sleep " + pause + "; kill -9 $PPID; wait",
                                 "\"$real\" \"$@\" >\"$own/out\" 2>&1; kill -9 $PPID; sleep 60"};
     const std::string name = real.filename().string();
-    folder_.write(
-        name, "#!/bin/sh\nreal=" + real.string() + "\nown=$(dirname \"$0\")\ncase \" $* \" in *\"" +
-                  words + "\"*) if mkdir \"$own/killed\" 2>/dev/null; then " +
-                  acts[static_cast<int>(moment)] + "; fi ;; esac\nexec \"$real\" \"$@\"\n");
+    folder_.write(name, "#!/bin/sh\nreal='" + real.string() +
+                            "'\nown=$(dirname \"$0\")\ncase \" $* \" in *\"" + words +
+                            "\"*) if mkdir \"$own/killed\" 2>/dev/null; then " +
+                            acts[static_cast<int>(moment)] +
+                            "; fi ;; esac\nexec \"$real\" \"$@\"\n");
     std::filesystem::permissions(folder_.path() / name, std::filesystem::perms::owner_all);
     environment_["PATH"] = folder_.path().string() + ":" + environment_.at("PATH");
   }

@@ -14,8 +14,8 @@ class WatchedTool {
   WatchedTool(const std::filesystem::path& real, Environment environment)
       : environment_(std::move(environment)) {
     const std::string name = real.filename().string();
-    folder_.write(name, "#!/bin/sh\nprintf '%s\\n' \"$*\" >>\"$(dirname \"$0\")/asked\"\nexec " +
-                            real.string() + " \"$@\"\n");
+    folder_.write(name, "#!/bin/sh\nprintf '%s\\n' \"$*\" >>\"$(dirname \"$0\")/asked\"\nexec '" +
+                            real.string() + "' \"$@\"\n");
     std::filesystem::permissions(folder_.path() / name, std::filesystem::perms::owner_all);
     environment_["PATH"] = folder_.path().string() + ":" + environment_.at("PATH");
   }

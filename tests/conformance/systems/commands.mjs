@@ -54,7 +54,7 @@ async function repository(project) {
   const git = await project.sh('command -v git');
   await project.sh('git init -q work; git -C work commit -q --allow-empty -m first; echo new >work/file');
   trapTool(project, 'git', git, 'commit');
-  return async () => Number(await project.sh(`${git} -C work rev-list --count HEAD`)) - 1;
+  return async () => Number(await project.sh(`'${git}' -C work rev-list --count HEAD`)) - 1;
 }
 
 export const rows = {
