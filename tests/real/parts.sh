@@ -238,6 +238,7 @@ prove_upgrade_bitte() {
 prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_edits() { node --test tests/engine/store/released/saved_edits_test.mjs; }
+prove_upgrade_calls() { offline node tests/conformance/released_calls_test.mjs; }
 prove_upgrade_root() { RUNBOOK_RELEASED=4073d7dc node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released; }
 prove_upgrade_coophive() {
   from_releases node --test tests/recipes/coophive/upgrade_test.mjs &&
@@ -251,8 +252,9 @@ prove_upgrade_teranode() { from_releases node --test tests/recipes/teranode/upgr
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
 prove_nomad() {
   offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]' && plans nomad &&
-    offline node tests/modules/nomad/repeated_jobs_test.mjs
+    offline node tests/modules/nomad/repeated_jobs_test.mjs && offline node tests/modules/nomad/updates_test.mjs
 }
+prove_differential() { offline node --test tests/conformance/differential/*_test.mjs; }
 # on_nomad NAME…: tests of `run --on`, each on a new cluster.
 on_nomad() {
   for subject in "$@"; do sh tests/real/nomad/cluster.sh node --test "tests/engine/cluster/nomad_${subject}_test.mjs" || return; done
