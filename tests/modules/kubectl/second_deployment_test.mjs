@@ -103,9 +103,8 @@ const CASES = {
     assert.doesNotMatch(await run(project, 0, APPLY, `assert(k:get 'configmap/${project.id}')`), /warning/);
   },
   async 'a wait in all namespaces reads each object in its own'(project) {
-    await createIn(project, 'kube-public');
-    await project.sh(`kubectl label configmap/${project.id} -n kube-public id=${project.id}`);
-    await run(project, 0, `k:wait { kind = 'configmaps', selector = 'id=${project.id}', all_namespaces = true, jsonpath = '.data.v', value = 'old', timeout = '1ms' }`);
+    await project.sh(`kubectl create serviceaccount web -n kube-public; kubectl label serviceaccount/web -n kube-public id=${project.id}`);
+    await run(project, 0, `k:wait { kind = 'sa', selector = 'id=${project.id}', all_namespaces = true, jsonpath = '.metadata.name', timeout = '1ms' }`);
   },
   async 'applying an object that is being deleted leaves a warning'(project) {
     project.write('m.yaml', manifestOf([configMap('held', {}, { namespace: project.id, finalizers: ['example.test/hold'] })]));
