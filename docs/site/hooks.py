@@ -42,9 +42,10 @@ def with_site_links(page, linked):
 
 
 def module_navigation():
-    guides = sorted(path.relative_to(TOP) for path in TOP.glob("modules/*/README.md"))
+    names = sorted(path.parent.name for path in TOP.glob("modules/*/README.md"))
     return [
-        {guide.parent.name: [{"Guide": str(guide)}, {"Reference": f"docs/{guide.parent}.md"}]} for guide in guides
+        {name: [{f"{name} guide": f"modules/{name}/README.md"}, {f"{name} reference": f"docs/modules/{name}.md"}]}
+        for name in names
     ]
 
 
@@ -83,7 +84,8 @@ def on_files(files, config):
 def on_page_markdown(markdown, page, **_):
     """Ranks the manual above the reference of modules and errors, and keeps the internals out of the search."""
     path = page.file.src_uri
-    page.meta["search"] = {"exclude": not FOR_USERS.match(path), "boost": 2 if posixpath.dirname(path) == "docs" else 1}
+    boost = {"docs": 2, "engine/base/errors": 0.5}.get(posixpath.dirname(path), 1)
+    page.meta["search"] = {"exclude": not FOR_USERS.match(path), "boost": boost}
     return markdown
 
 

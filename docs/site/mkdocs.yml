@@ -5,6 +5,7 @@ docs_dir: assets
 site_dir: ../../build/site
 hooks: [hooks.py]
 extra_css: [manual.css]
+extra_javascript: [query.js]
 
 strict: true
 validation:
@@ -24,7 +25,7 @@ plugins:
   - search:
       separator: '[\s\-,:;=\[\](){}"`/]+|\.(?!\d)'
       # Without the filter for stop words, which would remove "until", "from" and "each".
-      pipeline: [trimmer, stemmer]
+      pipeline: [trimmer]
 
 markdown_extensions:
   - pymdownx.escapeall

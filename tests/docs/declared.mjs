@@ -110,10 +110,12 @@ export function modulePage({ name, summary, text }) {
 
 export function errorsReference() {
   const rows = read('engine/base/error_codes.def').matchAll(/^RB_ERROR\((\d+),\s*\w+,\s*(\d+),\s*("(?:[^"\\]|\\.)*")/gm);
-  return table(['Error', 'Exit code', 'Meaning'], [...rows].map(([, number, exit, sentence]) => {
+  const byExitCode = {}; // integer keys are listed in ascending order
+  for (const [, number, exit, sentence] of rows) {
     const code = `RB${number.padStart(4, '0')}`;
-    return [`[${code}](../engine/base/errors/${code}.md)`, exit, cell(JSON.parse(sentence))];
-  }));
+    (byExitCode[exit] ??= []).push(`- [${code}](../engine/base/errors/${code}.md): ${cell(JSON.parse(sentence))}\n`);
+  }
+  return Object.entries(byExitCode).map(([exit, lines]) => `### Exit code ${exit}\n\n${lines.join('')}`).join('\n');
 }
 
 /** The exit codes that `runbook man` lists. */

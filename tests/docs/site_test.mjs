@@ -13,6 +13,7 @@ const TYPES = { '.html': 'text/html', '.css': 'text/css', '.js': 'text/javascrip
 /** A page that must be among the first five results of each query. */
 const QUERIES = {
   'split a string': 'docs/lua/',
+  'How do I skip a step?': 'docs/recovery/',
   RB1227: 'engine/base/errors/RB1227/',
   'nomad.run_job': 'docs/modules/nomad/',
   '--until': 'docs/recovery/',
@@ -34,7 +35,7 @@ const browser = await launchChromium();
 /** Opens a tab. `problems` collects its failed requests, and those to other hosts, which are not sent. */
 async function openTab(width) {
   const context = await browser.newContext({ viewport: { width, height: 900 } });
-  context.setDefaultTimeout(120_000);
+  context.setDefaultTimeout(60_000);
   const problems = [];
   await context.route((url) => !url.href.startsWith(origin), (route) => {
     problems.push(route.request().url());
