@@ -119,15 +119,17 @@ class RunFollower {
           (has_ended_ && !std::holds_alternative<event::RunFinished>(event.payload))) {
         return;
       }
+      const bool was_submitted = is_submitted(state_);
       apply(state_, event);
       if (event.sequence <= shown_) {
         first_session_ = state_.sessions + 1;
         return;
       }
-      if (purpose_.empty() && state_.submission) {
+      if (purpose_.empty() && (was_submitted || is_submitted(state_))) {
         purpose_ = string_field(state_.submission->request, "purpose");
       }
-      has_ended_ = state_.submission && !state_.submission->is_open;
+      // A rewind or a warning can precede the submission.
+      has_ended_ = has_ended_ || (was_submitted && !is_submitted(state_));
       if (!state_.submission || runs_on_cluster(state_)) {
         unshown_.push_back(std::move(event));
       }

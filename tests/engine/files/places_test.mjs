@@ -83,6 +83,11 @@ test('after the printed answers, the system has the corrected content', async (t
     await deployment.exits(0, 'runbook resume @last --update');
     assert.match(JSON.stringify(await deployment.warnings()), /resumed at commit.*files of its own: draft\.tf/);
   });
+  await subtest('--update with --from follows the new job', async (deployment) => {
+    await deployment.fail('--on prod');
+    await deployment.exits(0, 'printf new >app.conf; runbook resume @last --update --from command --yes');
+    assert.deepEqual(deployment.corrected(), ['command']);
+  });
   await subtest('--update in the submitter\'s checkout warns only of its commit', async (deployment) => {
     await deployment.fail('--on prod');
     await deployment.exits(0, `echo >notes; git add notes; ${COMMIT}; runbook resume @last --update`);
