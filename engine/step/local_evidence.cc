@@ -67,10 +67,9 @@ Outcome unless_unproven(const Session& session, const CallState& call, Outcome o
   if (is_unproven(session, call, outcome)) {
     outcome = Outcome::cannot_tell(
         lacks_local_evidence(session, call, outcome)
-            ? fmt::format(
-                  "the call began in {}, and its probe relies on local "
-                  "files or processes. Resume the run there, or check there whether it took effect",
-                  other_place_text(session.state(), call))
+            ? fmt::format("the call began in {}, and its probe relies on local files or processes. "
+                          "Resume the run there, or check there whether it took effect",
+                          other_place_text(session.state(), call))
             : "the call has not taken effect so far");
     outcome.is_over = true;  // probing again here cannot tell more: the operator's decision counts
   }

@@ -11,6 +11,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/utf8.h"
 #include "engine/files/edits/copy_retention.h"
+#include "engine/files/git/git_problem.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/read_watch.h"
 #include "engine/journal/records/possible_changes.h"
@@ -32,8 +33,10 @@ bool saves_new_files(const Host& host) {
 
 void warn_of_untracked_edits(Session& session, const std::string& problem) {
   if (!problem.empty() && records::kGitWarning.find(session.state()).value_or("").empty()) {
+    const auto git = find_git_problem(session.settings.root);
     session.record_warning({}, "unrecorded_edits",
-                           "this session cannot save its edits of project files: " + problem);
+                           "this session cannot save its edits of project files: " +
+                               (git ? git->cause + "; " + git->remedy : problem));
   }
 }
 

@@ -187,7 +187,7 @@ test('a session warns at once if git fails, and still saves the files that its c
   const ci = await CiJobs.create(t, `step('write', function() fs.write('new.yaml', 'shop:2') end) gate 'go'
     shell('apply', 'cat new.yaml >>$DONE')`);
   await ci.clone('echo damaged >.git/index');
-  assert.match(await ci.here(10, 'run', 'r.lua'), /warning: this session cannot save .*: git ls-files failed: .*index/);
+  assert.match(await ci.here(10, 'run', 'r.lua'), /warning: this session cannot save .*: Git cannot read this checkout .*index/);
   await ci.job(0, ...APPROVE);
   assert.deepEqual(ci.done(), ['shop:2']);
 });
