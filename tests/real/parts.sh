@@ -260,6 +260,10 @@ on_nomad() {
   for subject in "$@"; do sh tests/real/nomad/cluster.sh node --test "tests/engine/cluster/nomad_${subject}_test.mjs" || return; done
 }
 prove_nomad_runs() { on_nomad launcher run recovery files; }
+prove_places() {
+  RUNBOOK_TEST_PLACES=docker node --test tests/engine/files/places_test.mjs &&
+    RUNBOOK_TEST_PLACES=nomad sh tests/real/nomad/cluster.sh node --test tests/engine/files/places_test.mjs
+}
 prove_nomad_setup() { on_nomad setup; }
 prove_nomad_schedules() { on_nomad schedules; }
 prove_nomad_campaign() { on_nomad campaign; }
