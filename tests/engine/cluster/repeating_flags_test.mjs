@@ -132,7 +132,13 @@ test('a restart on a cluster repeats its steps once, wherever its submitter is k
     const states = async () => JSON.parse((await project.runbook('runs', '-o', 'json')).stdout).map(({ state }) => state);
     if (killed.signal) {
       const recovery = (await states()).length > 1 ? ['resume', '--detach'] : restart;
-      await expectExit(withJobs(team, executed, project.runbook(...recovery)), 0);
+      const type = (args) => withJobs(team, executed, project.runbook(...args));
+      let ended = await type(recovery);
+      if (ended.code === 20) {  // the cancel was recorded, but has no job
+        await expectExit(type(/first run: runbook (.*)/.exec(ended.output)[1].split(' ')), 0);
+        ended = await type(recovery);
+      }
+      await expectExit(ended, 0);
     }
     assert.deepEqual([await states(), team.effects().join(' ')], [['ok', 'cancelled'], 'order pay clean order pay clean'], `point ${point}`);
     if (!killed.signal) return assert.ok(point > 4, killed.output);
