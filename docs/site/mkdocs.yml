@@ -23,9 +23,9 @@ theme:
 
 plugins:
   - search:
-      separator: '[\s\-,:;=\[\](){}"`/]+|\.(?!\d)'
-      # Without the filter for stop words, which would remove "until", "from" and "each".
-      pipeline: [trimmer]
+      # A hyphen does not separate words, and no filter removes any, so that "--until" and "each" can be found.
+      separator: '[\s,:;=!?|$@\[\](){}"''`/]+|\.(?!\d)'
+      pipeline: []
 
 markdown_extensions:
   - pymdownx.escapeall

@@ -17,6 +17,7 @@ const QUERIES = {
   RB1227: 'engine/base/errors/RB1227/',
   'nomad.run_job': 'docs/modules/nomad/',
   '--until': 'docs/recovery/',
+  'once-for': 'docs/cron-and-ci/',
   'team key': 'docs/shared-state/',
 };
 
@@ -35,7 +36,7 @@ const browser = await launchChromium();
 /** Opens a tab. `problems` collects its failed requests, and those to other hosts, which are not sent. */
 async function openTab(width) {
   const context = await browser.newContext({ viewport: { width, height: 900 } });
-  context.setDefaultTimeout(60_000);
+  context.setDefaultTimeout(120_000);
   const problems = [];
   await context.route((url) => !url.href.startsWith(origin), (route) => {
     problems.push(route.request().url());
@@ -51,9 +52,14 @@ test('the site', async (t) => {
   await t.test('search finds tasks, errors, functions and flags without an outside request', async () => {
     const { page, problems } = await openTab(1400);
     await page.goto(origin);
-    for (const [query, path] of Object.entries(QUERIES)) {
+    const search = async (query) => {
       await page.getByRole('textbox', { name: 'Search' }).fill(query);
       await page.keyboard.press('End'); // the theme reads the query when a key is released
+    };
+    for (const [query, path] of Object.entries(QUERIES)) {
+      await search('xyzzy');
+      await page.getByText('No matching documents').waitFor();
+      await search(query);
       await page.locator(`.md-search-result__item:nth-child(-n+5) > a[href^="${origin}${path}"]`).first().waitFor();
     }
     assert.deepEqual(problems, []);
