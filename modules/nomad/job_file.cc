@@ -203,6 +203,11 @@ Task<void> keep_counts(Agent& agent, JobFile& file) {
   const std::optional<Json> found = co_await agent.find(job_path(file.id));
   const Json current = found.value_or(Json());
   for (Json& group : file.job["TaskGroups"]) {
+    // The minimum defaults to the count, so the live count would prevent scaling in.
+    if (field(group, "Scaling").is_object() && setting(group["Scaling"], "Min").is_null()) {
+      const Json count = setting(group, "Count");
+      group["Scaling"]["Min"] = count.is_null() ? Json(1) : count;
+    }
     for (const Json& now : field(current, "TaskGroups")) {
       if (string_field(now, "Name") == string_field(group, "Name")) {
         group["Count"] = number_in(now, "Count");

@@ -70,8 +70,11 @@ std::vector<std::string> plan_lines(const JobFile& file, const Json& diff, const
       lines.push_back(fmt::format("~ group {}: {}", one_line(name),
                                   versions.empty()
                                       ? "changed; the details require the read-job capability"
-                                      : "Nomad reports a change without details"));
+                                      : "changed; Nomad gives no details"));
     }
+  }
+  if (lines.empty()) {
+    lines.emplace_back("~ job: changed; Nomad gives no details");
   }
   return lines;
 }

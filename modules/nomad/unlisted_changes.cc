@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -87,14 +88,49 @@ void compare_blocks(const std::string& name, const Json& old, const Json& now, J
   diff["Objects"].push_back(std::move(object));
 }
 
+void add_listed_values(const Json& listed, std::set<std::string>& values) {
+  for (const Json& changed : field(listed, "Fields")) {
+    if (is_edited(changed)) {
+      values.insert({"", string_field(changed, "Old"), string_field(changed, "New")});
+    }
+  }
+  for (const Json& object : field(listed, "Objects")) {
+    add_listed_values(object, values);
+  }
+}
+
+/// Like compare_blocks(), but omits what Nomad lists for the group or task.
+void compare_unlisted(const char* name, const Json& old, const Json& now, const Json& listed,
+                      Json& diff) {
+  std::set<std::string> values;
+  for (const Json& object : field(listed, "Objects")) {
+    if (string_field(object, "Name") == name) {
+      add_listed_values(object, values);
+    }
+  }
+  if (!values.empty() && !now.is_object() && old.size() != now.size()) {
+    return;  // the positions no longer match
+  }
+  Json all;
+  compare_blocks(name, old, now, all);
+  for (Json& object : all["Objects"]) {
+    for (Json& changed : object["Fields"]) {
+      if (values.contains(string_field(changed, "Old")) &&
+          values.contains(string_field(changed, "New"))) {
+        changed["Type"] = "None";
+      }
+    }
+    diff["Objects"].push_back(object);
+  }
+}
+
 Json edited_blocks(const Json& submitted, const Json& stored, const Json& listed) {
   Json diff = unlisted_changes(submitted, stored, listed);
   diff["Name"] = field(listed, "Name");
   for (const UnlistedBlock& block : kUnlistedBlocks) {
     const Json& now = setting(submitted, block.key);
-    if (!is_edited(element_named(field(listed, "Objects"), block.name)) &&
-        !(block.is_inherited && now.is_null())) {
-      compare_blocks(block.name, field(stored, block.key), now, diff);
+    if (!block.is_inherited || !now.is_null()) {
+      compare_unlisted(block.name, field(stored, block.key), now, listed, diff);
     }
   }
   return diff;

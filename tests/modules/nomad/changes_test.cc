@@ -95,7 +95,8 @@ TEST_CASE("Unlisted settings are described, but not Nomad's defaults", "[nomad]"
   const Json stored = recorded_json("versions").at("Versions").at(0);
   Json listed = recorded_json("plan-changed").at("Diff");
   listed["TaskGroups"][0]["Tasks"][0]["Type"] = "Edited";
-  listed["TaskGroups"][0]["Objects"].push_back({{"Name", "RestartPolicy"}, {"Type", "Edited"}});
+  listed["TaskGroups"][0]["Objects"].push_back(Json::parse(
+      R"({"Name": "RestartPolicy", "Fields": [{"Type": "Edited", "Old": "2", "New": "9"}]})"));
   const auto changes = [&](const std::string& pointer, const std::string& value) {
     Json job = Json::parse(R"({"TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t"}]}]})");
     job[Json::json_pointer(pointer)] = Json::parse(value);

@@ -38,7 +38,7 @@ test('nomad updates', async (t) => {
 
   for (const [name, before, after, text] of [
     ['a check path', scaled(check('"/a"')), scaled(check('"/b"')), /Path\]: \/a -> \/b/],
-    ['a removed check method', scaled(check('"/a"', 'method = "POST"')), scaled(check('"/a"')), /group g: Nomad reports a change/],
+    ['a removed check method', scaled(check('"/a"', 'method = "POST"')), scaled(check('"/a"')), /group g: changed; Nomad gives no details/],
     ['a check header', ...[1, 2].map((n) => scaled(check('"/a"', `header { X-Api-Key = ["hunter${n}"] }`))), /\(redacted\) -> \(redacted\)/],
     ['an artifact', ...[1, 2].map((n) => ({ task: `scaling "cpu" { max = 500 }\n${artifacts(n)}` })), /GetterSource: \S+1 -> \S+2/],
   ]) {
@@ -83,6 +83,6 @@ test('nomad updates', async (t) => {
     writeJob(project, { job: 'meta { tag = try(file("VERSION"), "dev") }' });
     assert.match(await deploy(project, true), /gets the fallback values; install the nomad CLI/);
     project.write('VERSION', '2.0');
-    assert.match(await project.run(1), /hides that error.*install the nomad CLI/);
+    assert.match(await project.run(2), /hides that error.*install the nomad CLI/);
   });
 });
