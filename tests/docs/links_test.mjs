@@ -34,9 +34,12 @@ function resolve(from, link) {
   return { path: fs.existsSync(join(top, readme)) ? readme : path, anchor };
 }
 
+const anchorsByPage = {};
+const anchorsOf = (path) => (anchorsByPage[path] ??= anchors(read(path)));
+
 function isBroken({ path, anchor }) {
   if (!fs.existsSync(join(top, path))) return true;
-  return anchor !== undefined && path.endsWith('.md') && !anchors(read(path)).includes(anchor);
+  return anchor !== undefined && path.endsWith('.md') && !anchorsOf(path).includes(anchor);
 }
 
 const project = emptyProject({ after });

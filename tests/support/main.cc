@@ -1,3 +1,5 @@
+#include <sys/stat.h>
+
 #if __has_include(<catch2/catch_all.hpp>)
 #include <catch2/catch_session.hpp>
 #else
@@ -6,6 +8,7 @@
 #endif
 
 int main(int argc, char* argv[]) {
+  ::umask(022);  // runbook hides the content of private files, so its output depends on the umask
   Catch::Session session;
 #ifdef CATCH_VERSION_MAJOR
 #if CATCH_VERSION_MAJOR < 3

@@ -8,6 +8,9 @@ import { cache } from './paths.mjs';
 const REPORTED_LINES = 30;
 const REPORTED_EXITS = 3;
 
+// runbook hides the content of private files, so its output would depend on the caller's umask.
+process.umask(0o022);
+
 const running = new Set();
 let recentlyEnded = [];
 

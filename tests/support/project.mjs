@@ -68,9 +68,7 @@ export class Project {
 
   write(name, content, mode = 0o644) {
     fs.mkdirSync(dirname(this.path(name)), { recursive: true });
-    const isNew = !this.exists(name);
     fs.writeFileSync(this.path(name), content, { mode });
-    if (isNew) fs.chmodSync(this.path(name), mode); // whatever the umask is
   }
 
   /** Puts a shell script on PATH. */

@@ -20,7 +20,7 @@ export function effect(root) {
 export function trapTool(project, name, real, args) {
   project.install(
     name,
-    `case " $* " in *' ${args} '*) ;; *) exec ${real} "$@" ;; esac\n${real} "$@"\nstatus=$?\n${hold(project.root)}\nexit $status`,
+    `case " $* " in *' ${args} '*) ;; *) exec '${real}' "$@" ;; esac\n'${real}' "$@"\nstatus=$?\n${hold(project.root)}\nexit $status`,
   );
 }
 
