@@ -2,7 +2,9 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
@@ -170,6 +172,11 @@ bool is_mount_point(const std::filesystem::path& path) {
          (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
+bool is_on_btrfs(int file) {
+  struct statfs status {};
+  return ::fstatfs(file, &status) == 0 && status.f_type == BTRFS_SUPER_MAGIC;
+}
+
 }  // namespace
 
 void replace_file(int content, const std::filesystem::path& temporary,
@@ -252,7 +259,7 @@ void FileReplacement::commit(const ReplacementMode& mode) {
   }
   move_into_place(file_.get(), temporary_, target_, mode.forced);
   has_name_ = false;
-  if (was_unnamed) {  // a file system need not sync a file that has no links
+  if (was_unnamed && is_on_btrfs(file_.get())) {  // it may skip the sync of a file without links
     sync_content(file_.get(), target_);
   }
   file_.reset();  // a program cannot be executed while it is open for writing
