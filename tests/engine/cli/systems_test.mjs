@@ -28,7 +28,9 @@ for (const [name, rule] of [['rejects', 'clone:error=EINVAL'], ['ignores', 'clon
 }
 
 test("a store in Docker Desktop's shared directory works, with a warning", async (t) => {
-  const project = projectWith(t);
+  const project = projectWith(t, '');
+  await project.sh('mkdir bin; ln -s "$(command -v strace)" bin');
+  project.env.PATH = project.path('bin'); // doctor starts the tools that it finds
   for (const args of [['run', 'r.lua'], ['doctor']]) {
     const { code, output } = await injected(project, 'statfs:poke_exit=@arg2=636a656a', ...args);
     assert.equal(code, 0, output);

@@ -21,15 +21,15 @@ async function start(t, stepOptions, callOptions) {
   return [project, run];
 }
 
-for (const [name, option, lines] of [
-  ['a retry', 'idempotent = true', ['start', 'end', 'start', 'end']],
-  ['a probe', `creates = 'made'`, ['start', 'end']],
+for (const [name, option, code, lines] of [
+  ['a retry', 'idempotent = true', 0, ['start', 'end', 'start', 'end']],
+  ['a probe', `creates = 'made'`, 11, ['start', 'end']],
 ]) {
   test(`${name} waits for the processes of a command that timed out`, AS_ROOT, async (t) => {
     const [project, run] = await start(t, RETRY, `timeout = '2s', ${option}`);
     await waitUntil(() => RUNNING.test(project.read('messages')) || project.lines('out').length > 1, { process: run });
     await project.sh('rm hold');
-    assert.equal((await run.ended).code, 0, project.read('messages'));
+    assert.equal((await run.ended).code, code, project.read('messages'));
     assert.deepEqual(project.lines('out'), lines);
     assert.doesNotMatch(project.read('messages'), /warning/);
   });
