@@ -41,13 +41,11 @@ end
 --- @param planned_file string the configuration of the plan
 --- @param has_gate boolean whether the plan needed an approval
 function late_edits.check_plan(c, workspace, planned_file, has_gate)
-  if handles.edition() >= 3 then
-    return require_unchanged(c, workspace, planned_file, has_gate)
-  end
   local is_unchanged, problem = pcall(require_unchanged, c, workspace, planned_file, has_gate)
   if not is_unchanged then
     ---@cast problem table
-    handles.warn('outdated plan', problem.message .. '. To apply the current files, run bootstrap again afterwards')
+    handles.fail_from_edition_3('outdated plan', problem,
+      problem.message .. '. To apply the current files, run bootstrap again afterwards')
   end
 end
 

@@ -21,11 +21,7 @@ end
 --- @param message string
 --- @param hint string how to continue the failed run
 function strictness.fail_or_warn(kind, message, hint)
-  if strictness.is_strict() then
-    fail { message, hint = hint }
-  elseif not pcall(fail, message) then -- in a dry run, fail returns if a skipped change may be the cause
-    strictness.warn(kind, message .. '. To correct this, run the recipe again')
-  end
+  handles.fail_from_edition_3(kind, { message, hint = hint }, message .. '. To correct this, run the recipe again')
 end
 
 return strictness

@@ -36,10 +36,9 @@ function rendering.run(p)
   end)
   local change = find_change(rendered, current)
   return rendered, function()
-    if change and handles.edition() >= 3 then
-      fail(('%s. %s'):format(change, ADVICE:format(run_id()))) -- the error of a loop omits its items' hints
-    elseif change then
-      handles.warn('changed jobs', change .. '. This run deploys the earlier jobs')
+    if change then -- the error of a loop omits its items' hints
+      handles.fail_from_edition_3('changed jobs', { ('%s. %s'):format(change, ADVICE:format(run_id())) },
+        change .. '. This run deploys the earlier jobs')
     end
   end
 end

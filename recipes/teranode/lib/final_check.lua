@@ -23,8 +23,9 @@ local function check(nodes, patience, find_problem)
     local is_read, problem = pcall(find_problem, one)
     if not is_read then
       handles.warn('health of ' .. one.name, ('cannot check %s: %s'):format(one.name, problem.message or problem))
-    elseif problem and not pcall(fail, problem) then -- in a dry run, fail returns if a skipped change may be the cause
-      handles.warn('health of ' .. one.name, problem .. '. If it does not recover, run this recipe again')
+    elseif problem then
+      handles.fail_from_edition_3('health of ' .. one.name,
+        { problem .. '. If it does not recover, run this recipe again' })
     end
   end
 end

@@ -27,20 +27,12 @@ local function remaining_processes(one)
   }
 end
 
-local function fail_or_warn(kind, failure)
-  if handles.edition() >= 3 then
-    fail(failure)
-  elseif not pcall(fail, failure.message) then -- in a dry run, fail returns if a skipped change may be the cause
-    handles.warn(kind, failure.message)
-  end
-end
-
 --- Fails if a stopped node is still running. Before edition 3, only warns.
 --- @param one teranode.Node
 function teardown.check_stopped(one)
   local failure = remaining_processes(one)
   if failure then
-    fail_or_warn('processes of ' .. one.name, failure)
+    handles.fail_from_edition_3('processes of ' .. one.name, failure)
   end
 end
 
@@ -60,7 +52,7 @@ end
 --- @param current? string nil if the Cluster is gone
 function teardown.check_same_miner(one, approved, current)
   if approved and current and approved ~= current then
-    fail_or_warn('replaced miner', {
+    handles.fail_from_edition_3('replaced miner', {
       message = one.name .. ' was deleted and created again after this run listed its disks', exit = 12, final = true,
       hint = 'to remove the new miner, run this recipe again',
     })
