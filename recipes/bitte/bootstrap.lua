@@ -138,7 +138,7 @@ wanted.consul_acl = is_generation_c and consul_acl.SETTING or nil
 
 -- 3. Choose the backend for terraform's state, and create the Terraform Cloud organisation if it is used.
 local backend = workspaces.choose_backend(repo, p, flake.backend)
-workspaces.confirm_backend(repo, backend, flake.gates)
+workspaces.confirm_backend(repo, backend)
 local cloud_credentials
 if backend.kind == 'remote' then
   cloud_credentials = { token = cloud.token(p.terraform_token) }

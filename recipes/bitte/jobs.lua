@@ -11,6 +11,7 @@ local names = require 'names'
 local nix = require 'nix'
 local nomad = require 'nomad'
 local process = require 'process'
+local reworded = require 'reworded'
 local template = require 'template'
 
 -- Patterns of variable names that suggest a secret.
@@ -248,7 +249,8 @@ end)
 local plan = planned.its
 if plan.changed then
   gate('approve', {
-    text = ('Bring this to the cluster?\n\n%s'):format(plan.text), show = { warnings = plan.warnings },
+    text = reworded.deploy_job('Deploy these changes to the cluster?\n\n%s', plan.text),
+    show = { warnings = plan.warnings },
   })
 end
 job.check_index = plan.index

@@ -7,6 +7,7 @@ local eth = require 'eth'
 local node = require 'node'
 local parameters = require 'parameters'
 local programs = require 'programs'
+local reworded = require 'reworded'
 local teardown = require 'teardown'
 
 local p = recipe {
@@ -22,7 +23,8 @@ local lost = step('see what would be lost', function()
   return answers and ('%s blocks'):format(tostring(head.number)) or 'a chain that does not run now'
 end)
 local is_agreed, problem = pcall(gate, 'remove the chain', {
-  text = 'The contracts on it, what the accounts have and all jobs are gone then. Keys stay.',
+  text = reworded.clean('This permanently deletes the local chain, with its contracts, balances and jobs. The keys '
+    .. 'in .env are kept.'),
   show = { lost = lost },
 })
 if not is_agreed then

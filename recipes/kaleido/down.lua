@@ -3,6 +3,7 @@
 --   runbook run recipes/kaleido/down
 
 local minikube = require 'minikube'
+local reworded = require 'reworded'
 
 local p = recipe {
   name = 'kaleido/down',
@@ -19,7 +20,8 @@ if p.profile == '' then -- as of a variable that is not set
   fail { 'the profile parameter is empty', hint = 'to list the profiles, run: minikube profile list', exit = 2 }
 end
 local is_agreed, problem = pcall(gate, 'delete the cluster', {
-  text = ('The chain and all else in the cluster %s is lost. Keys stay.'):format(p.profile),
+  text = reworded.down('This permanently deletes the minikube cluster %s, with the chain and all other workloads and '
+    .. 'data. Your local key files are kept.', p.profile),
 })
 if not is_agreed then
   fail { 'nothing was deleted: ' .. problem.message, final = true }

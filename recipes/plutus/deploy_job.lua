@@ -6,6 +6,7 @@ local jobs = require 'jobs'
 local leftovers = require 'leftovers'
 local parameters = require 'parameters'
 local rendering = require 'rendering'
+local reworded = require 'reworded'
 
 local p = recipe {
   name = 'plutus/deploy_job',
@@ -33,7 +34,9 @@ for name, plan in pairs(plans) do
   end
 end
 if changes[1] then
-  gate('approve', { text = ('Bring this to %s?\n\n%s'):format(p.environment, table.concat(changes, '\n')) })
+  gate('approve', {
+    text = reworded.deploy_jobs('Deploy these changes to %s?\n\n%s', p.environment, table.concat(changes, '\n')),
+  })
 end
 -- Unchanged jobs are included: a failed one is retried, and a running one is left alone.
 local done = each('deploy', rendered, { jobs = 4, keep_going = true }, function(job, name)

@@ -11,6 +11,7 @@ local final_check = require 'final_check'
 local fs = require 'fs'
 local machine = require 'machine'
 local node = require 'node'
+local reworded = require 'reworded'
 local services = require 'services'
 
 local p = recipe {
@@ -39,7 +40,8 @@ local has = step('look at this machine', function()
 end)
 if #has.lacks > 0 then
   gate('go on with too little', {
-    text = ('This machine has too little of: %s. The node may be slow, or end.'):format(table.concat(has.lacks, ', ')),
+    text = reworded.small_machine('This machine is below the minimum requirements for: %s. The node may be slow or '
+      .. 'crash. Continue?', table.concat(has.lacks, ', ')),
   })
 end
 

@@ -6,6 +6,7 @@ local cluster = require 'cluster'
 local helm = require 'helm'
 local miner = require 'miner'
 local operator = require 'operator'
+local reworded = require 'reworded'
 local teardown = require 'teardown'
 
 local p = recipe {
@@ -40,12 +41,12 @@ local lost = step('see what would be lost', function()
   }
 end)
 local is_agreed, problem = pcall(gate, 'remove ' .. one.name, {
-  text = ([[
-%s of the network %s is removed, and with it its disks: %s. So is the key to what it has earned. To keep that, first
-type `kubectl --namespace %s get secret teranode --output yaml`
+  text = reworded.remove_miner([[
+This permanently deletes the miner %s on %s, with its wallet key and these volumes: %s.
+To back up the key, first run `kubectl --namespace %s get secret teranode --output yaml`
 
-To stop it and keep all of it, deny this, and type
-`kubectl --namespace %s patch %s --type merge --patch '{"spec": {"enabled": false}}'`]]):format(one.name, one.network,
+To stop the miner and keep its data, deny this request and run
+`kubectl --namespace %s patch %s --type merge --patch '{"spec": {"enabled": false}}'`]], one.name, one.network,
     lost.disks, one.name, one.name, name),
 })
 if not is_agreed then

@@ -8,6 +8,7 @@ local fs = require 'fs'
 local nix = require 'nix'
 local process = require 'process'
 local repository = require 'repository'
+local reworded = require 'reworded'
 local sops = require 'sops'
 
 local encrypted = {}
@@ -205,15 +206,15 @@ local USES_OAUTH = 'nodes: builtins.any (node: node.config.secrets.install ? oau
 
 -- An unfinished run asks again if this text or the fields in oauth_question change.
 local GOOGLE = [[
-The pages that watch the cluster let in whom Google knows. Only a person can make that login:
+The cluster's dashboards use Google sign-in. Create an OAuth client for them:
 
 1. Open https://console.cloud.google.com/apis/credentials, and choose *Create credentials*, *OAuth client ID*, *Web
    application*.
 2. Under *Authorized redirect URIs* add these:
 %s
-3. Paste here the *Client ID* and the *Client secret* that Google shows.
+3. Paste the *Client ID* and the *Client secret* that Google shows.
 
-Bitte lets in addresses of `iohk.io` alone. For those of yours write into the cluster's `default.nix`:
+By default, only `iohk.io` accounts can sign in. To allow your domain, add this to the cluster's `default.nix`:
 `services.oauth2_proxy.email.domains = lib.mkForce [ "example.com" ];`]]
 
 --- Whether the cluster needs a Google OAuth client, and encrypted/oauth-secrets is missing.
@@ -232,7 +233,7 @@ function encrypted.oauth_question(c)
     addresses[index] = ('   - `https://%s.%s/oauth2/callback`'):format(name, c.domain)
   end
   return {
-    text = GOOGLE:format(table.concat(addresses, '\n')),
+    text = reworded.oauth_client(GOOGLE, table.concat(addresses, '\n')),
     ask = {
       client_id = param.string { help = '….apps.googleusercontent.com' }, client_secret = param.secret {},
     },

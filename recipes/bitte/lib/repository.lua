@@ -8,6 +8,7 @@ local json = require 'json'
 local names = require 'names'
 local nix = require 'nix'
 local process = require 'process'
+local reworded = require 'reworded'
 local skeleton = require 'skeleton'
 
 local repository = {}
@@ -21,8 +22,6 @@ local repository = {}
 --- @field backend string type of its terraform backend
 --- @field has table<string, boolean> its terraform workspaces
 --- @field folder? string directory of a skeleton
---- @field gates? integer version of the gates' content. A run that began without it keeps the old content, because
----   any change would discard its recorded approvals
 --- @field builds_early? boolean absent in runs of version 0.3 and earlier, which keep their order of steps
 --- @field registers_early? boolean absent in runs of version 0.4 and earlier
 
@@ -34,7 +33,6 @@ local repository = {}
 repository.EXISTS = 'there'
 
 local CLONE = '.runbook/bitte-skeleton'
-local GATES = 2
 
 -- What git must not track: secrets, and what each command writes anew.
 local IGNORED = {
@@ -97,8 +95,7 @@ local function inspect_flake(options, name)
     }
   end
   return {
-    name = name or all[1], backend = found.backends[1], has = has, gates = GATES, builds_early = true,
-    registers_early = true,
+    name = name or all[1], backend = found.backends[1], has = has, builds_early = true, registers_early = true,
   }
 end
 
@@ -243,7 +240,7 @@ end
 function repository.inspect_skeleton(c, place)
   if place == c.folder then
     local copied = json.decode(fs.read(mark_of(place)))
-    copied.gates, copied.builds_early, copied.registers_early = GATES, true, true
+    copied.builds_early, copied.registers_early = true, true
     return copied
   end
   local path = process.run({ 'realpath', '--', place, reads = true }).text
@@ -301,24 +298,15 @@ end
 
 --- The options of the gate that shows the diff. Does no I/O.
 --- @param c bitte.Repository
---- @param flake bitte.Flake
+--- @param _ bitte.Flake unused, but projects' copies of bootstrap.lua pass it
 --- @param diff string[]
 --- @return { text: string, show: table }
-function repository.review(c, flake, diff)
-  if not flake.gates then
-    return {
-      text = ('This is what is changed in the skeleton. Change more in `%s` if you like, such as the groups of clients '
-        .. 'and their sizes; then approve. For other parameters deny, remove `%s`, and begin a new run.')
-        :format(c.folder, c.folder),
-      show = { changes = diff },
-    }
-  end
-  return {
-    text = ('Review the changes to the skeleton. Before you approve, you can edit the files in `%s`, for example to '
-      .. 'resize the auto scaling groups. To use other parameters, run `runbook cancel @last`, remove `%s`, and '
-      .. 'start a new run.'):format(c.folder, c.folder),
-    show = { changes = table.concat(diff, '\n') }, -- the bullets of a list would look like removed lines
-  }
+function repository.review(c, _, diff)
+  local text = reworded.repository('Review the changes to the skeleton. Before you approve, you can edit the files '
+    .. 'in `%s`, for example to resize the auto scaling groups. To use other parameters, run `runbook cancel '
+    .. '@last`, remove `%s`, and start a new run.', c.folder, c.folder)
+  -- The former wording showed a list, whose bullets looked like removed lines.
+  return { text = text, show = { changes = text:find '^Review' and table.concat(diff, '\n') or diff } }
 end
 
 --- Fails if the repository still names accounts, images or keys of the skeleton's owners. Otherwise marks it complete.

@@ -225,7 +225,7 @@ end
 --- @return string markdown
 function services.told(failed, servers)
   return step('read what they said last', function()
-    local text = { 'These services were restarted, and do not run. Help them, then say that it is done.' }
+    local text = { 'These services still fail after a restart. Repair them, then confirm this step.' }
     for _, one in ipairs(failed) do
       local lines = systemd.logs { one.service, host = host_of(servers, one.machine), lines = 5 }
       text[#text + 1] = ('**%s on %s**: %s\n```\n%s\n```'):format(one.service, one.machine, one.state,

@@ -8,6 +8,7 @@ local late_edits = require 'late_edits'
 local nix = require 'nix'
 local overrides = require 'overrides'
 local repository = require 'repository'
+local reworded = require 'reworded'
 local state = require 'state'
 local terraform = require 'terraform'
 local cloud = require 'terraform_cloud'
@@ -91,8 +92,7 @@ end
 --- Asks for approval if the last run used another backend: without its state, terraform would create a second cluster.
 --- @param c bitte.Repository
 --- @param backend bitte.Backend
---- @param gates? integer the field of bitte.Flake
-function workspaces.confirm_backend(c, backend, gates)
+function workspaces.confirm_backend(c, backend)
   local before = step('see where terraform has kept its state', function()
     return state.get(place_key(c)) or backend.place
   end)
@@ -102,12 +102,7 @@ function workspaces.confirm_backend(c, backend, gates)
   local text = 'The terraform state of %s is in `%s`, but this run would use `%s`. Approve only if you have moved the '
     .. 'state there; otherwise terraform creates a second cluster. To keep the backend, run `runbook cancel @last`, '
     .. 'and start a new run with the `backend`, `state_url` and `organization` parameters of the previous run.'
-  if not gates then
-    text = 'Terraform has kept what it knows of %s in `%s`, and would now look in `%s`. If nobody has moved it '
-      .. 'there, it would make the cluster a second time: then deny, `runbook cancel`, and begin a new run with the '
-      .. 'parameters `backend`, `state_url` and `organization` of the last one.'
-  end
-  gate('look for the state in another place', { text = text:format(c.name, before, backend.place) })
+  gate('look for the state in another place', { text = reworded.backend(text, c.name, before, backend.place) })
 end
 
 --- Records the backend for `confirm_backend` in later runs. Call it in a step.

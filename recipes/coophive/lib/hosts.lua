@@ -5,6 +5,7 @@ local deals = require 'deals'
 local health = require 'health'
 local json = require 'json'
 local loopback = require 'loopback'
+local reworded = require 'reworded'
 local ssh = require 'ssh'
 local state = require 'state'
 local systemd = require 'systemd'
@@ -321,7 +322,8 @@ function hosts.remember(units)
   end)
   for _, host in ipairs(silent) do
     gate(('nothing runs on %s any more'):format(host), {
-      text = 'Nobody gets in there. If its programs run, or start again one day, two with one key disturb each other.',
+      text = reworded.unreachable_host('This previous host is unreachable. Approve only if its CoopHive programs are '
+        .. 'stopped and cannot start again, because they use the same keys as the new ones.'),
     })
   end
   step('remember where the programs are', function()

@@ -6,6 +6,7 @@ local eth = require 'eth'
 local kubernetes_nodes = require 'kubernetes_nodes'
 local namespaces = require 'namespaces'
 local nodes = require 'nodes'
+local reworded = require 'reworded'
 local tolerant = require 'tolerant'
 
 local removal = {}
@@ -68,6 +69,15 @@ local function balances_after(p, shown, refunds)
   return left
 end
 
+local function approval_text(p)
+  if p.return_to then
+    return reworded.purge_with_refund("This permanently deletes the namespace %s, with the nodes' keys. Their "
+      .. 'native coins are first sent to %s.', p.namespace, p.return_to)
+  end
+  return reworded.purge("This permanently deletes the namespace %s, with the nodes' keys. The balances below will "
+    .. 'be lost. To recover them first, run `runbook resume -p return_to=ADDRESS`.', p.namespace)
+end
+
 --- Removes the cluster, once somebody who saw the balances says so, and makes another namespace. Steps.
 --- @param p table parameters namespace, rpc_url, chain_id, node_list, return_to
 --- @param to table of deployment.at: what is removed
@@ -81,14 +91,7 @@ function removal.of(p, to, new_namespace)
     end)
     return { balances = balances.look(p, list or {}, unknown), unknown = unknown }
   end)
-  gate('remove the cluster', {
-    text = ('The namespace %s is removed, and with it the keys to these balances. %s'):format(
-      p.namespace,
-      p.return_to and ('What the nodes have is sent to %s first.'):format(p.return_to)
-        or 'To have them back, go on with `runbook resume -p return_to=ADDRESS`.'
-    ),
-    show = lost,
-  })
+  gate('remove the cluster', { text = approval_text(p), show = lost })
   local left = lost.balances
   if p.return_to then
     local coins = step('see what can be sent back', function()

@@ -5,15 +5,16 @@ local checkout = require 'checkout'
 local environments = require 'environments'
 local nix = require 'nix'
 local process = require 'process'
+local reworded = require 'reworded'
 local ssh = require 'ssh'
 
 local core = {}
 
 local BY_HAND = [[
-Only core-1 can %s, since the token for nomad may not.
+The Nomad token has no permission to %s. Deploy core-1, which does that:
 
-1. In a checkout of what was merged: `bitte deploy core-1`, or `bitte rebuild -o core-1` where `bitte` has no `deploy`.
-2. The workflow *Deploy* of plutus-ops has failed meanwhile, also for other environments: run it again.
+1. Check out the merged commit, and run `bitte deploy core-1`. With an older `bitte`, run `bitte rebuild -o core-1`.
+2. Rerun the *Deploy* workflow of plutus-ops. Until core-1 is deployed, it fails for all environments.
 ]]
 
 --- The namespaces of a cluster, for the body of a step.
@@ -101,7 +102,7 @@ end
 function core.deploy(p, cluster, branch, is_needed, what)
   if not p.core then
     if is_needed then
-      manual('have core-1 deployed', { text = BY_HAND:format(what) })
+      manual('have core-1 deployed', { text = reworded.manual_core(BY_HAND, what) })
     end
     return
   end
@@ -110,7 +111,8 @@ function core.deploy(p, cluster, branch, is_needed, what)
     return
   end
   gate('deploy core-1', {
-    text = 'This also brings what others have merged since its last deployment:\n\n' .. next_one.units,
+    text = reworded.deploy_core('Deploy core-1? This includes all changes that were merged since its last '
+      .. 'deployment:\n\n%s', next_one.units),
     show = { deletes_namespaces = next_one.deletes },
   })
   step('switch core-1', { timeout = '1h' }, function()

@@ -2,6 +2,7 @@
 
 local environments = require 'environments'
 local github = require 'github'
+local reworded = require 'reworded'
 local sharing = require 'sharing'
 local source = require 'source'
 
@@ -50,11 +51,12 @@ function revisions.update(p, ops, base, folder, found, are_chosen, shared_with)
     shown[key], are_built = found[key], are_built and found[key].built
   end
   if changed[1] and not (are_chosen and are_built) then
-    gate('deploy these commits', {
-      text = ('Deploy them to %s now?'):format(folder) .. (are_built and '' or ' The cluster builds what is not built '
-        .. 'itself: that takes an hour, and the deployment may be given up before.'),
-      show = shown,
-    })
+    local text = reworded.built_commits('Deploy these commits to %s?', folder)
+    if not are_built then
+      text = reworded.unbuilt_commits('Deploy these commits to %s? CI has not built all of them, so the cluster '
+        .. 'must. That takes about an hour, and the deployment may time out.', folder)
+    end
+    gate('deploy these commits', { text = text, show = shown })
   end
   local is_protected = false
   for _, one in pairs(each('update', changed, function(key)

@@ -7,6 +7,7 @@ local hints = require 'hints'
 local json = require 'json'
 local miner = require 'miner'
 local node = require 'node'
+local reworded = require 'reworded'
 local starting = require 'starting'
 local timeouts = require 'timeouts'
 local transactions = require 'transactions'
@@ -237,7 +238,10 @@ function upgrading.run(all, chosen, image_of, p, undone)
     compare_chains(waiting, all, p.patience, {})
   end)
   if not share_a_chain then -- the comparison after each batch could not pass either, so it is skipped
-    gate('upgrade miners that are not well', { text = 'They do not share a chain now: ' .. difference.message })
+    gate('upgrade miners that are not well', {
+      text = reworded.diverged_miners('The miners are not on the same chain: %s. If you approve, their chains are '
+        .. 'not compared after the upgrade.', difference.message),
+    })
   end
   while #waiting > 0 do
     local batch
