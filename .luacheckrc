@@ -24,7 +24,7 @@ end
 stds.recipe = { read_globals = recipe_globals() }
 
 std = 'luajit'
-files['stdlib'] = { read_globals = { 'recipe_file', 'recipe_folder', 'target' } }
+files['stdlib'] = { read_globals = { 'fail', 'recipe_file', 'recipe_folder', 'target' } }
 files['stdlib/core/evaluation.lua'] = { read_globals = { 'bigint' } }
 files['stdlib/test'] = { read_globals = { 'bigint', 'each', 'now' } }
 files['stdlib/cluster'] = { std = 'recipe' }
