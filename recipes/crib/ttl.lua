@@ -22,4 +22,4 @@ local cluster = kubectl.cluster { context = p.context, namespace = p.namespace, 
 local until_then = step('choose how long the namespace lives', function()
   return lifetime.typed(p)
 end)
-output { lives_until = lifetime.label(cluster, p.namespace, until_then) }
+output { lives_until = lifetime.label(cluster, p.namespace, until_then, p) }

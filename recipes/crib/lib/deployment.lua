@@ -11,16 +11,14 @@ local layers = require 'override_layers'
 local lifetime = require 'lifetime'
 local namespaces = require 'namespaces'
 local overrides = require 'overrides'
+local pipelines = require 'pipelines'
 local pod_configuration = require 'pod_configuration'
 
 local deployment = {}
 
 local PROFILE = 'keystone'
-local OVERRIDES_VARIABLE = 'CRIB_CLUSTER_OVERRIDES'
 --- ConfigMap that says what the namespace was deployed with, to whoever deploys it next.
 local RECORD = 'crib-deployment'
---- What the provisioner that these recipes replace is called with.
-local OLD_PROVISIONER = { 'deploy-contracts', 'deploy-jobspecs', 'generate-crib', 'provision-keystone' }
 
 --- What devspace.yaml is told by the environment, as parameters: whatever is missing is named at once.
 local SETTINGS = {
@@ -95,55 +93,7 @@ function deployment.at(p, namespace)
   return { namespace = namespace, project = devspace.project(options), cluster = cluster, env = options.env }
 end
 
-local function refuse_provisioner(kind, name, text)
-  for _, command in ipairs(OLD_PROVISIONER) do
-    if text:find(command, 1, true) then
-      fail {
-        ('%s %s in devspace.yaml runs %s, which would deploy and fund everything a second time and expose the private '
-          .. 'key on the command line'):format(kind, name, command),
-        hint = 'remove that command from devspace.yaml, then resume. The recipes 01, 02 and 03, or provision, replace '
-          .. 'it. recipes/crib/README.md shows the whole pipeline',
-        exit = 2,
-      }
-    end
-  end
-end
-
---- Rejects a configuration that mentions neither the variable nor the overrides file: the deployment would succeed
---- without the overrides.
---- @param config table the output of devspace print
---- @param path string the overrides file
-local function require_overrides_reader(config, path)
-  for section, value in pairs(config) do
-    local text = json.encode { value }
-    if section ~= 'vars' and (text:find(OVERRIDES_VARIABLE, 1, true) or text:find(path:match '[^/]+$', 1, true)) then
-      return
-    end
-  end
-  fail {
-    ('devspace.yaml never reads $%s, so the nodes would not get the overrides'):format(OVERRIDES_VARIABLE),
-    hint = ('in the deploy pipeline, pass --from-file "$%s" to "create_deployments app" when the variable is set, then '
-      .. 'resume. recipes/crib/README.md shows the whole pipeline'):format(OVERRIDES_VARIABLE),
-    exit = 2,
-  }
-end
-
---- Rejects pipelines that run the original provisioner or ignore the overrides. Call it before anything is changed.
---- @param overrides_path? string the path or name of the overrides file, if the run deploys with one
-function deployment.check(project, overrides_path)
-  return step('read devspace.yaml', function()
-    local config = project:print().config
-    for name, pipeline in pairs(config.pipelines or {}) do
-      refuse_provisioner('the pipeline', name, type(pipeline) == 'table' and pipeline.run or tostring(pipeline))
-    end
-    for name, text in pairs(config['functions'] or {}) do
-      refuse_provisioner('the function', name, tostring(text))
-    end
-    if overrides_path then
-      require_overrides_reader(config, overrides_path)
-    end
-  end)
-end
+deployment.check = pipelines.check
 
 local function read_overrides(path, namespace)
   local text = fs.text(path)
@@ -258,7 +208,7 @@ function deployment.with_stored_settings(to, p)
   local stored = step('read the stored settings', function()
     return read_stored_settings(to, omitted)
   end)
-  to.env.DEVSPACE_IMAGE = p.image or stored.image
+  to.env.DEVSPACE_IMAGE, to.omitted_settings = p.image or stored.image, omitted
   return setmetatable({}, { __index = function(_, name)
     if p[name] == nil then
       return stored[name]
@@ -274,7 +224,7 @@ end
 local function overrides_file(project, path, kept)
   return path or kept and step('write the overrides of the last deployment', function()
     local file = fs.temp() .. '/crib-cluster-overrides.yaml'
-    require_overrides_reader(project:print().config, file)
+    pipelines.require_overrides_reader(project:print().config, file)
     fs.write(file, kept, { mode = '0600' })
     return file
   end)
@@ -290,12 +240,14 @@ end
 
 --- Returns `path` if that file has the text, and otherwise a private file with it. For the body of a step.
 local function file_with(project, path, text)
-  if not text or text == fs.text(path) then
+  if not text then
+    return nil
+  elseif path and text == fs.text(path) then
     return path
   end
   local merged = step('prepare the merged overrides', function()
     local file = fs.temp() .. '/crib-merged-overrides.yaml'
-    require_overrides_reader(project:print().config, file)
+    pipelines.require_overrides_reader(project:print().config, file)
     return file
   end)
   fs.write(merged, text, { mode = '0600', parents = true })
@@ -327,6 +279,35 @@ local function check_image_tags(cluster, image, tag)
   end
 end
 
+--- Reads the namespace again, because others may have changed it since `before`. For the step that deploys.
+local function read_current(to, p, before)
+  local current = deployment.look(to, not p.image or to.omitted_settings ~= nil)
+  if not next(current.settings) then -- no deployment has finished, or the namespace has expired
+    current.settings, current.overrides, current.layers = before.settings, before.overrides, before.layers
+  end
+  if current.overrides == before.overrides then -- any new nodes come from this step's earlier attempts
+    current.nodes = before.nodes
+  end
+  return current
+end
+
+--- Returns the given settings, and the stored value of each omitted one.
+local function wanted_settings(to, p, stored)
+  local settings = p.image and settings_of(p) or stored
+  for variable in pairs(to.omitted_settings or {}) do
+    settings[variable] = stored[variable] or settings[variable]
+  end
+  return settings
+end
+
+--- Returns the expiry for a pipeline that labels the namespace. It is part of the call's identity, so `chosen` is
+--- replaced only if it has passed, or if the namespace has a label to keep.
+local function pipeline_expiry(p, current, chosen)
+  local kept = not (p.ttl or p.at) and current.lives_until
+  return lifetime.choose({ at = p.at, usual_ttl = p.ttl or p.usual_ttl, relative = p.relative },
+    { lives_until = kept or chosen, created = current.created })
+end
+
 --- Brings the cluster up, or deploys it again: pods only, and nothing on the chain. What it is not told stays as the
 --- namespace has it. Steps.
 --- @param to table of deployment.at
@@ -344,36 +325,41 @@ function deployment.deploy(to, p, options)
   local lives_until = step('choose how long the namespace lives', function()
     return lifetime.choose(p, before)
   end)
-  local settings = p.image and settings_of(p) or before.settings
   local file = overrides_file(to.project, options.overrides, not options.clean and before.overrides)
     or options.first_overrides
   local tag = p.image_tag or (options.keep_image and before.image_tag) or nil
   local deployed = step('deploy the cluster', { on_unknown = 'rerun' }, function()
-    local wanted = wanted_layers(to.namespace, before, options)
+    local current = read_current(to, p, before)
+    local settings = wanted_settings(to, p, current.settings)
+    local wanted_tag = tag and (p.image_tag or current.image_tag or tag)
+    local wanted = wanted_layers(to.namespace, current, options)
     local text = layers.merged(wanted)
     local variables = {
-      DEVSPACE_PROFILE = PROFILE, NS_TTL = lives_until, CRIB_CLUSTER_OVERRIDES = file_with(to.project, file, text),
+      DEVSPACE_PROFILE = PROFILE, NS_TTL = pipeline_expiry(p, current, lives_until),
+      CRIB_CLUSTER_OVERRIDES = file_with(to.project, file, text),
     }
     for name, value in pairs(settings) do
       variables[name] = value
     end
     if options.clean then
-      key_loss.warn(to, before, text)
+      key_loss.warn(to, current, text)
     else
-      key_loss.confirm(to, before, text)
+      key_loss.confirm(to, current, text)
     end
     pod_configuration.observe(to.cluster, before.nodes)
     log 'note: this may create paid resources, and has not been tested on AWS'
-    return key_loss.track(to, before, text, function()
-      local result = to.project:deploy { override_image_tag = tag, clean = options.clean, env = variables }
+    return key_loss.track(to, current, text, function()
+      local result = to.project:deploy { override_image_tag = wanted_tag, clean = options.clean, env = variables }
       remember(to, settings, wanted, text)
+      result.image, result.image_tag = settings.DEVSPACE_IMAGE, wanted_tag
       return result
     end)
   end)
-  lifetime.label(to.cluster, to.namespace, lives_until)
+  local expiry = lifetime.label(to.cluster, to.namespace, lives_until, p)
   if tag then
-    step('check the image tags', function()
-      check_image_tags(to.cluster, settings.DEVSPACE_IMAGE, tag)
+    step('check the image tags', function() -- earlier versions recorded neither the image nor the tag
+      local image = deployed.image or p.image or before.settings.DEVSPACE_IMAGE
+      check_image_tags(to.cluster, image, deployed.image_tag or tag)
     end)
   end
   pod_configuration.renew(to.cluster, before.nodes, p.pod_timeout)
@@ -385,7 +371,7 @@ function deployment.deploy(to, p, options)
     return urls
   end)
   local app = deployed.deployments.app
-  return { namespace = to.namespace, revision = app and app.revision, nodes = addresses, lives_until = lives_until }
+  return { namespace = to.namespace, revision = app and app.revision, nodes = addresses, lives_until = expiry }
 end
 
 return deployment

@@ -1,5 +1,7 @@
 -- Until when a namespace lives: its label says when it is removed, and with it the keys of its nodes.
 
+local _, handles = ...
+
 local time = require 'time'
 
 local lifetime = {
@@ -7,6 +9,11 @@ local lifetime = {
 }
 
 local FORM = '%Y-%m-%dT%H%M%SZ'
+
+--- A plain now() would return the time of the step's first attempt, which may have been days ago.
+local function current_time()
+  return now(('%s in session %s'):format(step_path(), handles.session().id))
+end
 
 --- When a namespace ends, by its label; nil if that is no time.
 --- @param created string a label like 7d counts from then
@@ -33,12 +40,12 @@ end
 --- created, whatever the day it is set.
 --- @param options table ttl, at, relative; parameter = what ttl was typed as, if not as ttl
 function lifetime.typed(options)
-  local ends = options.at and time.parse(options.at) or now() + seconds_of(options)
+  local ends = options.at and time.parse(options.at) or current_time() + seconds_of(options)
   if options.relative and not options.at then
     log(('the lifetime %s counts from the creation of the namespace, not from now'):format(options.ttl))
     return options.ttl
   end
-  if ends <= now() then
+  if ends <= current_time() then
     fail {
       ('%s is in the past: the namespace would be removed immediately'):format(time.format(ends, '%Y-%m-%dT%H:%M:%SZ')),
       hint = 'to set a future time, run: runbook resume -p at=TIME. To remove a namespace, use recipes/crib/purge, '
@@ -58,18 +65,29 @@ function lifetime.choose(options, space)
     return lifetime.typed(options)
   end
   local ends = space.lives_until and end_of(space.lives_until, space.created)
-  if space.lives_until and (not ends or ends > now()) then
-    log(('the namespace expires at %s (unchanged)'):format(space.lives_until))
+  if space.lives_until and (not ends or ends > current_time()) then
     return space.lives_until
   end
   return lifetime.typed { ttl = options.usual_ttl, relative = options.relative, parameter = 'usual_ttl' }
 end
 
---- Labels the namespace, in a step.
-function lifetime.label(cluster, namespace, label)
+--- Runs the step that sets the expiry. It does not write a label that it keeps.
+--- @param cluster kubectl.Cluster
+--- @param namespace string
+--- @param chosen string the label that an earlier step chose; used only without `options`
+--- @param options? table as for `choose`, which then decides from the current label and time
+--- @return string label
+function lifetime.label(cluster, namespace, chosen, options)
   return step('label the namespace', function()
-    cluster:label { 'namespace/' .. namespace, { [lifetime.LABEL] = label, network = 'crib' }, overwrite = true }
-    log(('the namespace expires at %s'):format(label))
+    local object, space = 'namespace/' .. namespace, {}
+    local found = options and not (options.ttl or options.at) and cluster:get(object)
+    if found then
+      space.lives_until, space.created = (found.metadata.labels or {})[lifetime.LABEL], found.metadata.creationTimestamp
+    end
+    local label = options and lifetime.choose(options, space) or chosen
+    local is_kept = label == space.lives_until
+    cluster:label { object, { [lifetime.LABEL] = not is_kept and label or nil, network = 'crib' }, overwrite = true }
+    log(('the namespace expires at %s%s'):format(label, is_kept and ' (unchanged)' or ''))
     return label
   end)
 end

@@ -7,6 +7,7 @@ local kubernetes_nodes = require 'kubernetes_nodes'
 local namespaces = require 'namespaces'
 local nodes = require 'nodes'
 local reworded = require 'reworded'
+local strictness = require 'strictness'
 local tolerant = require 'tolerant'
 
 local removal = {}
@@ -69,6 +70,16 @@ local function balances_after(p, shown, refunds)
   return left
 end
 
+--- Whether the nodes were deleted with their namespace, and so cannot send refunds. For the body of a step.
+local function are_nodes_gone(p, to)
+  local is_gone = not p.node_list and not to.cluster:get('namespace/' .. p.namespace)
+  if is_gone then
+    strictness.warn('lost funds', ('the namespace %s does not exist, so its nodes cannot return any remaining funds')
+      :format(p.namespace))
+  end
+  return is_gone
+end
+
 local function approval_text(p)
   if p.return_to then
     return reworded.purge_with_refund("This permanently deletes the namespace %s, with the nodes' keys. Their "
@@ -95,19 +106,24 @@ function removal.of(p, to, new_namespace)
   local left = lost.balances
   if p.return_to then
     local coins = step('see what can be sent back', function()
-      return balances.sendable(p, nodes.read(p, to.cluster))
+      return are_nodes_gone(p, to) and {} or balances.sendable(p, nodes.read(p, to.cluster))
     end)
     step('send it back', function()
-      balances.send(p, nodes.read(p, to.cluster), coins)
+      if coins[1] and not are_nodes_gone(p, to) then
+        balances.send(p, nodes.read(p, to.cluster), coins)
+      end
     end)
     wait_until('it has left the nodes', { timeout = '10m' }, function()
-      return balances.have_left(p, coins)
+      return balances.have_left(p, coins) or are_nodes_gone(p, to)
     end)
     left = step('read the balances after the refunds', function()
       return balances_after(p, lost.balances, coins)
     end)
   end
   step('purge', function()
+    if not to.cluster:get('namespace/' .. p.namespace) then -- CRIB's pipeline would fail
+      return log(('nothing to purge: the namespace %s does not exist'):format(p.namespace))
+    end
     return to.project:purge()
   end)
   step('delete the namespace', function()

@@ -25,7 +25,7 @@ for argument; do
   case $argument in
     version | --version) exec cat '${recorded}/version.out' ;;
     print) exec cat '${directory}/print.out' ;;
-    purge) exec kubectl delete namespace "$DEVSPACE_NAMESPACE" --ignore-not-found ;;
+    purge) exec kubectl delete namespace "$DEVSPACE_NAMESPACE" ;;
     --kube-context=*) context=\${argument#*=} ;;
     --namespace=*) DEVSPACE_NAMESPACE=\${argument#*=} ;;
     --override-image-tag=*) flag=\${argument#*=} ;;

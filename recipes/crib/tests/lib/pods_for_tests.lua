@@ -154,7 +154,10 @@ function M.new(options)
       app = { outcome = 'deployed', with = 'helm', revision = #pods.deploys },
     } }
   end
-  devspace['devspace.purge'] = function()
+  devspace['devspace.purge'] = function(call)
+    if not pods.cluster.state()['namespace/' .. call.namespace] then
+      return test.failure('RB3202', ('namespaces "%s" not found'):format(call.namespace))
+    end
     return { purged = { 'app' }, ms = 1 }
   end
   return { devspace, pods.cluster }, pods
