@@ -50,7 +50,10 @@ local acts = {
     end
   end,
   stop = function(name, place)
-    place.host:run { 'systemctl', 'stop', name .. '.service', idempotent = true }
+    local status = systemd.status(name, place)
+    if status.exists or status.active then -- systemctl fails for a unit that is not loaded
+      place.host:run { 'systemctl', 'stop', name .. '.service', idempotent = true }
+    end
   end,
   restart = systemd.restart,
 }

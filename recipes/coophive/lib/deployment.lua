@@ -3,6 +3,7 @@
 
 local accounts = require 'accounts'
 local data = require 'data'
+local deploy_scripts = require 'deploy_scripts'
 local eth = require 'eth'
 local fs = require 'fs'
 local hardhat = require 'hardhat'
@@ -16,7 +17,7 @@ local PREFIX = 'coophive/contracts/'
 local ZERO_ADDRESS = '0x' .. ('0'):rep(40)
 
 --- The scripts of hardhat/deploy, in order: each creates its contracts, then makes its calls. If you change the calls
---- in a script, change them here and in WIRING too.
+--- in a script, change them here and in WIRING too, and update its digest in deploy_scripts.lua.
 deployment.SCRIPTS = {
   { id = 'deployToken', contracts = { 'CoopHiveToken' }, calls = {} },
   { id = 'deployPayments', contracts = { 'CoopHivePayments' }, calls = {
@@ -160,28 +161,18 @@ local function note_created(chain, at, known)
   end
 end
 
---- The first contract of a script that does not stand.
-local function missing_contract(script, addresses)
-  for _, name in ipairs(script.contracts) do
-    if not addresses[name] then
-      return name
-    end
-  end
-end
-
 --- Makes the calls that hardhat-deploy would not make: those of a script in which it was cut off, since it would begin
 --- with one that can be made once, and those of a script that it takes for done. One that it takes for done although a
 --- contract is missing is left to it again.
 local function complete(chain, at, known)
-  local file = at.folder .. '/.migrations.json'
-  -- hardhat-deploy rewrites this file in place, so a kill can leave it empty. The loop restores it from the chain.
-  local text = fs.exists(file) and fs.read(file) or ''
-  local done = text ~= '' and json.decode(text) or {}
+  local done, file = deploy_scripts.finished(at)
   local addresses = addresses_of(at, known.contracts)
   for _, script in ipairs(deployment.SCRIPTS) do
-    local missing, made = missing_contract(script, addresses), 0
+    local may_complete = deploy_scripts.may_complete(at, script.id)
+    local calls = may_complete and script.calls or {}
+    local missing, made = deploy_scripts.missing_contract(script, addresses), 0
     if missing then
-      if done[script.id] then
+      if done[script.id] and may_complete then
         log(('hardhat recorded the script %s as done, but %s is missing: deploying the contract '
           .. 'now'):format(script.id, missing))
         done[script.id] = nil
@@ -189,15 +180,15 @@ local function complete(chain, at, known)
       end
       return -- those behind it need the contract
     end
-    for _, call in ipairs(script.calls) do
+    for _, call in ipairs(calls) do
       if is_made(chain, call, addresses) then
         made = made + 1
       end
     end
-    local would_skip_calls = done[script.id] and made < #script.calls
+    local would_skip_calls = done[script.id] and made < #calls
     local would_repeat_calls = not done[script.id] and made > 0
     if would_skip_calls or would_repeat_calls then
-      each('finish ' .. script.id, script.calls, function(call)
+      each('finish ' .. script.id, calls, function(call)
         if not is_made(chain, call, addresses) then
           chain:send(deployment.in_words(call, addresses))
         end
@@ -230,8 +221,9 @@ end
 --- Deploys the contracts that are missing.
 --- @param chain eth.Chain of the admin
 --- @param at table of deployment.at
+--- @param redeploy? string how to deploy all contracts again, for a hint
 --- @return table by name { address, … }
-function deployment.deploy(chain, at)
+function deployment.deploy(chain, at, redeploy)
   step('tell hardhat the network', function()
     hide_from_git(at)
     fs.write(at.config, CONFIGURATION)
@@ -255,11 +247,24 @@ function deployment.deploy(chain, at)
     if is_mined(chain, known.pending) then
       complete(chain, at, known)
     end
-    return hardhat.deploy({
+    local is_deployed, result = pcall(hardhat.deploy, {
       network = at.network, cwd = at.cwd, config = at.config, env = at.env, url = at.url, chain_id = at.chain_id,
       sender = chain.sender, expect = { 'CoopHiveToken', 'CoopHiveController' },
       idempotent = true, -- complete() keeps the scripts from repeating their calls
-    }).contracts
+    })
+    if is_deployed then
+      return result.contracts
+    elseif result.code == 'RB1059' then
+      local script = deploy_scripts.unfinished(at, deployment.SCRIPTS)
+      if script and deploy_scripts.missing_contract(script, known.contracts)
+        and not deploy_scripts.missing_contract(script, noted(at).contracts) then -- its calls began in this attempt
+        deploy_scripts.record_failure(at, script.id, result)
+      end
+      if not (script and deploy_scripts.may_complete(at, script.id)) then
+        deploy_scripts.reject(result, redeploy) -- a retry would repeat its calls
+      end
+    end
+    error(result, 0)
   end)
 end
 

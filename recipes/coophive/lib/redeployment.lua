@@ -38,7 +38,7 @@ function redeployment.run(coophive, people, known)
   local at = deployment.at({ coophive = coophive, rpc_url = known.rpc_url, chain_id = known.chain_id }, 'geth', people)
   sources.compile(at)
   redeployment.archive_records(at)
-  local contracts = deployment.deploy(chain, at)
+  local contracts = deployment.deploy(chain, at, 'repeat your command')
   local deployed = step('read the contracts back', function()
     local hint = 'to deploy all contracts again, repeat the command'
     sources.reject_changes(at, hint)

@@ -83,3 +83,36 @@ test('a chain that has begun anew gets its contracts, and the old deployments ar
   test.equal({ again.status, coophive.sent(chain) }, { 'ok', coophive.FIRST_BOOT })
   assert(table.concat(again.log, '\n'):find('the chain was reset', 1, true))
 end)
+
+local function is_recorded_as_done(run, id)
+  return fs.read(run.folder .. '/coophive/hardhat/deployments/geth/.migrations.json'):find(id) ~= nil
+end
+
+-- Transaction 15 is the last listed call of deployJobCreator.
+test('a script that reverts is not completed by a retry, a resume or a new run', function()
+  local chain = coophive.chain()
+  local failure = test.failure('RB1059', 'execution reverted: not the controller')
+  local run = test.run('../boot.lua', coophive.boot(chain, { after = 15, failure = failure }))
+  test.equal({ run.exit, (run.error or {}).message }, { 1, 'execution reverted: not the controller' })
+  assert(run.error.hint:find '%-p redeploy=true$', run.error.hint)
+  local options = coophive.boot(chain)
+  test.equal(run:resume({ calls = options.calls }).exit, 1)
+  run = test.run('../boot.lua', { after = run:cancel(), params = options.params, calls = options.calls })
+  test.equal({ run.exit, is_recorded_as_done(run, 'deployJobCreator') }, { 1, false })
+  options.params.redeploy = true
+  test.equal(test.run('../boot.lua', { after = run:cancel(), params = options.params, calls = options.calls }).exit, 0)
+end)
+
+test('a script that is edited after an interruption is left to Hardhat', function()
+  local chain = coophive.chain()
+  local run = test.run('../boot.lua', coophive.boot(chain, { after = 15 }))
+  run:resume { calls = coophive.boot(chain).calls, files = { ['coophive/hardhat/deploy/006.ts'] = 'edited' } }
+  test.equal({ run.exit, is_recorded_as_done(run, 'deployJobCreator') }, { 1, false })
+end)
+
+test('an unchanged script is completed after an error of the node', function()
+  local chain = coophive.chain()
+  local failure = test.failure('RB1059', 'too many requests')
+  local run = test.run('../boot.lua', coophive.boot(chain, { after = 14, failure = failure }))
+  test.equal({ run.exit, coophive.sent(chain) }, { 0, coophive.FIRST_BOOT })
+end)

@@ -96,3 +96,10 @@ test('from edition 3, a proxy that breaks after its check fails the last step', 
   end
   assert(test.run('../production.lua', options).error.message:find 'no longer responds at its public URL')
 end)
+
+test('a unit that was removed counts as stopped', function()
+  local options, machines = prepare()
+  local run = test.run('../production.lua', options)
+  machines.state().units['vm1:mediator'] = nil
+  test.equal(test.run('../units.lua', { after = run, params = { action = 'stop', unit = 'mediator' } }).status, 'ok')
+end)

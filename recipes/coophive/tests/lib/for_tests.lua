@@ -154,7 +154,8 @@ end
 
 --- Plays `hardhat deploy`: scripts that are done are skipped, contracts used again, and calls made again, which revert.
 --- @param chain table of M.chain
---- @param cut { after: integer?, is_noted: boolean?, skipped: string? }: after so many transactions it is cut off;
+--- @param cut { after: integer?, is_noted: boolean?, skipped: string?, failure: table? }
+---   after: the number of transactions until it is interrupted, or fails with `failure`;
 ---   is_noted: false if it has not written down the last one yet; skipped: a script that it takes for done since then
 local function deploy(chain, cut)
   local function play(call)
@@ -175,7 +176,7 @@ local function deploy(chain, cut)
         if cut.skipped then
           fs.write(folder .. '.migrations.json', json.encode { deployToken = 1, deployPayments = 1, [cut.skipped] = 1 })
         end
-        error(test.failure('RB0614', 'hardhat was cut off'), 0)
+        error(cut.failure or test.failure('RB0614', 'hardhat was cut off'), 0)
       end
     end
     local done, addresses = read '.migrations.json' or {}, { solver = '0x3C44CdDdB6a900fa2b585dd299e03d12FA4293BC' }
@@ -331,8 +332,9 @@ function M.hosts(jobs, dead)
       elseif words[1] == 'sed' then
         return { text = (files[at(call, words[4])] or ''):match(words[3]:match '[%u_]+=' .. '(%S+)') or '' }
       elseif words[1] == 'systemctl' and (words[2] == 'stop' or words[2] == 'disable') then
-        local what = words[2] == 'disable' and disabled or stopped
-        what[at(call, words[#words]:match '^[^.]+')] = true
+        local what, unit = words[2] == 'disable' and disabled or stopped, at(call, words[#words]:match '^[^.]+')
+        what[unit] = true
+        return { code = units[unit] and 0 or 5 }
       elseif words[1] == 'bash' and words[3]:find 'journalctl' then
         return { text = disconnected[words[4]] and '2026-01-01T10:05:00Z' or '' }
       elseif words[5] == '/node_info' then
