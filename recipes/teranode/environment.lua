@@ -138,7 +138,7 @@ each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, fun
   local store = utxo_store_of(name)
   local there = releases:in_namespace(name):status 'dependencies'
   if there and there.status == 'deployed' then
-    return log(name .. ' already has its dependencies')
+    return log(name .. ' already has its dependencies; this recipe does not upgrade them')
   end
   releases:in_namespace(name):upgrade {
     'dependencies', recipe_file 'chart',

@@ -37,7 +37,7 @@ local lost = step('see what would be lost', function()
   return {
     disks = table.concat(disks, ', '),
     uid = read_uid(),
-    is_ours = (namespace.metadata.labels or {})['app.kubernetes.io/managed-by'] == 'runbook',
+    is_ours = not namespace or (namespace.metadata.labels or {})['app.kubernetes.io/managed-by'] == 'runbook',
   }
 end)
 local is_agreed, problem = pcall(gate, 'remove ' .. one.name, {

@@ -161,17 +161,22 @@ function operator.watch(home, releases, p, names)
   step('have the operator watch them', { timeout = '20m' }, function()
     local there = releases:status(RELEASE)
     local wanted, seen = watched(home, there and there.values, names)
-    local version = deployed_version(there)
-    if version and wanted == seen and (p.operator_version or version) == version then
+    local installed = deployed_version(there)
+    local version = p.operator_version or installed or before.version or operator.VERSION
+    local is_current, release = version == installed and wanted == seen, nil
+    if not is_current or fs.exists(p.operator) then -- a local chart can change without a new version
+      release = {
+        RELEASE, installable_chart(releases, p.operator, version, p.operator_proxy), version = version, crds = true,
+        reuse_values = true, values = { deployment = { env = { watch_namespace = wanted } } },
+      }
+    end
+    if release and (not is_current or releases:diff(release).changed) then
+      releases:upgrade(release)
+    else
       local proxies = there.revision == before.revision and before.proxies or find_proxies(home, p.operator_proxy)
       repair_installation(home, proxies, p.operator_proxy)
-      return log 'the operator already watches these namespaces'
+      log 'the operator already watches these namespaces'
     end
-    version = p.operator_version or version or before.version or operator.VERSION
-    releases:upgrade {
-      RELEASE, installable_chart(releases, p.operator, version, p.operator_proxy), version = version, crds = true,
-      reuse_values = true, values = { deployment = { env = { watch_namespace = wanted } } },
-    }
   end)
 end
 

@@ -76,14 +76,25 @@ local function stop_if_other_is_down(batch, all, errors)
   end
 end
 
+--- Reads a miner's images again, because another upgrade may have finished since this run listed the miners.
+local function read_images(one)
+  local object = one.place:get(cluster.KIND .. '/' .. one.name)
+  if not object then
+    return one -- the patch reports that it is gone
+  end
+  local previous = (object.metadata.annotations or {})[cluster.PREVIOUS]
+  return { image = object.spec.image, previous = previous ~= '' and previous or nil }
+end
+
 --- Has miners run an image, and waits until they are healthy.
 --- @param miners teranode.Miner[]
---- @param image_of fun(one: teranode.Miner): string, string?, teranode.Upgrade? the image, the one that a rollback
---- restores, and the upgrade to record
+--- @param image_of fun(one: teranode.Miner, current: table): string, string?, teranode.Upgrade? the image, the one that
+--- a rollback restores, and the upgrade to record. `current` has the miner's `image` and `previous` at that moment
 --- @param patience string
+--- @return table<string, string?> images by miner; earlier versions did not record them
 local function bring_to(miners, image_of, patience)
-  each('change the image', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
-    local image, previous, record = image_of(one)
+  return each('change the image', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
+    local image, previous, record = image_of(one, read_images(one))
     local annotations = {
       [cluster.PREVIOUS] = previous or '', [upgrade_history.ANNOTATION] = record and json.encode(record),
     }
@@ -96,6 +107,7 @@ local function bring_to(miners, image_of, patience)
     if not one.is_stopped then
       miner.bring_up(one, one.list, patience)
     end
+    return image
   end)
 end
 
@@ -147,12 +159,17 @@ local function check_sync(one, patience)
 end
 
 --- Returns a batch to its previous image. Ends the run if it is still unhealthy. `problem` is why the upgrade failed.
-local function roll_back(batch, problem, patience)
+local function roll_back(batch, target_of, problem, patience)
   local names, first = names_of(batch), batch[1]
   local recovered, remaining = try_group(names .. ' back', function()
-    bring_to(batch, function(one)
-      return one.image, one.previous
+    local images = bring_to(batch, function(one, current)
+      if current.image ~= target_of(one, current) then -- it no longer runs the failed image
+        return current.image, current.previous
+      end
+      local image = current.previous or one.image
+      return image, image == one.image and one.previous or nil
     end, patience)
+    first.image = images[first.name] or first.image -- for the report
   end)
   if recovered then
     return
@@ -181,7 +198,7 @@ local function upgrade(batch, all, target_of, p, compares_chains)
   end)
   if not passed then
     stop_if_other_is_down(batch, all, errors)
-    roll_back(batch, problem, p.patience)
+    roll_back(batch, target_of, problem, p.patience)
   end
   return passed, problem
 end
@@ -208,11 +225,12 @@ end
 --- @param p { together: boolean?, patience: string } together: all at once, for a version with other rules for blocks
 --- @param undone? teranode.Upgrade the upgrade that this run rolls back
 function upgrading.run(all, chosen, image_of, p, undone)
-  local function target_of(one)
+  local function target_of(one, current)
     if undone then
       return image_of(one), nil, undone
     end
-    return image_of(one), one.image, upgrade_history.next(all, one.network, image_of(one))
+    local previous = current.image ~= image_of(one) and current.image or current.previous
+    return image_of(one), previous, upgrade_history.next(all, one.network, image_of(one))
   end
   local waiting, unchanged = {}, {}
   for _, one in ipairs(chosen) do

@@ -236,3 +236,16 @@ test('after a cancelled run, a miner gets the UTXO store that its Secret names',
   test.equal(test.run('../environment.lua', { after = run, params = params }).status, 'ok')
   test.equal(played.releases['miner1/dependencies'].values.aerospike, { enabled = true })
 end)
+
+test('a local operator chart is upgraded if its manifests have changed, even at the same version', function()
+  local played = miners.cluster()
+  local function revision_after(changed)
+    played.calls['helm.diff'] = { changed = changed }
+    test.equal(test.run('../environment.lua', {
+      calls = played.calls, params = { miners = 1, services = miners.FEW, operator = 'chart' },
+      files = { ['chart/Chart.yaml'] = 'name: teranode-operator' },
+    }).error, nil)
+    return played.releases[OPERATOR].revision
+  end
+  test.equal({ revision_after(false), revision_after(false), revision_after(true) }, { 1, 1, 2 })
+end)

@@ -69,3 +69,16 @@ test('an upgrade finishes the rollout that a cancelled one began, or fails', fun
     test.equal(upgrade(played, version, 'miner1'), expected)
   end
 end)
+
+test('a resumed upgrade rolls back to the image that a colleague has installed since', function()
+  for version, exit in pairs { v3 = 0, broken = 1 } do
+    local played = miners.cluster { miners = NAMES, broken = { 'teranode:broken' } }
+    played.calls['kubectl.patch'] = test.failure('RB3102', 'the credentials have expired')
+    local failed = test.run('../upgrade.lua', { calls = played.calls, params = { image = 'teranode:' .. version } })
+    played.calls['kubectl.patch'] = nil
+    test.equal({ failed.status, upgrade(played, 'v2') }, { 'failed', '0 v2 v2' })
+    test.equal(failed:resume({ calls = played.calls }).exit, exit)
+    assert(exit == 0 or failed.error.message:find '^miner1 rolled back to teranode:v2')
+    test.equal(run(played, 'roll_back', { miners = { 'miner1' } }), exit == 0 and '0 v2 v3' or '0 v2 v2')
+  end
+end)
