@@ -204,7 +204,6 @@ end
 -- Whether any machine runs oauth2_proxy, which protects the monitoring pages.
 local USES_OAUTH = 'nodes: builtins.any (node: node.config.secrets.install ? oauth) (builtins.attrValues nodes)'
 
--- An unfinished run asks again if this text or the fields in oauth_question change.
 local GOOGLE = [[
 The cluster's dashboards use Google sign-in. Create an OAuth client for them:
 

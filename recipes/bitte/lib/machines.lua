@@ -1,5 +1,7 @@
 -- The machines of a cluster, which terraform only makes: what nix has built for each is copied there and switched to.
 
+local _, handles = ...
+
 local compatibility = require 'compatibility'
 local fs = require 'fs'
 local json = require 'json'
@@ -25,6 +27,8 @@ Host *
 
 -- Where a machine notes the last system to which it has switched to the end.
 local SWITCHED = '/run/runbook-switched'
+
+local UNITS_FAILED, TIMED_OUT = 4, 124 -- exit statuses of a switch
 
 local function is_server(machine)
   return machine.name:find '^core%-%d+$' ~= nil
@@ -144,9 +148,11 @@ end
 --- Makes a machine be what was built for it. Services that fail on the way do not count here: the servers of a new
 --- cluster wait for each other.
 local function switch(c, machine, system)
-  local function is_done() -- the first of them changes before the services start
+  local function read_links() -- the first of them changes before the services start
     return machine.host:run({ 'readlink', '-f', '/run/current-system', SWITCHED, reads = true }).text
-      == ('%s\n%s'):format(system, system)
+  end
+  local function is_done()
+    return read_links() == ('%s\n%s'):format(system, system)
   end
   if is_done() then
     return log(machine.name .. ' is already up to date')
@@ -160,10 +166,13 @@ local function switch(c, machine, system)
   local ended = machine.host:run {
     system .. '/bin/switch-to-configuration', 'switch', idempotent = true, check = false, timeout = '20m',
   }
-  if ended.code ~= 124 then -- which is the limit of time
+  if ended.code == 0 or ended.code == UNITS_FAILED then
     machine.host:run { 'ln', '-sfn', system, SWITCHED, idempotent = true }
-  else
+  elseif ended.code == TIMED_OUT then
     log('switch-to-configuration timed out on ' .. machine.name)
+  elseif read_links():match '^[^\n]*' == system then
+    return handles.warn('incomplete switch', ('switch-to-configuration exited with %d on %s, so its activation may be '
+      .. 'incomplete. To repeat it if necessary, run bootstrap again'):format(ended.code, machine.name))
   end
   if not is_done() then
     fail {

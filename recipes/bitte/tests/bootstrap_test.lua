@@ -358,3 +358,17 @@ test('a machine that terraform wants to replace, since its first start failed, i
   assert(table.concat(run.log, '\n'):find(
     'core-2 was tainted; it has been untainted so that terraform does not replace it', 1, true))
 end)
+
+test('a switch whose activation script fails is reported, and not marked as done', function()
+  local options = bitte.bootstrap()
+  local machines = options.calls[5]
+  local run_there = machines['ssh.run']
+  machines['ssh.run'] = function(call)
+    local is_affected, result = (call.step or ''):find '^certificates on core%-1/set up', run_there(call)
+    assert(not (is_affected and call.list[1] == 'ln'), 'the switch was marked as done')
+    return is_affected and call.list[2] == 'switch' and { code = 2 } or result
+  end
+  local run = test.run('../bootstrap.lua', options)
+  test.equal(run.status, 'ok')
+  assert(table.concat(run.log):find 'warning: switch%-to%-configuration exited with 2 on core%-1')
+end)

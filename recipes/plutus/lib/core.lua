@@ -1,5 +1,7 @@
 -- Namespaces of nomad, and core-1, whose configuration lists them: it makes those in the list, and deletes all others.
 
+local _, handles = ...
+
 local branches = require 'branches'
 local checkout = require 'checkout'
 local environments = require 'environments'
@@ -135,8 +137,9 @@ function core.deploy(p, cluster, branch, is_needed, what)
         hint = 'fix the problem on core-1; then runbook resume',
       }
     elseif switched.code ~= 0 then
-      log(('warning: core-1 runs the new system, but the switch exited with status %d. To list the failed units, run '
-        .. 'on core-1: systemctl --failed'):format(switched.code))
+      handles.warn('incomplete switch', ('core-1 runs the new system, but the switch exited with status %d. Later runs '
+        .. 'do not repeat it. On core-1, check `systemctl --failed`, then run: %s/bin/switch-to-configuration switch')
+        :format(switched.code, next_one.path))
     end
   end)
 end
