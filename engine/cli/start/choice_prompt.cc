@@ -5,22 +5,14 @@
 #include <algorithm>
 #include <cstddef>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 
-#include "engine/io/loop.h"
+#include "engine/session/location/output_check.h"
+#include "engine/session/run_reporter.h"
 #include "engine/view/formats/quiet.h"
 
 namespace runbook {
-namespace {
-
-Task<void> read_chosen_key(Loop& loop, View& view, Prompt prompt, char& key) {
-  const std::optional<std::string> typed = co_await view.ask(loop, std::move(prompt), nullptr);
-  key = typed.value_or("x").front();
-}
-
-}  // namespace
 
 char ask_choice(Context& context, std::vector<Prompt::Choice> choices) {
   std::size_t margin = 0;
@@ -37,11 +29,8 @@ char ask_choice(Context& context, std::vector<Prompt::Choice> choices) {
   prompt.choices = std::move(choices);
   const std::unique_ptr<View> view =
       make_quiet_view({.out = context.out, .err = context.err, .log_file = {}, .can_ask = true});
-  char key = 'x';
-  Loop loop(context.clock);
-  loop.spawn(read_chosen_key(loop, *view, std::move(prompt), key));
-  loop.run();
-  return key;
+  RunReporter reporter(*view);
+  return ask_before_session(reporter, std::move(prompt)).value_or("x").front();
 }
 
 }  // namespace runbook

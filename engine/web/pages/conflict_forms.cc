@@ -77,6 +77,9 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
     const Suggestions answers =
         with_from_answer(run.state, conflict_answers(run.state, run.id, conflict));
     for (const Suggestion& answer : answers) {
+      if (answer.command == "cancel" && asks_about_correction(run.state, conflict)) {
+        continue;  // it is no answer, and the page has its button
+      }
       const std::string meaning =
           run.text.line(titled_message(run.titles, answer.answer_meaning()), 2000);
       if (answer_options(run.state, answer).empty()) {

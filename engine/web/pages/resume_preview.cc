@@ -57,9 +57,6 @@ Html preview_row(const char* style, const char* verdict, const Html& steps, cons
 
 Html unfinished_row(const RunView& run, const StepState& step, const std::set<std::string>& held) {
   const std::string path = run.title(step.path);
-  if (has_result(step.state)) {
-    return preview_row("unknown", "decide", path, "Runs again only if your answer says so.");
-  }
   if (is_tolerated(run.state, step)) {
     return preview_row("tolerated", "failed", path,
                        "Runs again only if you retry the tolerated failures.");
@@ -112,14 +109,20 @@ Html resume_preview(const RunView& run) {
   const NextSession next = next_session(run.state);
   std::vector<const StepState*> unfinished = next.unfinished;
   const std::set<std::string> undecided = steps_of_answers(run);
+  std::size_t answered = 0;
   for (const StepState* step : next.kept) {
-    if (is_tolerated(run.state, *step) ||
-        (has_result(step->state) && undecided.contains(step->path))) {
+    if (has_result(step->state) && undecided.contains(step->path)) {
+      ++answered;
+    } else if (is_tolerated(run.state, *step)) {
       unfinished.push_back(step);
     } else if (!is_in_tolerated_item(run.state, step->path) && ++kept <= kListedKeptSteps) {
       names += (kept > 1 ? ", " : "") + run.title(step->path) +
                (step->state == State::ok ? "" : " (" + report_step_state(run.source, *step) + ")");
     }
+  }
+  if (answered > 0) {
+    rows += preview_row("unknown", "decide", report_count(answered, "finished step"),
+                        "Repeated only if your answer says so.");
   }
   for (const auto& [label, text] : next_session_rows(run.state, run.facts.now)) {
     rows += preview_row("waiting", label.c_str(), run.text.line(text, 2000), {});

@@ -258,6 +258,7 @@ test('the answers to a correction and the button fit in 900 pixels, and a select
     const { y, height } = await target.boundingBox();
     assert.ok(y > 0 && y + height < 900, `${target} is at ${y}`);
   }
+  assert.equal(await page.locator('dialog .badge', { hasText: 'decide' }).count(), 1);
   await select.check();
   for (const name of [/^render/, /^install/]) await page.getByRole('checkbox', { name }).check();
   await see(page, '--rerun render --rerun install', 'dialog .equivalent');

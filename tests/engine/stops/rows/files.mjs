@@ -4,6 +4,7 @@
 async function failElsewhere(project, work) {
   project.recipe(`step('prepare', function() ${work} end)\nstep('deploy', function() verify() effect 'deploy' end)`);
   await project.commit();
+  project.write('.git/info/exclude', 'first\nonline\n');
   await project.sh(`git clone -q . first; cd first; '${project.program}' run r.lua || cp -a .runbook ..`);
   project.write('online', '');
 }
