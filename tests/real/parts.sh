@@ -279,6 +279,7 @@ prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul
 prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]' && plans kubectl && offline node --test tests/modules/kubectl/diff_test.mjs; }
 prove_helm_warnings() { offline node tests/modules/helm/warnings_test.mjs; }
 prove_kubectl_migration() { offline node tests/modules/kubectl/field_migration_test.mjs; }
+prove_second_deployments() { offline node tests/modules/kubectl/second_deployment_test.mjs; }
 prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
 prove_crib_pods() { node --test tests/recipes/crib/pods_test.mjs; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
