@@ -11,10 +11,10 @@ const program = resolve(process.argv[2] ?? `${top}/build/runbook`);
 // The lines to show, in order. Each pattern selects the next line that matches it; a string is inserted as it is.
 const OMITTED = '  …';
 const EXCERPT = [
-  /^ +recipes\/crib\/01/, /deploy 'ocr3'/, /deploy 'forwarder'/, '',
-  /^\$ runbook run/, OMITTED, /^✓ deploy the OCR3/, /^\S deploy the forwarder/,
+  /^\$ runbook run/, / · run /, OMITTED, /^✓ check the OCR3/, /^✓ deploy the OCR3/, /^\S deploy the forwarder/, / running/, '',
   /^\$ kill -9/, '',
-  /^\$ runbook resume/, OMITTED, /^ +recovered/, /^✓ deploy the forwarder/, /^✓ write deployed/,
+  /^\$ runbook resume/, / · resumed/, /^ +keep/, /deploy the OCR3/, /^ +interrupted/, /0x/, /^ +next/, '',
+  /^ +recovered/, /^✓ deploy the forwarder/, /^✓ write deployed/,
   OMITTED, /^✓ crib\/01/, '',
   /^== \d\. Ask the chain/, /transactions sent/, /contracts deployed/, '',
   /^Demo passed/,
