@@ -4,8 +4,9 @@
   const FILLER = /^(a|an|and|are|can|do|does|for|how|i|in|is|it|my|of|on|or|the|to|what|why|with)$/;
 
   const toTerm = (word) => {
-    // With a wildcard, "once-for" also finds the flag. Without its ending, "rotate" also finds "rotating".
-    if (word.includes('-')) return word.replace(/^\w/, '*$&').replaceAll('-', '\\-');
+    // "once-for" also finds the flag. The worker parses a query twice, so a hyphen is escaped twice.
+    if (word.includes('-')) return word.replace(/^\w.*/, '$& --$&').replaceAll('-', '\\\\\\-');
+    // Without its ending, "rotate" also finds "rotating".
     return word.replace(/^([a-z]{5,}?)(ing|ed|es|e|s)$/, '$1');
   };
 
