@@ -17,7 +17,7 @@ dpkg-deb -Znone -b $tree $4
 tar -czf $4/runbook-1.tar.gz README.md
 `;
 
-const host = new Project({ after }, { PATH: `${cache}/bin:${process.env.PATH}`, RUNBOOK_REAL_CACHE: cache });
+const host = new Project({ after }, { PATH: `${cache}/bin:${process.env.PATH}`, RUNBOOK_REAL_CACHE: cache, STORAGE_DRIVER: 'overlay2' });
 await host.serveReal('docker_daemon.sh');
 Object.assign(host.env, { DOCKER_HOST: `unix://${host.path('socket')}`, DOCKER_CONFIG: host.path('config') });
 host.write('my checkout/engine/cpack', CPACK, 0o755);
