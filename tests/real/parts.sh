@@ -244,6 +244,10 @@ prove_upgrade_coophive() {
   from_releases node --test tests/recipes/coophive/upgrade_test.mjs &&
     from_releases alone node --test tests/recipes/coophive/production_upgrade_test.mjs
 }
+prove_upgrade_recipes() {
+  offline env RUNBOOK_RELEASED=4073d7dc node --test tests/recipes/released/approvals_test.mjs \
+    tests/recipes/coophive/deploy_scripts_test.mjs tests/recipes/crib/changed_namespace_test.mjs
+}
 prove_upgrade_crib() { from_releases node --test tests/recipes/crib/upgrade_test.mjs; }
 prove_upgrade_kaleido() { from_releases alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
 prove_upgrade_plutus() { from_releases with_tools node --test tests/recipes/plutus/upgrade_test.mjs; }
