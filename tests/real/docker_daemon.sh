@@ -5,6 +5,7 @@
 # image, `box:1`: busybox, which has httpd and wget. FOLDER has a short path, as those of all sockets.
 # Daemon and containers are in a network of their own, without a way out of it. That is where published ports are:
 #   nsenter --net --target "$(cat FOLDER/pid)" curl http://127.0.0.1:8080
+# The default STORAGE_DRIVER, vfs, works on any file system, but copies the image for each container.
 set -eu
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname -- "$0")/server.sh"
@@ -37,6 +38,6 @@ import_box() { tar -C box -c . | docker import - box:1; }
 serve unshare --mount --net --pid --fork --kill-child --mount-proc sh -c \
   '"$0" ip link set lo up && mount -t tmpfs run /run && exec tini -s -- dockerd "$@"' "$root/bin/busybox" \
   --host "$DOCKER_HOST" --config-file daemon.json --data-root "$folder/data" --exec-root "$folder/exec" \
-  --pidfile "$folder/dockerd.pid" --storage-driver vfs --default-ulimit nofile=20000:20000
+  --pidfile "$folder/dockerd.pid" --storage-driver "${STORAGE_DRIVER:-vfs}" --default-ulimit nofile=20000:20000
 printf '%s\n' "$server" >pid
 ready_when import_box

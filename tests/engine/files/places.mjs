@@ -76,7 +76,7 @@ export function printedAnswer(output) {
 
 /** Builds the project's Dockerfile around the tested program. Returns a function that moves a Deployment into containers. */
 export async function startContainers(t) {
-  const daemon = new Project(t, { RUNBOOK_REAL_CACHE: cache });
+  const daemon = new Project(t, { RUNBOOK_REAL_CACHE: cache, STORAGE_DRIVER: 'overlay2' });
   await daemon.serveReal('docker_daemon.sh');
   const docker = `'${cache}/bin/docker' --host 'unix://${daemon.path('socket')}'`;
   const context = new Project(t);
