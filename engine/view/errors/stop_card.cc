@@ -24,7 +24,7 @@ struct HintParts {
 
 /// Returns the position of a command that starts the line or follows a colon; otherwise its length.
 std::size_t hinted_command_start(std::string_view line) {
-  constexpr std::array<std::string_view, 4> kPrograms{"runbook ", "git ", "cd ", "mv "};
+  constexpr std::array<std::string_view, 5> kPrograms{"runbook ", "git ", "cd ", "mv ", "rm "};
   for (std::size_t at = 0; at < line.size(); at = line.find(": ", at)) {
     at = std::min(line.find_first_not_of(": ", at), line.size());
     if (std::ranges::any_of(kPrograms,
