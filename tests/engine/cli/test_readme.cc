@@ -116,11 +116,10 @@ TEST_CASE("Every snippet of a README is of a kind that is tested", "[readme]") {
   const std::set<std::string> tested = {"sh", "console", "lua", "inline", "call"};
   for (const Snippet& snippet : readme_snippets()) {
     INFO(snippet.place << ": " << snippet.language << "\n" << snippet.text);
-    const bool is_diagram = snippet.language == "mermaid";
     // tests/recipes/crib/kubernetes.mjs deploys with this pipeline.
     const bool is_crib_pipeline =
         snippet.place.starts_with("recipes/crib/") && snippet.text.starts_with("pipelines:");
-    CHECK((is_diagram || is_crib_pipeline || tested.contains(snippet.language)));
+    CHECK((is_crib_pipeline || tested.contains(snippet.language)));
   }
 }
 
