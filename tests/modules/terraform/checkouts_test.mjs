@@ -166,13 +166,17 @@ test('a plan is approved in one checkout and applied in another', async (t) => {
 
 test('a new container has the local state of a killed terraform', { skip: PROGRAM === 'tofu' }, async (t) => {
   const site = new Checkouts(t, { recipe: DIRECT });
-  site.top.install('contained', `exec unshare --uts sh -ec 'hostname container; exec "$@"' sh '${runbook}' "$@"`);
-  await site.interrupt([], { program: 'contained', killsTerraform: true });
-  await site.top.sh('rm -f a/infra/terraform.tfstate'); // as if it had not written yet, which another checkout cannot know
+  await site.top.sh('touch hold; cd a/infra; terraform init; terraform apply -auto-approve -target terraform_data.first');
+  const isolated = ['--uts', '--pid', '--kill-child', '--mount-proc', 'sh', '-ec', 'hostname container; "$@"', 'sh'];
+  const container = site.start('a', [...isolated, runbook, 'run', 'r.lua'], 'unshare');
+  await waitUntil(() => site.top.read('pid'), { process: container });
+  container.child.kill('SIGKILL');
+  await container.ended;
+  fs.rmSync(site.top.path('hold'));
   await site.exits('a', 11, 'resume');
   await site.exits('a', 0, 'mark', '@last', 'apply', 'not-done', '--reason', 'checked');
   await site.exits('a', 0, 'resume');
-  assert.equal(site.top.lines('ledger').at(-1), 'second');
+  site.made('first', 'second');
 });
 
 test('a moved project completes an interrupted apply', async (t) => {
