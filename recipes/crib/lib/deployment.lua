@@ -1,6 +1,8 @@
 -- A CRIB cluster as devspace deploys it: the project beside devspace.yaml, its pods, and what both are told. What is
 -- running is read from the cluster: colleagues deploy it from other folders.
 
+local _, handles = ...
+
 local devspace = require 'devspace'
 local fs = require 'fs'
 local json = require 'json'
@@ -19,6 +21,7 @@ local deployment = {}
 local PROFILE = 'keystone'
 --- ConfigMap that says what the namespace was deployed with, to whoever deploys it next.
 local RECORD = 'crib-deployment'
+local USED_CHOSEN_EXPIRY = 'crib: the pipeline finished with the chosen expiry'
 
 --- What devspace.yaml is told by the environment, as parameters: whatever is missing is named at once.
 local SETTINGS = {
@@ -303,6 +306,9 @@ end
 --- Returns the expiry for a pipeline that labels the namespace. It is part of the call's identity, so `chosen` is
 --- replaced only if it has passed, or if the namespace has a label to keep.
 local function pipeline_expiry(p, current, chosen)
+  if handles.step_flag(USED_CHOSEN_EXPIRY) then
+    return chosen -- the call is only replayed
+  end
   local kept = not (p.ttl or p.at) and current.lives_until
   return lifetime.choose({ at = p.at, usual_ttl = p.ttl or p.usual_ttl, relative = p.relative },
     { lives_until = kept or chosen, created = current.created })
@@ -350,6 +356,7 @@ function deployment.deploy(to, p, options)
     log 'note: this may create paid resources, and has not been tested on AWS'
     return key_loss.track(to, current, text, function()
       local result = to.project:deploy { override_image_tag = wanted_tag, clean = options.clean, env = variables }
+      handles.step_flag(USED_CHOSEN_EXPIRY, variables.NS_TTL == lives_until)
       remember(to, settings, wanted, text)
       result.image, result.image_tag = settings.DEVSPACE_IMAGE, wanted_tag
       return result

@@ -91,3 +91,14 @@ test('a namespace that is gone counts as purged', function()
     test.equal(table.concat(purged.log):find 'warning: .* cannot return' ~= nil, return_to ~= false)
   end
 end)
+
+test('an expiry that is extended after the pipeline has finished causes no conflict', function()
+  local run, pods, calls = cluster()
+  run('deploy', { at = SOON })
+  calls['kubectl.annotate'] = test.failure('RB3102', 'the credentials have expired')
+  local failed = run('deploy', {})
+  calls['kubectl.annotate'] = nil
+  run('ttl', { at = LATER })
+  test.equal(failed:resume({ calls = calls }).error, nil)
+  test.equal({ label(pods), #pods.deploys }, { LATER_LABEL, 2 })
+end)
