@@ -37,6 +37,7 @@ local again = step('plan again', function() return cluster:plan('web.json').chan
 output { text = text, changed = changed, again = again }
 )lua");
   Json job = web_job(1);
+  job["TaskGroups"][0]["Tasks"][0]["RestartPolicy"] = {{"Attempts", 0}};
   project.cluster.register_job(job);
   job["TaskGroups"][0]["Tasks"][0]["RestartPolicy"] = {{"Attempts", 7}};
   project.write("web.json", job);
