@@ -218,7 +218,7 @@ Function upgrade_function() {
           .summary =
               "Installs or upgrades a release, waits until it is ready, and reports its progress. "
               "After an interruption, runbook determines the outcome from helm's release records. "
-              "If a chart hook had started, the operator decides how to continue.",
+              "If a chart hook was interrupted, the operator decides how to continue.",
           .options = upgrade_options(),
           .returns = table_with(
               revision_fields({{"installed", "boolean", "true if no revision was deployed before"},
