@@ -218,6 +218,18 @@ Task<void> look_before_done(PreparedRun& run) {
   }
 }
 
+Task<void> find_corrections_after_failure(PreparedRun& run, const RunReport& report) {
+  Session& session = run.parts.session;
+  const bool has_failed = report.phase == RunPhase::failed && report.error &&
+                          report.error->code != Code::items_tolerated;
+  if (has_failed && session.is_replaying() && !session.replayed.kept.empty() &&
+      !has_begun_finally(session.state())) {
+    std::vector<OutdatedWork> findings;  // the report reads them from the journal
+    co_await run.edits.compare();
+    find_changed_inputs(session, findings);
+  }
+}
+
 Task<void> run_final_checks(PreparedRun& run) {
   std::vector<lua::Target> targets;
   std::ranges::copy_if(

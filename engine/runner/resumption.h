@@ -29,6 +29,10 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter);
 /// SessionStop if one of them is gone, or is another.
 Task<void> look_before_done(PreparedRun& run);
 
+/// If the recipe has failed while the session has only replayed it, records the corrections of
+/// finished work, so that the report offers to apply them. It does not stop the session.
+Task<void> find_corrections_after_failure(PreparedRun& run, const RunReport& report);
+
 /// Runs the final checks of the targets, unless a `finally` has begun. Called when the recipe has
 /// ended and no call is open. Throws SessionStop if the run must not end ok.
 Task<void> run_final_checks(PreparedRun& run);

@@ -165,6 +165,7 @@ Task<void> RunningSession::drive_recipe() {
   take_rollback_answers(parts_.session);
   co_await run_recipe();
   co_await run_endings(parts_, run_->globals, result_.report);
+  co_await find_corrections_after_failure(*run_, result_.report);
 }
 
 Task<void> RunningSession::run_recipe() {

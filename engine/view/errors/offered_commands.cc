@@ -5,12 +5,16 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/after_failure.h"
 #include "engine/advice/conflict_answers.h"
 #include "engine/advice/input_answers.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
+#include "engine/base/path.h"
+#include "engine/journal/records/input_records.h"
 #include "engine/journal/records/start_arguments.h"
+#include "engine/journal/step_titles.h"
 #include "engine/journal/stops/repeated_steps.h"
 #include "engine/journal/waits/open_requests.h"
 
@@ -36,6 +40,33 @@ void add_restart(Suggestions& steps, const RunState& state, const std::string& r
        .repeats_calls = !once_steps_text(state, calls_outside_handlers(state)).empty()});
 }
 
+/// If a resume has failed between steps, the cause may be a result whose input runbook cannot
+/// compare, such as a query. Offers the latest step that has only read.
+void add_rerun_of_read(Suggestions& steps, const RunState& state, const std::string& run) {
+  const Code code = Error::from_json(state.error).code;
+  const bool may_be_data =
+      code == Code::recipe_failed || code == Code::lua_error || code == Code::step_name_invalid;
+  if (!may_be_data || state.phase != RunPhase::failed || state.cancel || state.starts.size() < 2 ||
+      failed_step(state) != nullptr || !state.handled_failures.empty() ||
+      std::ranges::any_of(steps, is_correcting)) {
+    return;
+  }
+  const InputHistory history(state);
+  for (std::size_t index = state.steps.size(); index-- > 0;) {
+    const StepState& step = state.steps[index];
+    if (!is_ending(step.path) && history.may_have_effect(step)) {
+      return;  // it may have used the old result
+    }
+    if (step.kind == Kind::step && step.state == State::ok && !step.value.empty() &&
+        step.value.text() != "null" && parent_path(step.path).empty()) {
+      steps.push_back(rerun_suggestion(
+          state, run, {step.path},
+          "if the result of " + shown_step(state, step.path) + " is outdated: runs it again"));
+      return;
+    }
+  }
+}
+
 }  // namespace
 
 Suggestions offered_steps(const RunState& state, const std::string& run, Suggestions steps,
@@ -52,6 +83,7 @@ Suggestions offered_steps(const RunState& state, const std::string& run, Suggest
                                                   kept_options(state, run)));
   }
   steps = with_from_answer(state, std::move(steps));
+  add_rerun_of_read(steps, state, run);
   add_restart(steps, state, run);
   for (Suggestion& step : steps) {
     if (const auto from = answer_options(state, step); step.command == "rewind" && !from.empty()) {
