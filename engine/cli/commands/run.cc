@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "engine/advice/next_commands.h"
+#include "engine/advice/repeating_commands.h"
+#include "engine/advice/titled_text.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -33,8 +35,12 @@
 #include "engine/cli/start/run_start.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/step_titles.h"
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
+#include "engine/session/opened_run.h"
+#include "engine/session/repeated_command.h"
+#include "engine/session/start_command.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -48,36 +54,47 @@ bool can_resume(const std::optional<Error>& refusal) {
   return !refusal || refusal->code != Code::undo_begun;
 }
 
-/// Returns what can be chosen. What Enter chooses comes first.
-std::string choices(const std::optional<Error>& refusal, bool can_restart) {
+/// Returns what can be chosen. What Enter chooses has a capital letter. `resume` is the command
+/// that applies changed parameters.
+std::string choices(const std::optional<Error>& refusal, bool can_restart, bool repeats_work,
+                    const std::string& resume) {
   const std::string others = can_restart ? "[c]ancel and restart  [s]how: " : "[s]how: ";
   if (!refusal) {
     return "[R]esume  [n]ew run  " + others;
   }
+  const char* fresh = repeats_work ? "[n]ew run" : "[N]ew run";
   if (refusal->code == Code::secret_changed) {
-    return fmt::format("{}.\n[N]ew run  [r]esume with the rotated secret  {}", refusal->message,
+    return fmt::format("{}.\n{}  [r]esume with the rotated secret  {}", refusal->message, fresh,
                        others);
   }
   if (!can_resume(refusal)) {
-    return fmt::format("That run cannot be resumed: {}.\n[N]ew run  {}", refusal->message, others);
+    return fmt::format("That run cannot be resumed: {}.\n{}  {}", refusal->message, fresh, others);
   }
   return fmt::format(
-      "That run has different parameters: {}.\n[N]ew run  [r]esume with the original "
-      "parameters  {}",
-      refusal->message, others);
+      "That run has different parameters: {}.\n"
+      "To continue it with the new ones, press Ctrl-C and run:\n  {}\n"
+      "{}  [r]esume with the original parameters  {}",
+      refusal->message, resume, fresh, others);
 }
 
 /// Returns what the person chooses. Throws Error(unfinished_run) if that is nothing.
 Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& state,
-                      const std::optional<Error>& refusal, bool can_restart) {
+                      const RunOptions& resumed, const std::optional<Error>& refusal,
+                      bool can_restart) {
   const std::string payments = open_payments_text(state);
+  const std::string repeats =
+      titled_message(StepTitles(state), new_run_repeats(state, "A new run repeats "));
+  const std::string resume = context.state_option.put_into(
+      repeated_command(resumed, facts.row.id,
+                       parameter_flags(resumed, declared_parameters(context.modules, resumed))));
   const std::string question = fmt::format(
-      "An unfinished run of this recipe exists: {} ({}, {}).\n{}{}", facts.row.id,
+      "An unfinished run of this recipe exists: {} ({}, {}).\n{}{}{}", facts.row.id,
       shown_phase(state, facts.driver != 0), ago(state.updated, facts.now),
       payments.empty() ? "" : fmt::format("Resuming checks the outcome of {}.\n", payments),
-      choices(refusal, can_restart));
+      repeats.empty() ? "" : repeats + ".\n",
+      choices(refusal, can_restart, !repeats.empty(), resume));
   while (std::optional<std::string> answer = ask_line(context, question)) {
-    if (answer->empty()) {
+    if (answer->empty() && (!refusal || repeats.empty())) {
       answer = refusal ? "n" : "r";
     }
     if ((*answer == "r" || *answer == "R") && can_resume(refusal)) {
@@ -112,7 +129,7 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
   const bool can_restart = rival.for_start(typed_environment(context.arguments)).can_restart &&
                            options.rerun.empty() &&
                            !(refusal && refusal->code == Code::secret_changed);
-  if (const Choice choice = ask_what_to_do(context, facts, state, refusal, can_restart);
+  if (const Choice choice = ask_what_to_do(context, facts, state, resumed, refusal, can_restart);
       choice != Choice::resume) {
     options.beside_others = choice == Choice::fresh;
     return choice;
