@@ -228,6 +228,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   check_mocks(*store, row.id, context.arguments.has("mocks"), "resume");
   go_on_with(options, project, *store, row);
   check_run_directory(context, project, options, "resume");
+  warn_of_ignored_sources(context, project, *store, options);
   notifier.choose_profile_for(*store, options);
   if (!check_typed_steps(context, *store, options)) {
     return kNotConfirmed;

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "engine/base/command_text.h"
@@ -127,9 +128,14 @@ RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules,
 }  // namespace
 
 void enable_run_check(RunOptions& options, const ModuleList& modules) {
-  options.check_recipe = [modules](const RunOptions& session,
-                                   const std::vector<std::string>& recorded) {
-    return check_for_run(session, modules, recorded);
+  options.check_recipe = [modules, other = std::move(options.check_recipe)](
+                             const RunOptions& session, const std::vector<std::string>& recorded) {
+    RecipeCheck check = check_for_run(session, modules, recorded);
+    if (other) {
+      const std::vector<std::string> warnings = other(session, recorded).warnings;
+      check.warnings.insert(check.warnings.begin(), warnings.begin(), warnings.end());
+    }
+    return check;
   };
 }
 

@@ -13,7 +13,7 @@ inline constexpr std::string_view kMissingHeaderNote =
     "has no header, so it uses edition 1, with fewer safety checks. Start it with: recipe { "
     "edition = 3 }";
 
-/// Sets RunOptions::check_recipe. Installed recipes are skipped, and a dry run writes no cache.
+/// Extends RunOptions::check_recipe. Installed recipes are skipped, and a dry run writes no cache.
 void enable_run_check(RunOptions& options, const ModuleList& modules);
 
 }  // namespace runbook

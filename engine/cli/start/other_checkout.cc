@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <system_error>
+#include <vector>
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
@@ -17,6 +18,8 @@
 #include "engine/cli/start/outdated_run.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/files/git/tracked_files.h"
+#include "engine/journal/load.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/location/move_decision.h"
 #include "engine/session/run_search.h"
@@ -58,6 +61,11 @@ bool is_other_clone(const std::filesystem::path& root, const RunPlace& other,
   return std::filesystem::is_regular_file(recipe, absent) &&
          std::filesystem::is_regular_file(other.recipe, absent) &&
          read_file(recipe) == read_file(other.recipe);
+}
+
+bool is_readable_source(const std::filesystem::path& file) {
+  std::error_code absent;
+  return std::filesystem::is_regular_file(file, absent) && std::ifstream(file).is_open();
 }
 
 }  // namespace
@@ -118,6 +126,31 @@ void check_run_directory(Context& context, const Project& project, const RunOpti
   if (output_format(context.arguments, true) != OutputFormat::quiet) {
     context.err.write(plain_text("The run executes in " + root + ", where it began.") + "\n");
   }
+}
+
+void warn_of_ignored_sources(Context& context, const Project& project, Store& store,
+                             RunOptions& options) {
+  if (is_same_location(project.root, options.root) ||
+      output_format(context.arguments, true) == OutputFormat::quiet) {
+    return;
+  }
+  const RunState state = read_run_state(store, options.run);
+  RecipeCheck check;
+  for (const auto& [name, hash] : records::kSource.all(state)) {
+    const std::filesystem::path here = project.root / name;
+    const std::filesystem::path there = options.root / name;
+    if (!is_readable_source(here) || !is_readable_source(there) ||
+        read_file(here) == read_file(there)) {
+      continue;
+    }
+    check.warnings.push_back(plain_text(fmt::format(
+        "the run uses {}, and ignores the different {}. If that has a fix, copy it over the "
+        "run's file, and resume with --rerun STEP for each finished step that needs it",
+        there.string(), here.string())));
+  }
+  options.check_recipe = [check](const RunOptions&, const std::vector<std::string>&) {
+    return check;
+  };
 }
 
 }  // namespace runbook

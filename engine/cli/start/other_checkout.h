@@ -20,4 +20,9 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
 void check_run_directory(Context& context, const Project& project, const RunOptions& options,
                          std::string_view command);
 
+/// Makes the resume warn of the run's Lua files that differ in this project, because it ignores
+/// them. Like the checker's findings, the warning lasts until a session no longer finds it.
+void warn_of_ignored_sources(Context& context, const Project& project, Store& store,
+                             RunOptions& options);
+
 }  // namespace runbook
