@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
+#include "engine/base/session_masking.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
@@ -16,9 +17,12 @@ constexpr int kDeepestPath = 1000;
 constexpr std::size_t kLongestSlug = 60;
 
 [[noreturn]] void refuse_name(std::string_view name, std::string_view rule) {
-  const bool printable = is_utf8(name) && !has_control_character(name);
-  const std::string shown =
-      printable && name.size() <= kLongestSegment ? fmt::format("\"{}\"", name) : "this name";
+  std::string shown = "this name";
+  if (is_utf8(name) && name.size() <= kLongestSegment) {
+    // An escaped secret would no longer be recognized, so it is masked first.
+    shown = has_control_character(name) ? fmt::format("{:?}", mask_session_secrets(name))
+                                        : fmt::format("\"{}\"", name);
+  }
   refuse(Code::step_name_invalid, fmt::format("{} {}", shown, rule));
 }
 

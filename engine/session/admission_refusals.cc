@@ -79,7 +79,7 @@ Error Rival::refusal(const std::string& start) const {
   if (silent_starter) {
     return silent_owner_error(run.id, *silent_starter, "being started");
   }
-  const Json detail{{"run", run.id}, {"way_on", way_on}};
+  Json detail{{"run", run.id}, {"way_on", way_on}};
   if (driver.pid == 0 && is_submitted(run)) {
     return submitted_run_error(run, lock, detail);
   }
@@ -109,6 +109,9 @@ Error Rival::refusal(const std::string& start) const {
   }
   const std::string restart = can_restart ? as_restart_command(start) : "";
   const std::string or_restart = restart.empty() ? "" : "\nor cancel it and start over: " + restart;
+  if (!restart.empty() && !repeats.empty()) {
+    detail["repeating_restart"] = restart;
+  }
   const std::string note = repeats.empty() ? "" : "\nnote:" + repeats.substr(1);
   if (!lock.empty()) {
     return {Code::unfinished_run,

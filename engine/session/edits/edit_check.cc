@@ -234,9 +234,9 @@ std::string EditCheck::summary() {
   return fmt::format(
       "{}. {}{} To apply the change: {}", changes_text(changes),
       session_.dry_run == nullptr ? "That work is kept." : "This plan keeps that work.",
-      has_later_steps
-          ? " The command also repeats the later steps; remove those that must not run twice."
-          : "",
+      has_later_steps ? " The following command also repeats the later steps; remove those that "
+                        "must not run twice."
+                      : "",
       command_with_repeats(state, repair.complete));
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/json.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/errors/card.h"
 #include "engine/view/errors/failure_card.h"
@@ -110,6 +111,17 @@ void add_stop_findings(Card& card, const Error& error, const HintParts& parts) {
 bool is_stop_error(const Error& error) {
   const int exit = code_info(error.code).exit;
   return exit >= 10 && exit <= 12;
+}
+
+Error with_confirmed_restart(Error error, bool can_ask) {
+  constexpr std::string_view kFlag = " --restart";
+  const std::string& command = string_field(error.detail, "repeating_restart");
+  const std::size_t start = error.hint.find(command);
+  const std::size_t flag = command.ends_with(kFlag) ? command.rfind(kFlag) : command.find(kFlag);
+  if (!can_ask && start != std::string::npos && flag != std::string::npos) {
+    error.hint.insert(start + flag + kFlag.size(), " --yes");
+  }
+  return error;
 }
 
 std::string stop_findings(const Error& error, const Style& style, const std::string& heading) {

@@ -11,6 +11,8 @@ namespace runbook {
 
 /// Returns whether the error needs an operator's decision: its exit code is 10, 11 or 12.
 bool is_stop_error(const Error& error);
+/// Adds the --yes that the hint's --restart needs without a terminal.
+Error with_confirmed_restart(Error error, bool can_ask);
 /// Returns the message and the hint's findings, above `heading`.
 std::string stop_findings(const Error& error, const Style& style, const std::string& heading);
 /// Returns the same, and the hint's answers. Each line of a hint is a finding ("Sentence." or

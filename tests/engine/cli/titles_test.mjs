@@ -210,7 +210,7 @@ test('an invalid file gives one warning, and is not used', async (t) => {
     ['a: first\nb: first\n', /:2: "b" has the same title as "a"/],
     ['b: second\na: b\n', /:2: the title "b" is also a step name/],
     ['a: first\nb: x/y\n', /:2: "x\/y" contains a slash/],
-    ['a: "x\\ey"\n', /:1: this name contains a control character/],
+    ['a: "x\\ey"\n', /:1: "x\\x1by" contains a control character/],
     ['a: x=y\n', /:1: .*contains =/],
     ['a: undo\n', /:1: .*reserved/],
     ['a: first\nbooks: [one]\n', /:2: the title of "books" is not a string/],
