@@ -376,3 +376,17 @@ for (const [from, to] of [['a', "bob's"], ["bob's", 'a']]) {
     assert.equal(effects(project).length, 1);
   });
 }
+
+test('a resume in a second clone warns of its ignored recipe until the fix is copied', async (t) => {
+  const project = projectWith(t, "step('check', function() need 'online' end)");
+  const warning = /uses \S*\/a\/r.lua, and ignores the different \S*\/b\/r.lua/;
+  project.env.RUNBOOK_STATE = project.path('state');
+  await project.sh('cp -a a b');
+  await exits(project, 1, 'a', 'run', 'r.lua');
+  assert.doesNotMatch(await exits(project, 1, 'b', 'resume'), warning);
+  await project.sh(`echo " step('added', function() end)" >>b/r.lua`);
+  assert.match(await exits(project, 1, 'b', 'resume'), warning);
+  assert.match(await exits(project, 0, 'b', 'status'), warning);
+  await project.sh('cp b/r.lua a; touch online');
+  assert.doesNotMatch(await exits(project, 0, 'b', 'resume'), warning);
+});

@@ -231,3 +231,62 @@ test('a stop before a session keeps a quoted value in its command, and its error
   await p.sh(`'${p.program}' ${command}`);
   assert.deepEqual((await p.json('runs')).map(({ state }) => state), ['ok', 'cancelled']);
 });
+
+const EDITION_3 = 'recipe { edition = 3 }';
+const listUsers = (command) => `local users = step('list', function()
+    return process.sh { '${command}', decode = 'lines', reads = true }.value
+  end)
+  if #users < 2 then fail 'too few users' end
+  each('add', users, function(user) effect(user) end)`;
+
+for (const [cause, header, content, message] of [
+  ['an invalid key', EDITION_3, 'a\r\nb\r\n', /"a\\r" contains a control character/],
+  ['a failed validation', EDITION_3, 'a\n', /too few users/],
+  ['a failed validation without an edition', '', 'a\n', /too few users/],
+]) {
+  test(`a corrected input is offered after ${cause} between steps`, async (t) => {
+    const p = project(t, listUsers('cat users'), header);
+    p.write('users', content);
+    await p.commit('r.lua users');
+    assert.match(await p.exits(1, 'run', 'r.lua'), message);
+    assert.doesNotMatch(await p.exits(1, 'resume'), /users has changed/);
+    p.write('users', 'a\nb\n');
+    const report = await p.exits(1, 'resume');
+    assert.match(report, /users has changed/);
+    assert.equal(next(report)[0], 'resume RUN --rerun list');
+    await p.exits(0, 'resume', '--rerun', 'list');
+    assert.deepEqual(p.lines('effects'), ['a', 'b']);
+  });
+}
+
+test('a repeated failure between steps offers the latest read, and first if it was edited', async (t) => {
+  const p = project(t, listUsers('echo a'), EDITION_3);
+  await p.exits(1, 'run', 'r.lua');
+  assert.deepEqual(next(await p.exits(1, 'resume')), ['cancel RUN', 'resume RUN', 'resume RUN --rerun list']);
+  p.recipe(listUsers('echo a; echo b'));
+  assert.equal(next(await p.exits(1, 'resume'))[0], 'resume RUN --rerun list');
+  await p.exits(0, 'resume', '--rerun', 'list');
+});
+
+const MIGRATION = "step('migrate', function() effect 'migrated' end) step('check', verify)";
+
+test('the --restart for an unfinished run works as printed without a terminal', async (t) => {
+  const p = project(t, '');
+  await p.fails(MIGRATION);
+  for (const format of ['quiet', 'json']) assert.doesNotMatch(await p.exits(12, 'run', 'r.lua', '-o', format), /--yes/);
+  const [, command] = /repeats "migrate"[^]*start over\.\n {4}runbook (.*)/.exec(await p.exits(12, 'run', 'r.lua'));
+  await p.exits(0, ...command.split(' '));
+  assert.deepEqual(p.lines('effects'), ['migrated', 'migrated']);
+});
+
+test('Enter does not start a new run that repeats a non-idempotent step', async (t) => {
+  const p = project(t, '', "recipe { params = { version = param.string { default = '1' } } }");
+  await p.fails(MIGRATION);
+  const terminal = new TerminalRun(p, ['run', 'r.lua', '-p', 'version=2']);
+  for (const keys of [['Enter'], ['r', 'Enter']]) {
+    assert.match(await terminal.expect('[s]how:'), /repeats "migrate" \(not idempotent\)[^]*runbook resume \S+ -p version=2\s+\[n\]ew run/);
+    terminal.press(...keys);
+  }
+  await terminal.exits(0);
+  assert.deepEqual(p.lines('effects'), ['migrated']);
+});
