@@ -162,7 +162,7 @@ test('a changed input names its steps by their titles, in quotes', async (t) => 
   assert.match(page, /Stopped at outdated work[^]*needs a decision/);
   assert.doesNotMatch(page, /replay conflict/);
   const { html: dialog } = await server.form(run, 'resume');
-  assert.match(dialog, /validate inputs<div class="muted">Runs again only if your answer says so/);
+  assert.match(dialog, /validate inputs \(outdated\).*2 finished steps<div class="muted">Repeated only if your answer says so/);
   assert.doesNotMatch(dialog, /will not run again/);
 });
 

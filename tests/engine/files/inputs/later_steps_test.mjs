@@ -63,7 +63,7 @@ test('a retried item does not outdate the other items', async (t) => {
 test("the warning's command applies an edit to the finished run, through its later steps", async (t) => {
   const project = await corrected(t, UPLOAD, EDIT);
   await project.exits(0, 'resume');
-  const [, command] = /To apply the change: (.*)/.exec(await project.exits(0, 'status'));
+  const [, command] = /The following command also repeats the later steps.* To apply the change: (.*)/.exec(await project.exits(0, 'status'));
   assert.match(command, /# repeats "upload" \(not idempotent\)/);
   assert.doesNotMatch(await project.follow(0, command), /keep their results|has changed since|--rerun STEP/);
   assert.equal(project.read('live'), '8081');
