@@ -143,6 +143,8 @@ class Call {
   virtual void log(Stream stream, std::string_view line) = 0;
   /// Shows a message to the operator, even in a probe.
   virtual void announce(const std::string& /*message*/) {}
+  /// Like announce(), but quiet output omits the message.
+  virtual void notice(const std::string& message) { announce(message); }
   /// Prints a warning, and records it for `runbook status`, reports and the last lines of the run.
   /// A step records only its first warning of each kind.
   virtual void warn(const std::string& /*kind*/, const std::string& text) {

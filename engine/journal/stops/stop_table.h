@@ -1,6 +1,6 @@
 #pragma once
 // The checks that can stop a run for a decision, and the function that decides whether they do.
-// No other code stops a run because of attendance or the edition.
+// Checks that fail a call from some edition are elsewhere: see docs/compatibility.md.
 
 #include <array>
 #include <cstdint>

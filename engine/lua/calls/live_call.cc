@@ -129,6 +129,10 @@ void LiveCall::announce(const std::string& message) {
   session_.warn(message);
 }
 
+void LiveCall::notice(const std::string& message) {
+  session_.notice(message);
+}
+
 void LiveCall::warn(const std::string& kind, const std::string& text) {
   if (scope_ == nullptr || !scope_->in_step() || session_.settings.replay_only) {
     Call::warn(kind, text);

@@ -61,6 +61,7 @@ class LiveCall final : public Call {
   /// Logs what was held back. The destructor does not: a call may outlive the session.
   void end_log();
   void announce(const std::string& message) override;
+  void notice(const std::string& message) override;
   void warn(const std::string& kind, const std::string& text) override;
   void waits(const std::string& why, Timestamp until) override;
   void report_progress(WorkProgress progress) override;
