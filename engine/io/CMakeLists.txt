@@ -5,7 +5,7 @@ runbook_library(runbook_io HOT
     process/watched_command.cc http/http.cc http/http_curl.cc http/http_headers.cc http/http_multi.cc http/http_sockets.cc
     http/http_text.cc http/http_transfer.cc http/http_delivery.cc http/http_url.cc http/request_log.cc rpc/jsonrpc.cc rpc/jsonrpc_methods.cc
   COLD_SOURCES process/process_table.cc process/last_words.cc http/ca_bundle.cc http/retry_after.cc process/unstoppable.cc
-    directory_identity.cc passing_clock.cc terminal/line_editor.cc terminal/signals.cc terminal/terminal.cc terminal/terminal_input.cc
+    process/directory_identity.cc passing_clock.cc terminal/line_editor.cc terminal/signals.cc terminal/terminal.cc terminal/terminal_input.cc
     terminal/terminal_mode.cc process/first_process.cc process/lease_watch.cc process/survivors.cc process/tool_program.cc
     rpc/chain_genesis.cc rpc/chain_resets.cc rpc/node_answer.cc rpc/chain_forks.cc rpc/read_relay.cc process/git_query.cc
   LINK runbook_base dependency_boost

@@ -11,7 +11,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/identity.h"
 #include "engine/base/numbers/hash.h"
-#include "engine/io/directory_identity.h"
+#include "engine/io/process/directory_identity.h"
 #include "engine/store/shared_store.h"
 #include "modules/terraform/saved_plan.h"
 #include "modules/terraform/state.h"

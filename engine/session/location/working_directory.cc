@@ -10,7 +10,7 @@
 #include "engine/base/identity.h"
 #include "engine/base/log.h"
 #include "engine/base/numbers/hash.h"
-#include "engine/io/directory_identity.h"
+#include "engine/io/process/directory_identity.h"
 #include "engine/io/process/process_table.h"
 #include "engine/store/store_files.h"
 

@@ -153,10 +153,8 @@ function M.chain(genesis)
 end
 
 --- Plays `hardhat deploy`: scripts that are done are skipped, contracts used again, and calls made again, which revert.
---- @param chain table of M.chain
---- @param cut { after: integer?, is_noted: boolean?, skipped: string?, failure: table? }
----   after: the number of transactions until it is interrupted, or fails with `failure`;
----   is_noted: false if it has not written down the last one yet; skipped: a script that it takes for done since then
+--- @param cut table after: the number of transactions until it is interrupted, or fails with `failure`;
+---   is_noted: false if the last one is not recorded; skipped: a script that it wrongly records as done
 local function deploy(chain, cut)
   local function play(call)
     local folder, sent, known = ('%s/deployments/%s/'):format(call.cwd, call.network), 0, {}

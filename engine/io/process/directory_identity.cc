@@ -1,4 +1,4 @@
-#include "engine/io/directory_identity.h"
+#include "engine/io/process/directory_identity.h"
 
 #include <fcntl.h>
 #include <fmt/core.h>
