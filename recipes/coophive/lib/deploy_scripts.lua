@@ -85,7 +85,7 @@ end
 function deploy_scripts.record_failure(at, id, problem)
   local output = problem.message .. table.concat((problem.detail or {}).lines or {})
   if output:find 'revert' and not is_edited(at, id) then
-    fs.write(revert_marker(at, id), '')
+    fs.make_directory(revert_marker(at, id)) -- a resume would take fs.write after a failure for a rollback
   end
 end
 
