@@ -144,7 +144,10 @@ async function stopForCorrection(t, generated) {
 /** Runs a printed command, and checks what it repeats. Returns false if the run has rightly stopped again. */
 async function follow({ project, work }, command, { correction, approvals }) {
   const sessions = [await project.type(command.replace('  # ', ' -o json  # '))];
-  if (sessions[0].code === 10) sessions.push(await project.runbook('resume', '-o', 'json', ...approvals));
+  // A failed step whose backup precedes a kept nested step has a conflict of its own, also without a correction.
+  const backup = /`cp out\/live out\/(s\d)` at \S+ is about to be repeated, but the later/.exec(sessions[0].output);
+  if (backup && command.includes(`--reuse ${backup[1]}/install`)) sessions.push(await project.runbook('resume', '-o', 'json', '--reuse', backup[1]));
+  if (sessions.at(-1).code === 10) sessions.push(await project.runbook('resume', '-o', 'json', ...approvals));
   const { code, output } = sessions.at(-1);
   if (code === 11 && correction.list?.startsWith('A')) {
     assert.match(output, /no longer has "s\d\/a"/);
