@@ -55,6 +55,7 @@ end
 ---   make the call again, or let the operator decide (default: as in the enclosing step or the recipe's header).
 ---   'reuse' also keeps the step's work after a changed input, a rollback or a reverted deployment
 --- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
+--- @field inputs? any obsolete: a resume only reports that these values have changed
 --- @field reads? boolean true if the whole step is read-only; each attempt then repeats its commands
 
 --- The retry policy of a step, with exponential backoff. After a transient error (a busy server, a timeout) the whole
@@ -382,6 +383,7 @@ end
 --- @field show? table values to review; shown in full, one field or item per line
 --- @field text? string Markdown text to show with the question
 --- @field renamed_from? string the step's previous name or full path
+--- @field inputs? any obsolete: a resume only reports that these values have changed
 
 --- A step that prompts the operator for values and records them.
 --- Errors: RB1218 · RB1219 · RB0116 · RB0119

@@ -137,3 +137,9 @@ test('the analysis ends if a callback may be the function that calls it', async 
   project.write('r.lua', "local f = string.gsub f = function(x) f = x end string.gsub('a', 'b', f)");
   await project.exits(0, 'check', 'r.lua');
 });
+
+test('the obsolete step option inputs is still accepted', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', "step('a', { inputs = 'v1' }, function() end)");
+  await project.exits(0, 'check', 'r.lua');
+});
