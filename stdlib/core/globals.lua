@@ -383,7 +383,6 @@ end
 --- @field show? table values to review; shown in full, one field or item per line
 --- @field text? string Markdown text to show with the question
 --- @field renamed_from? string the step's previous name or full path
---- @field inputs? any obsolete: a resume only reports that these values have changed
 
 --- A step that prompts the operator for values and records them.
 --- Errors: RB1218 · RB1219 · RB0116 · RB0119
