@@ -25,7 +25,8 @@ const failure = {
   },
 };
 
-const GENERATED = /^(uid|resourceVersion|creationTimestamp|generation|status|clusterIPs?|nodePort|healthCheckNodePort)$/;
+// A field that the server drops changes only the last-applied annotation, which `kubectl diff` does not count.
+const GENERATED = /^(uid|resourceVersion|creationTimestamp|generation|status|clusterIPs?|nodePort|healthCheckNodePort|.*\/last-applied-configuration)$/;
 
 async function state(project) {
   const list = await project.sh(`kubectl get configmaps,secrets,services,deployments -n ${project.id} --selector 'owner!=helm' -o json`);
