@@ -9,11 +9,10 @@
 #include <sstream>
 #include <utility>
 
-#include "engine/base/numbers/hash.h"
-#include "engine/base/text/utf8.h"
 #include "modules/declaration.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/record.h"
+#include "modules/helm/varying_hooks.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/kinds.h"
 #include "modules/kubectl/workload.h"
@@ -42,76 +41,6 @@ std::string revision_change(const UpgradePlan& plan) {
   return recorded_values(plan.deployed) == recorded_values(plan.planned)
              ? ""
              : "the release's values change";
-}
-
-/// Returns the encoded content by path. A record does not have the files of subcharts.
-std::map<std::string, std::string> recorded_chart_files(const Json& record) {
-  std::map<std::string, std::string> files;
-  for (const char* list : {"/chart/templates", "/chart/files"}) {
-    for (const Json& file : kubectl::at_path(record, list)) {
-      files[text_at(record, "/chart/metadata/name") + "/" + text_at(file, "/name")] =
-          text_at(file, "/data");
-    }
-  }
-  return files;
-}
-
-/// For each template: the literal start of the lines that differ in every revision.
-using VaryingLines = std::map<std::string, std::vector<std::string>>;
-
-/// Returns nothing if the chart's own files have changed.
-VaryingLines unchanged_varying_templates(const UpgradePlan& plan) {
-  constexpr std::array<const char*, 6> kVarying{
-      ".Release.Revision", "randAlpha", "randNumeric", "uuidv4", "now |", "now }}"};
-  const std::map<std::string, std::string> files = recorded_chart_files(plan.planned);
-  if (files != recorded_chart_files(plan.deployed) ||
-      kubectl::at_path(plan.planned, "/chart/values") !=
-          kubectl::at_path(plan.deployed, "/chart/values")) {
-    return {};
-  }
-  VaryingLines varying;
-  for (const auto& file : files) {
-    std::istringstream lines(from_base64(file.second));
-    for (std::string line; std::getline(lines, line);) {
-      const std::string start(trimmed(std::string_view(line).substr(0, line.find("{{"))));
-      if (!start.empty() && std::ranges::any_of(kVarying, [&line](const char* word) {
-            return line.find(word) != std::string::npos;
-          })) {
-        varying[file.first].push_back(start);
-      }
-    }
-  }
-  return varying;
-}
-
-/// Returns the hooks of a template, without the lines that begin with one of `starts`.
-std::string stable_hook_lines(const Json& record, const std::string& path,
-                              const std::vector<std::string>& starts) {
-  std::string text;
-  for (const Json& hook : kubectl::at_path(record, "/hooks")) {
-    std::istringstream lines(text_at(hook, "/path") == path ? text_at(hook, "/manifest") : "");
-    for (std::string line; std::getline(lines, line);) {
-      if (std::ranges::none_of(starts, [&line](const std::string& start) {
-            return trimmed(line).starts_with(start);
-          })) {
-        text += line + "\n";
-      }
-    }
-  }
-  return text;
-}
-
-/// Returns the templates whose hooks differ only as they do in every revision. A library chart or
-/// `lookup` can change the other lines of an unchanged template.
-std::set<std::string> equivalent_hook_templates(const UpgradePlan& plan) {
-  std::set<std::string> paths;
-  for (const auto& [path, starts] : unchanged_varying_templates(plan)) {
-    if (stable_hook_lines(plan.deployed, path, starts) ==
-        stable_hook_lines(plan.planned, path, starts)) {
-      paths.insert(path);
-    }
-  }
-  return paths;
 }
 
 /// Returns their manifests by name. Install and test hooks often have random content, and an

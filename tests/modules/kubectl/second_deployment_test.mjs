@@ -51,6 +51,23 @@ const helmDiff = (before, after, text, version) => async (project) => {
   await project.exits(text ? 4 : 0, 'plan', '--exit-code', 'r.lua');
 };
 
+const [REVISION, IMAGE] = ['{{ $.Release.Revision }}', '{{ include "image" $ }}'];
+const namedHook = (name, data) =>
+  `---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  annotations: {helm.sh/hook: pre-upgrade}\ndata:\n  ${data}\n`;
+
+/** helm.diff must report these hooks only after the library chart's IMAGE has changed. */
+const libraryChange = (hooks) => async (project) => {
+  const writeLibrary = (image) => project.write('chart/charts/lib/templates/_image.tpl', `{{ define "image" }}${image}{{ end }}`);
+  const expectChanged = (changed) => run(project, 0, `assert(h:diff { 'app', './chart' }.changed == ${changed})`);
+  writeChart(project, SETTINGS + hooks);
+  project.write('chart/charts/lib/Chart.yaml', 'apiVersion: v2\nname: lib\ntype: library\nversion: 1.0.0\n');
+  writeLibrary('migrate:1');
+  await project.sh(`helm install app ./chart -n ${project.id}`);
+  await expectChanged(false);
+  writeLibrary('migrate:2');
+  await expectChanged(true);
+};
+
 /** Runs the recipe with version 0.5.0, which is killed when the tool has finished a command with this argument. */
 async function killReleaseAfter(project, tool, argument, ...flags) {
   project.install(tool, `'${join(cache, 'bin', tool)}' "$@" || exit
@@ -143,18 +160,10 @@ const CASES = {
   'helm: install and test hooks are no change': helmDiff(SETTINGS + hook('pre-install,test', 'a'), SETTINGS + hook('pre-install,test', 'b'), ''),
   'helm: a delete hook is a change': helmDiff(SETTINGS + hook('pre-delete', 'a'), SETTINGS + hook('pre-delete', 'b'), '~ the hook ConfigMap/hook changes'),
   'helm: the revision in an unchanged hook is no change': helmDiff(revisionHook('a'), revisionHook('a'), ''),
-  async "helm: the revision in a hook's name does not hide a changed library chart"(project) {
-    const writeLibrary = (image) => project.write('chart/charts/lib/templates/_image.tpl', `{{ define "image" }}${image}{{ end }}`);
-    const expectChanged = (changed) => run(project, 0, `assert(h:diff { 'app', './chart' }.changed == ${changed})`);
-    writeChart(project, `${SETTINGS}---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: migrate-{{ .Release.Revision }}
-  annotations: {helm.sh/hook: pre-upgrade}\ndata: {image: "{{ include "image" . }}"}\n`);
-    project.write('chart/charts/lib/Chart.yaml', 'apiVersion: v2\nname: lib\ntype: library\nversion: 1.0.0\n');
-    writeLibrary('migrate:1');
-    await project.sh(`helm install app ./chart -n ${project.id}`);
-    await expectChanged(false);
-    writeLibrary('migrate:2');
-    await expectChanged(true);
-  },
+  "helm: the revision in a hook's name does not hide a changed library chart": libraryChange(namedHook(`migrate-${REVISION}`, `image: ${IMAGE}`)),
+  'helm: a varying line does not hide a change of a line with the same key': libraryChange(namedHook(`{{ .Release.Name }}-${REVISION}`, `name: ${IMAGE}`)),
+  'helm: a varying value does not hide a change on its own line': libraryChange(namedHook('migrate', `args: ${IMAGE} {{ randAlphaNum 8 }}`)),
+  'helm: varying hooks in a loop are no change': libraryChange(`{{ range list "a" "b" }}\n${namedHook(`{{ . }}-${REVISION}`, `id: id-{{ uuidv4 }}\n  image: ${IMAGE}`)}{{ end }}`),
   'helm: the revision in a hook does not hide its edit': helmDiff(revisionHook('a'), revisionHook('b'), '~ the hook ConfigMap/hook changes'),
   'helm: a chart version is a change': helmDiff(SETTINGS, SETTINGS, '~ chart: app-1.0.0 -> app-1.1.0', '1.1.0'),
   async 'helm: a label of a CRD is a change only with the crds option'(project) {
