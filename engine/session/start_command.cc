@@ -68,6 +68,11 @@ bool is_implied(const Parameter& declared, const Json& value, const RunOptions& 
          read_parameter_data(declared, literal, options.root).value == value;
 }
 
+/// The name that a shell substitutes for `<(…)` is valid for only one command.
+bool is_inherited_descriptor(const GivenFile& file) {
+  return file.argument().starts_with("/dev/fd/") || file.argument().starts_with("/proc/self/fd/");
+}
+
 void add_option(std::string& flags, std::string_view name, const std::string& value) {
   if (!value.empty()) {
     flags += (flags.empty() ? "" : " ") + std::string(name) + " " + shell_word(value);
@@ -91,7 +96,7 @@ std::string with_parameter_flags(std::string flags, const RunOptions& options,
                              argument.substr(std::min(equals + 1, argument.size())), options.root);
   }
   for (const auto& file : options.parameter_files) {
-    add_option(flags, "-P", file.argument());
+    add_option(flags, "-P", is_inherited_descriptor(file) ? std::string(kHidden) : file.argument());
   }
   for (const auto& [name, text] : given) {
     add_option(flags, "-p", name + "=" + text);
@@ -142,7 +147,7 @@ std::set<std::string> keep_repeatable_arguments(RunOptions& options, const Input
   const auto is_stream = [](const GivenFile& file) {
     const std::string name = file.argument();
     std::error_code absent;
-    return name.starts_with("/dev/fd/") || name == "/dev/stdin" ||
+    return is_inherited_descriptor(file) || name == "/dev/stdin" ||
            !std::filesystem::is_regular_file(name, absent);
   };
   if (std::ranges::any_of(options.parameter_files, is_stream)) {
