@@ -182,9 +182,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   const ComparedSteps compared = comparison.compare_with_parameters(earlier);
   std::set<std::string> users;
   for (const auto& [path, finding] : compared.findings) {
-    if (!finding.differences.empty()) {
-      users.insert(path);
-    }
+    users.insert(path);
   }
   const InputHistory::Steps used = kept_steps_in(state, options, users);
   const InputHistory::Steps unsure = kept_steps_in(state, options, compared.unreached);

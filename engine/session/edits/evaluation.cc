@@ -215,6 +215,9 @@ class EvaluationPass {
     if (recipe_.changes_result && recipe_.changes_result(path, snapshot)) {
       changing_.insert(path);
     }
+    if (result_.has_changed_setup) {
+      result_.after_changed_setup.insert(path);
+    }
     result_.snapshots.emplace(path, snapshot);
     result_.awaited.merge(unfinished_);
     lua_pushboolean(L, result_.snapshots.size() == recipe_.wanted.size() ? 1 : 0);

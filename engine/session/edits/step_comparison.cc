@@ -277,10 +277,13 @@ ComparedSteps StepComparison::compare_with_parameters(const Json& earlier) {
     }
     ValueDifferences differences =
         context_.graph.compare(then.snapshots.at(path), now.snapshots.at(path));
-    if (!decisions.contains(path)) {
-      result.findings[path].differences = std::move(differences);
-    } else if (!differences.empty()) {
+    // Both results of a changed setup are unknown, so `tonumber` or `==` makes them look equal.
+    const bool is_uncertain =
+        differences.empty() ? then.after_changed_setup.contains(path) : decisions.contains(path);
+    if (is_uncertain) {
       result.unreached.insert(path);
+    } else if (!differences.empty()) {
+      result.findings[path].differences = std::move(differences);
     }
   }
   return result;

@@ -35,6 +35,8 @@ test('a value that no finished step has used repeats nothing', async (t) => {
 const DEPLOY = "step('deploy', function() fs.write('live', tag) end)";
 for (const [name, steps] of Object.entries({
   setup: `local tag = '' .. setup(function() return { tag = p.tag } end).tag ${DEPLOY}`,
+  'a conversion of the result of setup': `local tag = 'v' .. (tonumber(setup(function() return p.tag:sub(2) end)) or 0) ${DEPLOY}`,
+  'a comparison with the result of setup': `local tag = setup(function() return p.tag end) == 'v1' and 'v1' or 'v2' ${DEPLOY}`,
   'a wait': `local tag = wait_until('built', function() return p.tag end) ${DEPLOY}`,
   'a read': `step('outer', function() local tag = process.sh { 'printf ' .. p.tag, reads = true }.text ${DEPLOY} verify() end)`,
   'a skip': "step('deploy', function() if p.tag == 'v1' then skip 'current' end fs.write('live', p.tag) end)",
@@ -49,6 +51,18 @@ for (const [name, steps] of Object.entries({
     assert.equal(project.read('live'), 'v2');
   });
 }
+
+test('a step before the setup that uses the value is not reported', async (t) => {
+  const project = await failed(t, `local tag = 'fixed' ${DEPLOY} setup(function() return p.tag end)`);
+  assert.match(await project.exits(12, 'resume', '-p', 'tag=v2'), /No kept step/);
+});
+
+test('the commands do not name the pipe of a process substitution', async (t) => {
+  const project = await failed(t);
+  const output = await project.sh(`bash -c 'runbook resume -P <(echo tag=v2) 2>&1; test $? = 12'`);
+  assert.match(commands(output)[0], / -P \.\.\./);
+  assert.doesNotMatch(commands(output).join(), /dev\/fd/);
+});
 
 test('a command that repeats a payment is not the first', async (t) => {
   const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
