@@ -20,7 +20,7 @@
 #include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/records/kinds.h"
+#include "engine/journal/records/recorded_values.h"
 #include "engine/operator/rerun_selection.h"
 #include "engine/session/conflict_report.h"
 
@@ -70,8 +70,7 @@ void add_answer_from_first_step(const RunState& state, const std::string& run,
   if (work.outdated().empty() || !state.open_calls.empty() ||
       std::ranges::count(state.steps, State::failed, &StepState::state) == 0 ||
       std::ranges::any_of(state.steps, must_stay) ||
-      std::ranges::none_of(state.steps, is_earlier_work) ||
-      !records::results_of("uuid").all(state).empty()) {
+      std::ranges::none_of(state.steps, is_earlier_work) || has_random_values_in_steps(state)) {
     return;
   }
   const Suggestion answer{

@@ -96,6 +96,7 @@ for (const [clean, isOffered] of [
   ["change 'rm -f out'", true],
   ["process.sh 'rm -f out'", false],
   ["change('rm -f out ' .. uuid())", false],
+  ["change('rm -f out ' .. random(1000))", false],
   ["change 'rm -f out' return require('crypto').random { keep = 'password' }", false],
 ]) {
   test(`a terminal offers to start from the first step only if that doubles nothing: ${clean}`, async (t) => {
