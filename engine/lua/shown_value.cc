@@ -78,7 +78,8 @@ class TablePrinter {
     return found == entries.end() ? std::string_view() : found->text;
   }
 
-  /// A value is named by its key, by the flag before it, or as in { name = …, value = … }.
+  /// A value is named by its key, by the flag before it, or by a sibling: `value` by `name`, and
+  /// `ParameterValue` by `ParameterKey`.
   static bool is_credential_entry(const std::vector<Entry>& entries, std::size_t position) {
     const Entry& entry = entries[position];
     if (entry.type == LUA_TNUMBER) {
@@ -89,13 +90,15 @@ class TablePrinter {
     }
     const auto suggests_secret =
         entry.value_type == LUA_TNUMBER ? field_suggests_secret_number : field_suggests_secret;
-    if (entry.name == "value" || entry.name == "Value") {
-      constexpr std::array kLabels{"name", "Name", "key", "Key"};
-      return std::ranges::any_of(kLabels, [&](const char* label) {
-        return suggests_secret(text_of_field(entries, label));
-      });
+    constexpr std::string_view kValue = "value";
+    if (!entry.name.ends_with(kValue) && !entry.name.ends_with("Value")) {
+      return suggests_secret(entry.name);
     }
-    return suggests_secret(entry.name);
+    const std::string prefix = entry.name.substr(0, entry.name.size() - kValue.size());
+    constexpr std::array kLabels{"name", "Name", "key", "Key"};
+    return suggests_secret(entry.name) || std::ranges::any_of(kLabels, [&](const char* label) {
+             return suggests_secret(text_of_field(entries, prefix + label));
+           });
   }
 
   static bool is_identifier(std::string_view name) {

@@ -71,6 +71,19 @@ bool is_harmless_value(std::string_view key, std::string_view rest) {
   return is_quantity || is_word_among(value, {"true", "false", "yes", "no", "on", "off", "null"});
 }
 
+/// Returns whether `rest` starts with the USER:PASSWORD of this flag, as for curl. A URL and
+/// Docker's UID:GID have no password.
+bool is_user_with_password(std::string_view flag, std::string_view rest) {
+  if (!is_word_among(flag, {"-u", "--user", "--proxy-user"})) {
+    return false;
+  }
+  rest.remove_prefix(skip_any(rest, 0, kSpacesAndQuotes));
+  const std::string_view value = rest.substr(0, rest.find_first_of(kSpacesAndQuotes));
+  const std::size_t colon = value.find(':');
+  return colon != std::string_view::npos && !value.substr(colon).starts_with("://") &&
+         skip_any(value, 0, "0123456789:") < value.size();
+}
+
 /// Returns where the value of the key in [begin, end) starts, if the syntax gives it one.
 std::optional<std::size_t> credential_start(std::string_view line, std::size_t begin,
                                             std::size_t end) {
@@ -140,7 +153,9 @@ std::optional<CredentialSpan> credential_of_word(std::string_view line, std::siz
   const std::optional<std::size_t> start = credential_start(line, at, end);
   const bool is_its_value =
       is_named_credential && has_suffix_among(key, {"value", "val", "default", "data", "content"});
-  if (!start || !(is_credential_key(key) || is_its_value) ||
+  const bool is_curl_user = start && is_user_with_password(key, line.substr(*start)) &&
+                            line.rfind("curl", at) != std::string_view::npos;
+  if (!start || !(is_credential_key(key) || is_its_value || is_curl_user) ||
       is_harmless_value(key, line.substr(*start))) {
     return std::nullopt;
   }
@@ -259,7 +274,8 @@ bool is_credential_field(std::string_view name, std::string_view value) {
 
 bool is_credential_argument(std::string_view previous, std::string_view argument) {
   return previous.starts_with('-') && previous.find_first_of("= ") == std::string_view::npos &&
-         !argument.starts_with("--") && is_credential_field(previous, argument);
+         !argument.starts_with("--") &&
+         (is_credential_field(previous, argument) || is_user_with_password(previous, argument));
 }
 
 std::string mask_credentials(std::string_view text, std::string_view marker) {
