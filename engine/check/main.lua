@@ -235,7 +235,9 @@ return function(host)
   if not host.is_limited then
     return analyse(host)
   end
-  collectgarbage() -- that of the previous recipe
+  if next(files) then
+    collectgarbage() -- the previous recipe's garbage must not count against the limit
+  end
   collectgarbage 'stop'
   local deadline = os.clock() + MOST_SECONDS
   debug.sethook(function()

@@ -32,11 +32,11 @@ local function class_named(vocabulary, name)
 end
 
 local function add_field(class, text)
-  local name, mark, rest = text:match '^(%S-)(%??) (.*)$'
+  local name, mark, type_at = text:match '^(%S-)(%??) ()'
   if not name then
     return
   end
-  local field = { text = rest, optional = mark == '?' }
+  local field = { text = text:sub(type_at), optional = mark == '?' }
   if name == '[integer]' or name == '[string]' then
     class.entries, class.free = field, class.free or name == '[string]'
   else
@@ -65,9 +65,9 @@ end
 
 local function add_tag(comment, tag, rest)
   if tag == 'param' then
-    local name, mark, text = rest:match '^([%w_.]+)(%??) ?(.*)$'
+    local name, mark, type_at = rest:match '^([%w_.]+)(%??) ?()'
     if name then
-      comment.parameters[name] = { text = text, optional = mark == '?' }
+      comment.parameters[name] = { text = rest:sub(type_at), optional = mark == '?' }
     end
   elseif tag == 'return' then
     comment.returns[#comment.returns + 1] = rest
@@ -126,15 +126,19 @@ local function define(vocabulary, owners, comment, code)
   end
 end
 
---- Adds what annotations say.
+--- Adds the definitions in a text of annotations. It precedes the first run of a recipe, and avoids patterns that scan
+--- whole lines, which are much slower than a plain search.
 --- @param text string
 function Vocabulary:read(text)
   local owners, comment = {}, new_comment()
-  for line in text:gmatch '([^\n]*)\n' do
+  local first, newline = 1, text:find('\n', 1, true)
+  while newline do
+    local line = text:sub(first, newline - 1)
+    first, newline = newline + 1, text:find('\n', newline + 1, true)
     if line:sub(1, 3) == '---' then
-      local tag, rest = line:match '^%-%-%- ?@(%w+) ?(.*)$'
+      local tag, rest_at = line:match('^ ?@(%w+) ?()', 4)
       if tag then
-        add_tag(comment, tag, rest)
+        add_tag(comment, tag, line:sub(rest_at))
       end
     elseif comment.has_tags or line:find '^function' then
       define(self, owners, comment, line)

@@ -31,16 +31,16 @@ namespace fs = std::filesystem;
 
 /// The recipes in a folder; where `list` would not look, say in tests/, all its Lua.
 std::vector<fs::path> recipes_in(const fs::path& folder, const Project& project,
-                                 const std::vector<Module>& modules) {
+                                 const ModuleList& modules) {
   std::vector<fs::path> found;
-  for (const CatalogueEntry& entry : read_catalogue(project, modules, folder)) {
+  for (const CatalogueEntry& entry : read_catalogue(project, modules.all(), folder)) {
     found.push_back(recipe_of_name(project.root, entry.recipe));
   }
   return found.empty() ? recipe_files({folder, {}}) : found;
 }
 
 std::vector<fs::path> chosen_recipes(Context& context, const Project& project,
-                                     const std::vector<Module>& modules) {
+                                     const ModuleList& modules) {
   std::vector<fs::path> chosen;
   const std::vector<std::string> names = context.arguments.all("recipe");
   for (const std::string& name : names) {
@@ -131,7 +131,7 @@ void print(Context& context, const std::vector<Mistake>& mistakes,
 }
 
 /// Appends the recipes that the given ones call. Returns the mistakes in the calls.
-std::vector<Mistake> add_called_recipes(const Project& project, const std::vector<Module>& modules,
+std::vector<Mistake> add_called_recipes(const Project& project, const ModuleList& modules,
                                         std::vector<fs::path>& recipes) {
   RecipeCalls calls(project, modules);
   for (const fs::path& recipe : recipes) {
@@ -148,14 +148,17 @@ std::vector<Mistake> add_called_recipes(const Project& project, const std::vecto
 }
 
 int check(Context& context) {
-  const std::vector<Module>& modules = context.modules.all();
+  const ModuleList& modules = context.modules;
   const Project project = project_of(context.arguments);
   check_configuration(context, project);
   std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
   const std::vector<fs::path> chosen = recipes;  // a called recipe has its caller's edition
   const std::vector<Mistake> in_calls = add_called_recipes(project, modules, recipes);
-  std::vector<Module> modules_of_tests = modules;
-  modules_of_tests.push_back(test_module());
+  std::vector<Module> modules_of_tests;
+  if (std::ranges::any_of(recipes, is_test_file)) {  // declaring all modules is slow
+    modules_of_tests = modules.all();
+    modules_of_tests.push_back(test_module());
+  }
   Checker recipe_checker(project.root, modules, checker_definitions);
   Checker test_checker(project.root, modules_of_tests, checker_definitions);
   std::vector<Mistake> mistakes;

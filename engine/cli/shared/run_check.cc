@@ -1,12 +1,15 @@
 #include "engine/cli/shared/run_check.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <cstddef>
 #include <filesystem>
 #include <set>
 #include <string>
 #include <system_error>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -79,6 +82,19 @@ std::string key_with_findings(const std::string& key, const std::vector<std::str
   return to_hex(sha256(fmt::format("{}\n{}", key, fmt::join(findings, "\n"))));
 }
 
+/// Does not sync or report errors: after a lost or partial write, the next session checks again.
+void write_check_cache(const std::filesystem::path& cache, const std::string& hash) {
+  try {
+    make_private_directory(cache.parent_path());
+  } catch (const Error&) {
+    return;
+  }
+  const FileDescriptor file(::open(cache.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (file.valid()) {
+    std::ignore = ::write(file.get(), hash.data(), hash.size());
+  }
+}
+
 // The cache has only a hash of the findings, because they quote the source, which may contain a
 // secret. It confirms those that the run has `recorded`.
 RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules,
@@ -116,11 +132,7 @@ RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules,
     result.warnings = {fmt::format("{} could not be checked: {}", recipe, one_line(error.message))};
   }
   if (options.dry_run == nullptr && outcome != cached) {
-    try {
-      make_private_directory(cache.parent_path());
-      write_file_atomically(cache, outcome);
-    } catch (const Error&) {  // the next session checks again
-    }
+    write_check_cache(cache, outcome);
   }
   return result;
 }
