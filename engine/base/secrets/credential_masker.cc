@@ -71,16 +71,18 @@ bool is_harmless_value(std::string_view key, std::string_view rest) {
   return is_quantity || is_word_among(value, {"true", "false", "yes", "no", "on", "off", "null"});
 }
 
-/// Returns whether `rest` starts with the USER:PASSWORD of this flag, as for curl. A URL and
-/// Docker's UID:GID have no password.
+/// Returns whether `rest` starts with the USER:PASSWORD of this flag, as for curl. A URL, a
+/// format of `date -u` and Docker's UID:GID have no password.
 bool is_user_with_password(std::string_view flag, std::string_view rest) {
-  if (!is_word_among(flag, {"-u", "--user", "--proxy-user"})) {
+  const bool is_short = flag.rfind('-') == 0 && flag.ends_with('u');  // also as in -sSu
+  if (!is_short && flag != "--user" && flag != "--proxy-user") {
     return false;
   }
   rest.remove_prefix(skip_any(rest, 0, kSpacesAndQuotes));
   const std::string_view value = rest.substr(0, rest.find_first_of(kSpacesAndQuotes));
   const std::size_t colon = value.find(':');
-  return colon != std::string_view::npos && !value.substr(colon).starts_with("://") &&
+  return colon != std::string_view::npos && !value.starts_with('+') &&
+         !value.substr(colon).starts_with("://") &&
          skip_any(value, 0, "0123456789:") < value.size();
 }
 

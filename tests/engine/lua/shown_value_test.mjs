@@ -21,7 +21,8 @@ test('tables are shown in order, with masks and size limits', async (t) => {
       log { 'mysql', '--password', 'hunter2hunter2', '--user', 'ada', pin = 123456, token_ttl = 60 }
       log { { kind = 'Secret', data = { dsn = 'hunter2' } }, { kind = 'ConfigMap', data = { size = 'big' } } }
       log { { ParameterKey = 'DBPassword', ParameterValue = 'hunter2' }, { ParameterKey = 'Size', ParameterValue = 'small' } }
-      log { 'curl', '-u', 'ada:hunter2', script = 'curl --user ada:hunter2 localhost' }
+      log { 'date', '-u', '+%H:%M' }
+      log { 'curl', '-sSu', 'ada:hunter2', script = 'curl --user ada:hunter2 localhost' }
       log { 'docker', '-u', '1000:1000', script = 'rsync -u web:site .' }
       log(long)
       log { ('x '):rep(495) .. 'correct-horse' .. (' y'):rep(500) }
@@ -33,7 +34,7 @@ test('tables are shown in order, with masks and size limits', async (t) => {
   for (const text of ['{ "a", 2, [5] = true, ["a b"] = 7, f = function, self = {…} }', '{ db = "[secret db]" }',
     'stdout = "hi\\n"', 'password = (redacted)', '"… (2003 bytes) }', 'its own text',
     'value = "v1"', '"--user", "ada", pin = (redacted), token_ttl = 60', 'size = "big"',
-    'ParameterValue = "small"', '"-u", "1000:1000", script = "rsync -u web:site ."']) {
+    'ParameterValue = "small"', '"+%H:%M"', '"-u", "1000:1000", script = "rsync -u web:site ."']) {
     assert.ok(output.includes(text), `${text}\n${output}`);
   }
   assert.match(output, /\{ 1, 2, 3, .*, … \(4\d{3} more\) \}/);
