@@ -21,7 +21,15 @@ Json decode_output(std::string_view format, std::string_view out, const std::str
   return lines;
 }
 
+bool is_bare_output(const Json& options, const Json& result) {
+  return options.contains("decode") && (options.contains("argv") || options.contains("script")) &&
+         !result.empty() && !result.contains("value") && !result.contains("stdout");
+}
+
 Json missing_decoded_value(const Json& options, const Json& result) {
+  if (is_bare_output(options, result)) {
+    throw Error(Code::tool_output, R"(it was not given as {"value": OUTPUT})");
+  }
   // With `keep`, the decoded fields would be credentials that nothing masks.
   if (!options.contains("decode") || options.contains("keep") || !result.contains("stdout") ||
       result.contains("value")) {

@@ -1,7 +1,9 @@
 #include "engine/operator/unknown_outcome.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "engine/module/decoded_output.h"
 #include "engine/operator/prompts.h"
 
 namespace runbook {
@@ -19,14 +21,22 @@ std::optional<Instruction::Kind> meaning_of(std::string_view key) {
 /// Returns the result that the next lines of the recipe read; nullopt if the question is left.
 Task<std::optional<Json>> ask_result(OperatorDialog& dialog, std::string step, bool is_of_call,
                                      CancelPtr cancel) {
+  const RunState& state = dialog.parts.journal.state();
   for (;;) {
-    Prompt shown = result_prompt(dialog.parts.journal.state(), step, is_of_call);
+    Prompt shown = result_prompt(state, step, is_of_call);
     const std::optional<std::string> text = co_await dialog.prompt(std::move(shown), cancel);
     if (!text) {
       co_return std::nullopt;
     }
     try {
-      co_return text->empty() ? Json() : parse_json(*text, "the result");
+      const Json result = text->empty() ? Json() : parse_json(*text, "the result");
+      const auto is_bare = [&result](const CallState* call) {
+        return is_bare_output(call->arguments, result);
+      };
+      if (!is_of_call || std::ranges::none_of(state.open_calls_of(step), is_bare)) {
+        co_return result;
+      }
+      dialog.reporter.notice(R"(the result needs the field "value")");
     } catch (const Error&) {
       dialog.reporter.notice("invalid JSON; strings must be \"in double quotes\"");
     }

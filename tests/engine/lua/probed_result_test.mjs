@@ -35,6 +35,16 @@ for (const [name, fields, expected] of [
   });
 }
 
+for (const [result, warns] of [['{"id":1}', true], ['[1]', true], ['{"value":{"id":1}}', false], ['{}', false]]) {
+  test(`a call that is marked with ${result} gives ${warns ? 'a' : 'no'} warning`, async (t) => {
+    const project = new Project(t);
+    project.write('r.lua', "step('order', function() return require('process').sh { 'kill -9 $$', decode = 'json' }.value end)");
+    await project.exits(11, 'run', 'r.lua');
+    await project.exits(0, 'mark', '@last', 'order', 'call-done', '--result', result, '--reason', 'checked');
+    assert.equal(/warning: order: the result has no value/.test(await project.exits(0, 'resume')), warns);
+  });
+}
+
 test('a crash test prints the error of the resumed run, and no guess', async (t) => {
   const project = create(t, `touch made; echo '{"id":1}'`, "stdout = ''", 'value.id');
   project.write('r_test.lua', `local test = require 'test'

@@ -55,13 +55,15 @@ describe('prompts', { concurrency: 3 }, () => {
     assert.deepEqual(project.lines('effects'), ['b']);
   });
 
-  test('the question for a decoded result shows a form that works', async (t) => {
+  test('the question for a decoded result rejects the output alone, and shows a form that works', async (t) => {
     const project = projectWith(t, `step('a', function()
       process.run { 'note', process.sh { 'kill -9 $$', decode = 'json' }.value.hash }
     end)`);
     const run = new TerminalRun(project, ['run', 'r.lua']);
     await run.answer(/outcome of a is unknown/, 'y');
     const [form] = (await run.expect('result as JSON')).match(/\{.*OUTPUT\}/);
+    run.press('{"hash":"1f3c"}', 'Enter');
+    await run.shows(/needs the field "value"[^]*result as JSON/);
     run.press(form.replace('OUTPUT', '{"hash":"1f3c"}'), 'Enter');
     await run.exits(0);
     assert.deepEqual(project.lines('effects'), ['1f3c']);
