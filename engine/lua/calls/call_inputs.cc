@@ -6,6 +6,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/lua/calls/call_stack.h"
+#include "engine/lua/calls/setup_inputs.h"
 #include "engine/step/replay/attempt_replay.h"
 
 namespace runbook::lua {
@@ -81,11 +82,19 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                   const Json& options) {
   const Function& function = *primitive.function;
   const Effect effect = declared_effect(function, options);
-  if (effect == Effect::pure || scope.mode != Mode::act || !scope.in_step() ||
-      session.settings.replay_only || session.dry_run != nullptr) {
+  if (effect == Effect::pure || session.settings.replay_only) {
     return;
   }
   const Attempt& attempt = *scope.attempt;
+  if (scope.mode == Mode::look && !scope.in_step() && is_in_recipe_setup(L) &&
+      !reads_no_input(L, session, attempt, primitive, options)) {
+    for (const std::string& path : declared_inputs(session.settings, function, options)) {
+      track_setup_input(session, path);
+    }
+  }
+  if (scope.mode != Mode::act || !scope.in_step() || session.dry_run != nullptr) {
+    return;
+  }
   const StepState* step = session.state().find_step(attempt.path);
   if (step == nullptr) {
     return;
