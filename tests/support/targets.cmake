@@ -37,8 +37,11 @@ add_library(test_support STATIC
   support/advice.cc support/program.cc support/terminal.cc support/tls_server.cc support/tmux.cc
   fakes/tool/fake_tool.cc modules/eth/node.cc modules/kubectl/control_plane.cc)
 find_library(libssl_LIBRARY NAMES libssl.a ssl REQUIRED)
+# As a target, it precedes libcrypto on the link line. GNU ld, which the sanitizer builds use, needs that order.
+add_library(dependency_libssl UNKNOWN IMPORTED GLOBAL)
+set_target_properties(dependency_libssl PROPERTIES IMPORTED_LOCATION ${libssl_LIBRARY} INTERFACE_LINK_LIBRARIES dependency_openssl)
 # The mock Chainlink node contains support/http_server.cc.
-target_link_libraries(test_support PUBLIC chainlink_stand_in runbook_io ${libssl_LIBRARY} dependency_openssl util
+target_link_libraries(test_support PUBLIC chainlink_stand_in runbook_io dependency_libssl util
   PRIVATE dependency_boost_process)
 runbook_test_program(test_support)
 
