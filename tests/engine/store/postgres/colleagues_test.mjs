@@ -253,7 +253,7 @@ test('project state and locks in a local store that has not been moved stop a ne
     const output = await alice.exits(12, 'run', 'hello.lua');
     assert.match(output, reason);
     for (const command of ['status', 'resume']) assert.match(await alice.exits(2, command, run), /runbook store move/);
-    await alice.sh(/obsolete: (.*)/.exec(output)[1]);
+    await alice.sh(/obsolete\.\s+(.*)/.exec(output)[1]);
     await alice.exits(0, 'run', 'hello.lua');
   }
 });
