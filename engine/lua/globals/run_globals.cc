@@ -7,17 +7,14 @@
 #include <lua.hpp>
 
 #include "engine/base/fs/file.h"
-#include "engine/lua/calls/setup_inputs.h"
 #include "engine/lua/globals/child_globals.h"
 #include "engine/lua/globals/misspelled_options.h"
 #include "engine/lua/globals/note_options.h"
 #include "engine/lua/globals/on_fail.h"
-#include "engine/lua/globals/setup_results.h"
+#include "engine/lua/globals/setup.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/shown_value.h"
-#include "engine/lua/source.h"
-#include "engine/lua/state.h"
 #include "engine/lua/unknown.h"
 #include "engine/lua/values.h"
 #include "engine/step/dry_run.h"
@@ -144,48 +141,6 @@ int global_target(Globals& globals, lua_State* L) {
                                    co_await declare_target(globals, scope, target);
                                    co_return Scheduler::Push{};
                                  });
-}
-
-/// Runs a `setup` that the recipe has defined outside its steps.
-Task<Json> run_recipe_setup(Globals& globals, Ref function, Scope& scope) {
-  lua_State* L = globals.scheduler.state().main();
-  const bool is_nested = is_in_recipe_setup(L);
-  set_in_recipe_setup(L, true);
-  Json result;
-  try {
-    result = co_await globals.look(std::move(function), scope);
-  } catch (const Error&) {
-    set_in_recipe_setup(L, is_nested);
-    throw;
-  }
-  set_in_recipe_setup(L, is_nested);
-  if (globals.session.settings.resumed) {
-    keep_setup_result(L, scope.path, result);
-  }
-  co_return result;
-}
-
-// setup(fn): runs in every session, and may only read.
-int global_setup(Globals& globals, lua_State* L) {
-  require_function(L, 1, "setup");
-  const bool is_own =
-      !globals.scheduler.scope().in_step() && !State::of(L).sources().of(L, 1).position.empty();
-  return globals.scheduler.await(
-      L, [&globals, is_own, function = globals.ref(L, 1)](Scope& scope) -> Task<Scheduler::Push> {
-        Task<Json> call =
-            is_own ? run_recipe_setup(globals, function, scope) : globals.look(function, scope);
-        const Json result = co_await std::move(call);
-        // Recipes of earlier editions may compare the result with data.null.
-        const bool is_nil = result.is_null() && globals.hooks.edition >= 3;
-        co_return [result, is_nil](lua_State* state) {
-          if (is_nil) {
-            lua_pushnil(state);
-          } else {
-            push(state, result);
-          }
-          return 1;
-        };
-      });
 }
 
 int global_output(Globals& globals, lua_State* L) {
