@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
+#include <string_view>
 
 #include <lua.hpp>
 
@@ -12,6 +14,7 @@
 #include "engine/files/file_state.h"
 #include "engine/files/project_paths.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/records/setup_inputs.h"
 
 namespace runbook::lua {
@@ -35,6 +38,28 @@ InputHistory::Steps steps_before_change(const RunState& state, Sequence first_re
     }
   }
   return steps;
+}
+
+/// Each outermost step also gets a lasting warning, which its rerun discards.
+void warn_of_old_setup_input(Session& session, const std::string& file,
+                             const InputHistory::Steps& kept) {
+  session.warn(fmt::format(
+      "warning: {} has changed since setup read it, and the work of {} is kept. If a finished "
+      "step needs the change, resume this run with --rerun STEP",
+      plain_text(file), listed_steps(kept)));
+  std::set<std::string_view> paths;
+  for (const StepState* step : kept) {
+    paths.insert(step->path);
+  }
+  const std::string text =
+      fmt::format("not repeated, so it may have the old content of {}", valid_text(file));
+  for (const std::string_view path : paths) {
+    if (!is_under_any(parent_path(path), paths)) {
+      record_replay_warning(
+          session.journal,
+          {.step = std::string(path), .kind = "changed_setup_input", .call = {}, .text = text}, 0);
+    }
+  }
 }
 
 }  // namespace
@@ -75,10 +100,7 @@ void track_setup_input(Session& session, const std::string& path) {
   const InputHistory::Steps kept = steps_before_change(
       state, known->first_read, latest_modification(state, project, input_path(file)));
   if (!kept.empty()) {
-    session.warn(fmt::format(
-        "warning: {} has changed since setup read it, and the work of {} is kept. If a finished "
-        "step needs the change, resume this run with --rerun STEP",
-        plain_text(input_path(file)), listed_steps(kept)));
+    warn_of_old_setup_input(session, input_path(file), kept);
   }
 }
 

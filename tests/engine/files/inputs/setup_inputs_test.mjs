@@ -15,7 +15,9 @@ test('a resume and its dry run warn, and name the later finished steps', async (
   for (const flags of [['--dry-run'], ['--output', 'quiet']]) {
     assert.match(await project.exits(0, 'resume', ...flags), /warning: \.env has changed since setup read it, and the work of "write" is kept/);
   }
+  assert.match(await project.exits(0, 'status'), /write: not repeated, so it may have the old content of \.env/);
   assert.doesNotMatch(await project.exits(0, 'resume', '@last', '--rerun', 'write'), /warning/);
+  assert.doesNotMatch(await project.exits(0, 'status'), /old content/);
   assert.equal(project.read('out'), 'new');
 });
 
