@@ -14,6 +14,7 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
+#include "engine/base/formats/decoded_result.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/next_session.h"
@@ -71,6 +72,18 @@ bool reports_missing_file(const Error& error) {
 
 bool is_nil_result(const RawJson& result) {
   return result.empty() || result.text() == "null";
+}
+
+/// Describes the result of a call that was marked done, if the recipe may have failed on it.
+std::string missing_result_text(const CallState& call) {
+  if (call.forgotten || !call.said_done.value_or(false)) {
+    return {};
+  }
+  const bool is_nil = is_nil_result(call.result);
+  if (lacks_decoded_value(call.arguments, is_nil ? Json() : call.result.parse())) {
+    return fmt::format(" as '{}'", kDecodedResultForm);
+  }
+  return is_nil ? ", which is nil ('{}' if no field matters)" : "";
 }
 
 /// After --reuse, no resume mentions the change again, although the failure may need it.
@@ -171,14 +184,13 @@ Suggestions marks_with_result(const RunState& state, const std::string& run) {
     return steps;
   }
   const auto call =
-      std::find_if(state.calls.rbegin(), state.calls.rend(), [](const CallState& one) {
-        return !one.forgotten && one.said_done.value_or(false) && is_nil_result(one.result);
-      });
+      std::find_if(state.calls.rbegin(), state.calls.rend(),
+                   [](const CallState& one) { return !missing_result_text(one).empty(); });
   const StepState* caller = call == state.calls.rend() ? nullptr : state.find_step(call->step);
   if (caller != nullptr && !has_result(caller->state)) {
     steps.push_back(mark_suggestion(run, caller->path, "call-done",
                                     "supplies the result of " + call_command(*call) +
-                                        ", which is nil ('{}' if no field matters); then resume"));
+                                        missing_result_text(*call) + "; then resume"));
   }
   for (std::size_t index = state.steps.size(); index-- > 0;) {
     const StepState& step = state.steps[index];

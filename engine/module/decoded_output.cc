@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/decoded_result.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/module/command_options.h"
 
@@ -22,13 +23,12 @@ Json decode_output(std::string_view format, std::string_view out, const std::str
 }
 
 bool is_bare_output(const Json& options, const Json& result) {
-  return options.contains("decode") && (options.contains("argv") || options.contains("script")) &&
-         !result.empty() && !result.contains("value") && !result.contains("stdout");
+  return !result.empty() && lacks_decoded_value(options, result);
 }
 
 Json missing_decoded_value(const Json& options, const Json& result) {
   if (is_bare_output(options, result)) {
-    throw Error(Code::tool_output, R"(it was not given as {"value": OUTPUT})");
+    throw Error(Code::tool_output, std::string("it was not given as ") + kDecodedResultForm);
   }
   // With `keep`, the decoded fields would be credentials that nothing masks.
   if (!options.contains("decode") || options.contains("keep") || !result.contains("stdout") ||

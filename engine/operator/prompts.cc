@@ -8,6 +8,7 @@
 #include "engine/advice/titled_text.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
+#include "engine/base/formats/decoded_result.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/value_outline.h"
 #include "engine/journal/next_session.h"
@@ -187,11 +188,14 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
 }
 
 Prompt result_prompt(const RunState& state, const std::string& step, bool is_of_call) {
-  const auto decodes = [](const CallState* call) { return call->arguments.contains("decode"); };
+  const auto decodes = [](const CallState* call) {
+    return lacks_decoded_value(call->arguments, Json());
+  };
   Prompt prompt;
   prompt.step = step;
   if (is_of_call && std::ranges::any_of(state.open_calls_of(step), decodes)) {
-    prompt.lines = {R"(The recipe decodes this command's output. Enter it as {"value": OUTPUT}.)"};
+    prompt.lines = {fmt::format("The recipe decodes this command's output. Enter it as {}.",
+                                kDecodedResultForm)};
   }
   prompt.label = "result as JSON (leave empty for nil)";
   return prompt;

@@ -7,6 +7,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/base/formats/decoded_result.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/stops/failed_command.h"
@@ -52,6 +53,12 @@ std::string sentence_of(const CallState& call, const CallVerdict& word) {
            "reads and idempotent calls, but not its finished non-idempotent calls.";
   }
   text += "\nThe step continues after the call.";
+  if (lacks_decoded_value(call.arguments, word.result)) {
+    return text +
+           fmt::format(
+               " If the recipe reads its decoded output, repeat this command with --result '{}'.",
+               kDecodedResultForm);
+  }
   return word.result.is_null()
              ? text +
                    " The call returns nil: if the recipe reads its result, repeat this command "

@@ -45,6 +45,20 @@ for (const [result, warns] of [['{"id":1}', true], ['[1]', true], ['{"value":{"i
   });
 }
 
+for (const flags of [[], ['--result', '{}'], ['--result', '{"id":1}']]) {
+  test(`after call-done ${flags.join(' ')}, the mark and the failure show the form of the result`, async (t) => {
+    const project = new Project(t);
+    project.write('r.lua', `output { id = step('order', function()
+      return require('process').sh { 'kill -9 $$', decode = 'json' }.value.id end) }`);
+    const mark = (...more) => project.exits(0, 'mark', '@last', 'order', 'call-done', '--reason', 'checked', ...more);
+    await project.exits(11, 'run', 'r.lua');
+    assert.match(await mark(...flags), /--result '\{"value": OUTPUT\}'/);
+    assert.match(await project.exits(1, 'resume'), /\{"value":\s+OUTPUT\}[^]*call-done --result JSON/);
+    assert.doesNotMatch(await mark('--result', '{"value":{"id":7}}'), /OUTPUT/);
+    assert.match(await project.exits(0, 'resume'), /^id: 7$/m);
+  });
+}
+
 test('a crash test prints the error of the resumed run, and no guess', async (t) => {
   const project = create(t, `touch made; echo '{"id":1}'`, "stdout = ''", 'value.id');
   project.write('r_test.lua', `local test = require 'test'

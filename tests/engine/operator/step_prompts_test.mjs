@@ -1,5 +1,7 @@
 // The prompts of --step and of gates, in a real terminal.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Project } from '../../support/project.mjs';
@@ -67,6 +69,20 @@ describe('prompts', { concurrency: 3 }, () => {
     run.press(form.replace('OUTPUT', '{"hash":"1f3c"}'), 'Enter');
     await run.exits(0);
     assert.deepEqual(project.lines('effects'), ['1f3c']);
+  });
+
+  test("the question for the result of a request with decode does not show a command's form", async (t) => {
+    const server = createServer((request) => request.socket.destroy()).listen(0, '127.0.0.1');
+    t.after(() => server.close());
+    await once(server, 'listening');
+    const project = projectWith(t, `step('a', function()
+      require('http').post { url = 'http://127.0.0.1:${server.address().port}/', decode = 'json' }
+    end)`);
+    const run = new TerminalRun(project, ['run', 'r.lua']);
+    await run.answer(/outcome of a is unknown/, 'y');
+    assert.doesNotMatch(await run.expect('result as JSON'), /OUTPUT/);
+    run.press('Enter');
+    await run.exits(0);
   });
 
   test('t confirms one step and ! all steps, but neither answers a gate', async (t) => {
