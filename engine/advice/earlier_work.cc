@@ -14,7 +14,6 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
-#include "engine/base/formats/decoded_result.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/next_session.h"
@@ -72,18 +71,6 @@ bool reports_missing_file(const Error& error) {
 
 bool is_nil_result(const RawJson& result) {
   return result.empty() || result.text() == "null";
-}
-
-/// Describes the result of a call that was marked done, if the recipe may have failed on it.
-std::string missing_result_text(const CallState& call) {
-  if (call.forgotten || !call.said_done.value_or(false)) {
-    return {};
-  }
-  const bool is_nil = is_nil_result(call.result);
-  if (lacks_decoded_value(call.arguments, is_nil ? Json() : call.result.parse())) {
-    return fmt::format(" as '{}'", kDecodedResultForm);
-  }
-  return is_nil ? ", which is nil ('{}' if no field matters)" : "";
 }
 
 /// After --reuse, no resume mentions the change again, although the failure may need it.
