@@ -6,8 +6,9 @@ import { header } from './session.mjs';
 export const INITIAL_FILES = { a: 'A', b: 'B', c: 'C', flag: 'F', 'out/x': 'X', 'due/jan': '', 'due/mar': '' };
 
 // `point` fails between two calls, without making a call itself. `reached` lists the places where a fault can be injected.
+// A command reads the faults, which differ between sessions. With `fs.read`, the resume would warn of a corrected input.
 const PRELUDE = `local fs, process, state = require 'fs', require 'process', require 'state'
-local passes, reached = setup(function() return require('json').decode(fs.read 'faults/points') end), {}
+local passes, reached = setup(function() return process.run { 'cat', 'faults/points', reads = true, decode = 'json' }.value end), {}
 local function point(id)
   reached[#reached + 1] = id
   passes[id] = (passes[id] or -1) - 1
