@@ -436,8 +436,8 @@ end
 G.sleep = host.sleep
 
 --- Runs a read-only function each time the run starts or resumes, before the next step executes.
---- Its result is not recorded, so finished steps keep the work that they did with an earlier one. To get a stop
---- after a file is corrected, read it in a step.
+--- The result is not recorded, and a changed result does not repeat finished steps. To make a resume stop for a
+--- corrected file, read the file in a step.
 --- Errors: RB1214 · any error raised by the function
 --- ```lua
 --- local process = require 'process'
