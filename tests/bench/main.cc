@@ -1,6 +1,6 @@
-// runbook_bench [NAME…]: runs the benches of these names, or all, and prints what each figure is
-// and what holds it back. The closing lines say what stayed below its floor in three tries. They do
-// not fail it: whoever shares the machine would.
+// runbook_bench [NAME…]: runs the named benchmarks, or all, and prints each figure with its
+// bottleneck. The last lines list the figures below their floor. Those do not cause a failure,
+// because a busy machine lowers them.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -60,21 +60,12 @@ void print(const Figure& figure) {
   std::fflush(stdout);
 }
 
-/// The figures below their floor.
-std::vector<Figure> run_once(const Bench& bench) {
+/// Prints all figures, and returns those below their floor.
+std::vector<Figure> run(const Bench& bench) {
   std::vector<Figure> figures = bench.run();
   std::ranges::for_each(figures, print);
   std::erase_if(figures, [](const Figure& figure) { return reaches(figure, figure.floor); });
   return figures;
-}
-
-std::vector<Figure> run(const Bench& bench) {
-  std::vector<Figure> below = run_once(bench);
-  for (int again = 0; again < 2 && !below.empty(); ++again) {
-    fmt::print("{}: once more, in case somebody else had the machine\n", bench.name);
-    below = run_once(bench);
-  }
-  return below;
 }
 
 void run_all(const std::vector<std::string_view>& wanted) {
