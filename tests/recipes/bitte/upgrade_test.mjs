@@ -16,6 +16,7 @@ import { Account } from './account.mjs';
 import { answers, asked, behindHttp, cluster, configure, isWhole, makeSite, parameters, startServers, things } from './cluster.mjs';
 
 const releaseEnablesAcls = existsSync(join(releasedRecipes, 'bitte/lib/consul_acl.lua'));
+const releaseSavesTokens = existsSync(join(releasedRecipes, 'bitte/lib/bootstrap_tokens.lua'));
 const opened = (events) => events.filter((event) => event.type === 'gate.opened');
 const where = (site) => ({ cwd: site.folder, env: site.env });
 const keysOf = (site) =>
@@ -90,7 +91,7 @@ test('a second run keeps the keys and resources of a cluster that the released v
     assert.deepEqual(await state(), before);
     assert.equal(
       await site.must(`git log --format=%s --name-only ${head}..`, site.ours),
-      `Save the tokens of ${cluster}\n\nencrypted/nomad-token.enc.json\n`,
+      releaseSavesTokens ? '' : `Save the tokens of ${cluster}\n\nencrypted/nomad-token.enc.json\n`,
     );
   });
 });
