@@ -52,7 +52,9 @@ async function react(project, plan, ended, wasInjected) {
   if (ended.conflict === 'rollback') return takeFirstSuggestion(project, ended, plan.rollsBack ? /^rewind|--rerun/ : /--reuse/);
   if (plan.takesFirst && (ended.conflict || [1, 12].includes(ended.code))) return takeFirstSuggestion(project, ended);
   if (ended.conflict) {
-    const answer = plan.failsCheck ? /runbook resume \S+ ([^#\n]*--(?:repeat|new) \S+)/ : /runbook resume \S+ ([^#\n]*--reuse \S+)/;
+    // Every suggestion begins with the earlier answers, so a --reuse that precedes another answer is not the choice.
+    const reuse = /runbook resume \S+ ([^#\n]*--reuse \S+)(?!\S| --(?:repeat|rerun|new) )/;
+    const answer = plan.failsCheck ? /runbook resume \S+ ([^#\n]*--(?:repeat|new) \S+)/ : reuse;
     return answer.exec(ended.report)?.[1].split(' ') ?? null;
   }
   if (plan.startsOver && ended.code === 1 && ended.rollbacks.length > 0) {
