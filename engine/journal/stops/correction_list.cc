@@ -120,7 +120,7 @@ CorrectionList::CorrectionList(const RunState& state, const std::map<std::string
   const bool has_insertion = std::ranges::any_of(changes, names_inserted_steps, &InputChange::file);
   notes = {has_insertion ? "New steps run in any case, and finished work is not undone first." : "",
            failed_step_note(state, changes),
-           may_have_backup ? "If a repeated step makes a backup, it may overwrite the first backup."
+           may_have_backup ? "If a repeated step makes a backup, it may overwrite the original one."
                            : "",
            has_undo ? "The undo of a repeated step restores only the present state." : ""};
   std::erase(notes, "");
