@@ -28,11 +28,11 @@ async function installPrograms(machine) {
   symlinkSync(checkout, join(folder, 'site/coophive'));
   // The programs write to fixed paths in /tmp and /var/tmp. The checkout keeps its path, which Hardhat's cache contains.
   await shell(machine, `
-    mkdir -p /run/upper /run/work /run/private/tmp
+    mkdir -p /run/upper /run/work /run/private/tmp /run/private/var/tmp
     mount -t overlay -o lowerdir=${checkout},upperdir=/run/upper,workdir=/run/work overlay ${checkout}
     for kept in ${checkout} ${folder} ${top}; do mount --mkdir --rbind $kept /run/private$kept; done
     mount --rbind /run/private/tmp /tmp
-    mount -t tmpfs tmp /var/tmp`);
+    mount --rbind /run/private/var/tmp /var/tmp`);
 }
 
 /** Puts a module into CoopHive's cache, in place of cowsay. It prints its message, and fails for "fail" and "no-image". */
