@@ -172,11 +172,12 @@ test('prepare resumes after an upgrade, and creates one of each resource', async
     return { account, events };
   }
   const { events: whole } = await prepare((args, options) => installation.succeeds(['run', ...args], options));
+  const expected = new Set([...stepPaths(whole), 'check the parent zone']); // older releases lack this step
   for (const killAt of killPoints(t, 'prepare', whole, killCount(1))) {
     const { account, events } = await prepare((args, options) =>
       installation.resumesAfterUpgrade(args, { killAt, ...options }),
     );
     await account.isPrepared();
-    assert.deepEqual([stepPaths(events), opened(events)], [stepPaths(whole), []]);
+    assert.deepEqual([stepPaths(events), opened(events)], [[...expected].sort(), []]);
   }
 });
