@@ -134,10 +134,13 @@ std::set<std::string> list_tracked_directories(const std::filesystem::path& root
   }
   std::set<std::string> directories{""};
   ListingStamps unused;
-  visit_index(root, "", "--", unused,
-              [&directories](const std::string& name, const IndexEntry& /*entry*/) {
-                add_with_parents(directories, parent_path(name));
-              });
+  std::string previous;  // the index is sorted, so most files share the previous file's directory
+  visit_index(root, "", "--", unused, [&](const std::string& name, const IndexEntry& /*entry*/) {
+    if (const std::string_view directory = parent_path(name); directory != previous) {
+      add_with_parents(directories, directory);
+      previous = directory;
+    }
+  });
   return directories;
 }
 
