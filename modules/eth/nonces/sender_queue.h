@@ -51,7 +51,8 @@ class SenderQueue {
     std::optional<Error> stopped_;
   };
 
-  explicit SenderQueue(Loop& loop) : loop_(loop), returned_(loop) {}
+  explicit SenderQueue(Loop& loop)
+      : head{.since = loop.clock().steady()}, loop_(loop), returned_(loop) {}
 
   /// Returns how many from the front are ready to be given a nonce; waiting() counts all.
   std::size_t ready() const;
@@ -76,6 +77,16 @@ class SenderQueue {
 
   /// Until when this session looks for the transaction with a nonce. Then a person has to decide.
   std::map<std::uint64_t, std::chrono::steady_clock::time_point> deadlines;
+
+  /// A block number with a time. These timers are kept here because a resume watches a transaction
+  /// in many short probes.
+  struct BlockTime {
+    std::uint64_t number = 0;
+    std::chrono::steady_clock::time_point since{};
+  };
+  BlockTime head;  ///< the newest block, and when the session first saw it
+  /// By nonce: the block at which the current fee was offered, and when the wait for it began.
+  std::map<std::uint64_t, BlockTime> offers{};
 
   /// This session's requests to sign one transaction with a higher fee.
   struct BumpRequests {

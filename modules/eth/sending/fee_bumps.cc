@@ -80,17 +80,21 @@ bool TransactionWatch::wants_bump(std::uint64_t count) const {
   if (answer_ == SendAnswer::underpriced) {
     return true;
   }
+  const SenderQueue::BlockTime& offer = queue_->offers.at(intent_.nonce);
   const bool below_base =
       view_.head.base_fee && *view_.head.base_fee > intent_.newest().fees.most();
   if (below_base) {
-    return view_.head.number > sent_head_;
+    return view_.head.number > offer.number;
   }
   const auto now = call_.host().loop.clock().steady();
-  const bool is_raised_here = intent_.alternatives.size() > 1 && sent_head_ == view_.head.number;
-  if (has_it_ && !is_raised_here && now - std::max(made_, view_.head_since) > kOverlooked) {
+  if (call_.has("signer") && now - offer.since < kSignerBumpAfter) {
+    return false;
+  }
+  const bool is_raised_here = intent_.alternatives.size() > 1 && offer.number == view_.head.number;
+  if (has_it_ && !is_raised_here && now - std::max(offer.since, queue_->head.since) > kOverlooked) {
     return true;
   }
-  return now - made_ > kBumpAfter && view_.head.number >= sent_head_ + kBumpBlocks;
+  return now - offer.since > kBumpAfter && view_.head.number >= offer.number + kBumpBlocks;
 }
 
 Task<std::optional<Alternative>> TransactionWatch::higher(TransactionIntent transaction) {
@@ -137,7 +141,7 @@ Task<bool> TransactionWatch::bump() {
   co_await call_.amend(std::move(amended));
   call_.log(Stream::err, fmt::format("raised the fee: {}", intent_text(intent_)));
   made_ = call_.host().loop.clock().steady();
-  sent_head_ = view_.head.number;
+  queue_->offers[intent_.nonce] = {.number = view_.head.number, .since = made_};
   answer_ = SendAnswer::accepted;
   has_it_ = false;
   co_return true;

@@ -76,10 +76,11 @@ Task<ChainObservation> ChainView::look(const TransactionIntent& intent) {
 ChainObservation ChainView::read_moment(const std::vector<JsonRpcAnswer>& answers) {
   ChainObservation seen;
   if (answers[0].error.is_null() && answers[0].result.is_object()) {
-    const std::uint64_t before = head.number;
     head = client_.take_head(answers[0].result);
     seen.head = head.number;
-    head_since = head.number == before ? head_since : call_.host().loop.clock().steady();
+    if (head.number != queue_->head.number) {
+      queue_->head = {.number = head.number, .since = call_.host().loop.clock().steady()};
+    }
   }
   if (answers[1].error.is_null()) {
     seen.count = node_number(answers[1].result);

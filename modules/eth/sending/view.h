@@ -10,18 +10,14 @@ namespace runbook::eth {
 class ChainView {
  public:
   ChainView(Call& call, ChainClient& client, std::shared_ptr<SenderQueue> queue)
-      : head_since(call.host().loop.clock().steady()),
-        call_(call),
-        client_(client),
-        queue_(std::move(queue)) {}
+      : call_(call), client_(client), queue_(std::move(queue)) {}
 
   /// Returns what the node says now about all alternatives of the transaction; only the count of
   /// the sender, if many transactions are in flight and others come first. Throws Error if the node
   /// does not answer. REQUIRES: `intent` outlives the task.
   Task<ChainObservation> look(const TransactionIntent& intent);
 
-  Head head;  ///< the newest that was seen, and since when
-  std::chrono::steady_clock::time_point head_since;
+  Head head;  ///< the newest block that was seen
   /// A block at which the next look() asks whether the nonce was used up, and one where it was.
   std::optional<std::uint64_t> prove_at, consumed_at;
   std::optional<std::uint64_t> check_at;  ///< the block whose hash the next look() asks for

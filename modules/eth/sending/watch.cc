@@ -40,9 +40,11 @@ TransactionWatch::TransactionWatch(Call& call, KnownChain chain, TransactionInte
       view_(call, client_, queue_),
       gap_(call, std::move(chain), account_),
       fresh_(begin == Begin::send),
-      sent_head_(intent_.head),
       made_(call.host().loop.clock().steady()),
       send_next_(made_) {
+  if (fresh_ || !queue_->offers.contains(intent_.nonce)) {
+    queue_->offers[intent_.nonce] = {.number = intent_.head, .since = made_};
+  }
   if (fresh_) {
     queue_->bump_requests[intent_.nonce] = {.next = made_ + kSignerBumpAfter};
   }
@@ -160,7 +162,7 @@ void TransactionWatch::note_depth(const Finding& finding) {
     say("the node has returned a receipt, but does not have its block yet");
     return;
   }
-  const bool stands = call_.host().loop.clock().steady() - view_.head_since > kStandsStill;
+  const bool stands = call_.host().loop.clock().steady() - queue_->head.since > kStandsStill;
   say(fmt::format("{} of {} confirmations{}", finding.depth, confirmations_,
                   stands ? fmt::format("; the chain has stalled at block {}. A node that mines on "
                                        "demand produces no further blocks: set confirmations = 1, "

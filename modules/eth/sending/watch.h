@@ -94,11 +94,10 @@ class TransactionWatch {
 
   int searches_ = 0;
   SendAnswer answer_ = SendAnswer::accepted;
-  std::string refusal_;          ///< what the node said if it did not take it when it was last sent
-  bool is_early_ = false;        ///< it is sent, or sent again, after the transaction before it
-  bool has_it_ = false;          ///< the node has said that it has the newest alternative
-  std::uint64_t sent_head_ = 0;  ///< newest block when the newest alternative was first sent
-  std::chrono::steady_clock::time_point made_;       ///< when the newest alternative was made
+  std::string refusal_;    ///< what the node said if it did not take it when it was last sent
+  bool is_early_ = false;  ///< it is sent, or sent again, after the transaction before it
+  bool has_it_ = false;    ///< the node has said that it has the newest alternative
+  std::chrono::steady_clock::time_point made_;  ///< when the watch began, or last raised the fee
   std::chrono::steady_clock::time_point send_next_;  ///< when it is sent again
   std::chrono::milliseconds send_pause_{0};
   std::string why_;   ///< why there is no outcome yet

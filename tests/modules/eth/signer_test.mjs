@@ -202,6 +202,15 @@ for (const [behavior, respond] of [['signed'], ['refused', () => REFUSAL], ['una
   });
 }
 
+sampledTest('a resume does not ask the signer for a higher fee within the first minutes', async (t) => {
+  const project = await SignerProject.create(t);
+  await interruptPayment(project, `${project.signer()}, timeout = '25s'`);
+  await project.rpc('evm_setBlockGasLimit', '0x5000'); // too little for the payment
+  await project.rpc('evm_setIntervalMining', 1);
+  assert.match(await project.exits(11, 'resume'), /not mined/);
+  assert.equal(project.requests.length, 1);
+});
+
 sampledTest('cancel asks a refusing signer once, and voids the payment when it signs', async (t) => {
   const project = await SignerProject.create(t);
   await interruptPayment(project);
