@@ -138,15 +138,6 @@ std::map<std::uint64_t, Json> mined_from(Node& node, const std::string& sender) 
   return found;
 }
 
-std::uint64_t waiting_in_pool(Node& node) {
-  const Json pool = node.call("txpool_status");
-  std::uint64_t waiting = 0;
-  for (const Json& count : pool) {
-    waiting += number_of(count);
-  }
-  return waiting;
-}
-
 ChainProject::ChainProject(std::string url, std::string key, const std::string& recipe) {
   fs::create_directory_symlink(fs::path(SOURCE_FOLDER) / "tests/support/contracts/artifacts",
                                folder_.path() / "artifacts");

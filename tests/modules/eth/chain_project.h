@@ -39,8 +39,6 @@ Bigint read_number(Node& node, const std::string& contract, const std::string& s
 void mine(Node& node, int blocks = 1);
 /// What `sender` has sent, by nonce: all of eth_getBlockByNumber says of it.
 std::map<std::uint64_t, Json> mined_from(Node& node, const std::string& sender);
-/// How many transactions wait in anvil's pool, queued ones too.
-std::uint64_t waiting_in_pool(Node& node);
 
 /// One folder with r.lua, tests/support/contracts/artifacts as `artifacts`, and the run's state.
 class ChainProject {

@@ -146,4 +146,19 @@ Node hardhat_node() {
        {"CI", "1"}});
 }
 
+std::uint64_t waiting_in_pool(Node& node) {
+  const Json pool = node.call("txpool_inspect");
+  std::uint64_t waiting = 0;
+  for (const Json& by_sender : pool) {
+    for (const auto& [sender, by_nonce] : by_sender.items()) {
+      const Json count = node.call("eth_getTransactionCount", {sender, "latest"});
+      const std::uint64_t first_unused = std::stoull(count.get<std::string>(), nullptr, 16);
+      for (const auto& transaction : by_nonce.items()) {
+        waiting += std::stoull(transaction.key()) >= first_unused ? 1U : 0U;
+      }
+    }
+  }
+  return waiting;
+}
+
 }  // namespace runbook::test

@@ -3,6 +3,7 @@
 // the second tier. Ends with the test, by pid.
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -61,5 +62,9 @@ Node anvil(const std::vector<std::string>& more = {});
 Node geth(int period, const std::vector<std::string>& more = {});
 /// The node of Hardhat 2.
 Node hardhat_node();
+
+/// Counts the pending and queued transactions in anvil's pool that can still be mined. anvil 1.7
+/// keeps listing a queued transaction after its replacement has used the nonce.
+std::uint64_t waiting_in_pool(Node& node);
 
 }  // namespace runbook::test

@@ -74,6 +74,39 @@ TEST_CASE("A block between the answers of a batch does not make top_up pay twice
   CHECK(balance_of(node, to) == Bigint(1000));
 }
 
+TEST_CASE("A resume replaces a transaction that the node leaves in its queue", "[chain]") {
+  const bool has_blocks = GENERATE(true, false);  // otherwise the node mines on demand
+  Node node = anvil({kNoMining});
+  const Account sender = funded_account(node);
+  const std::string to = new_address();
+  node.call("anvil_setNonce", {sender.address, "0x1"});
+  mine(node);
+  FaultProxy proxy(node.url());
+  ChainProject project(proxy.url(), sender.key, pay(to));
+  project.use_fields("timeout = '90s',");
+  project.die_at_send(proxy, 1);
+
+  // anvil reaches this state by itself if it mines nonce 0 while it imports nonce 1.
+  const Json hash = node.call("txpool_content").at("pending").front().at("1").at("hash");
+  const Json raw = node.call("eth_getRawTransactionByHash", Json::array({hash}));
+  node.call("anvil_dropAllTransactions");
+  node.call("anvil_setNonce", {sender.address, "0x0"});
+  node.call("eth_sendRawTransaction", Json::array({raw}));
+  node.call("anvil_setNonce", {sender.address, "0x1"});
+  mine(node);
+  REQUIRE(count_of(node, sender.address) == 1);
+  CHECK(waiting_in_pool(node) == 1);
+
+  node.call(has_blocks ? "evm_setIntervalMining" : "evm_setAutomine",
+            Json::array({has_blocks ? Json(1) : Json(true)}));
+  const Ran resumed = project.go_on();
+  INFO("with blocks: " << has_blocks << "\n" << resumed.err);
+  CHECK(resumed.exit == 0);
+  CHECK(balance_of(node, to) == Bigint(7));
+  CHECK(count_of(node, sender.address) == 2);
+  CHECK(waiting_in_pool(node) == 0);
+}
+
 TEST_CASE("A fee is known where only the transaction says the price of gas", "[chain]") {
   Node node = anvil();
   const Account sender = funded_account(node);

@@ -85,9 +85,8 @@ void Judge::check_rest() {
                       fmt::format("{}: {} of {}", sender, mined.dump(), waiting.dump()));
     }
   }
-  const Json pool = node_.call("txpool_status");
-  if (pool.at("pending") != "0x0" || pool.at("queued") != "0x0") {
-    story_.complain("a nonce stays open", "in the pool: " + pool.dump());
+  if (test::waiting_in_pool(node_) > 0) {
+    story_.complain("a nonce stays open", "in the pool: " + node_.call("txpool_inspect").dump());
   }
 }
 

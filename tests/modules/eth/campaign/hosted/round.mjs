@@ -142,7 +142,12 @@ export class Round {
   /** Mines what is pending, so that a late duplicate counts too. Returns the receipts of runbook's transactions. */
   async settle() {
     await this.rpc('evm_mine');
-    this.expect('transactions left in the pool', await this.rpc('txpool_status'), { pending: '0x0', queued: '0x0' });
+    const { pending, queued } = await this.rpc('txpool_inspect');
+    for (const [sender, byNonce] of [...Object.entries(pending), ...Object.entries(queued)]) {
+      // anvil 1.7 keeps listing a queued transaction after its replacement has used the nonce.
+      const firstUnused = Number(await this.rpc('eth_getTransactionCount', sender, 'latest'));
+      this.expect(`unused nonces of ${sender} in the pool`, Object.keys(byNonce).filter((nonce) => Number(nonce) >= firstUnused), []);
+    }
     const receipts = (await Promise.all([...this.#hashes].map((hash) => this.rpc('eth_getTransactionReceipt', hash)))).filter(Boolean);
     this.expect('reverted transactions', receipts.filter(({ status }) => status !== '0x1').map(({ transactionHash }) => transactionHash), []);
     return receipts;
