@@ -7,6 +7,7 @@
 #include "engine/store/shared_store.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/other_urls.h"
+#include "modules/eth/transactions/log_line.h"
 #include "modules/eth/transactions/nonce_use.h"
 #include "modules/eth/transactions/send_newest.h"
 
@@ -42,7 +43,7 @@ Task<void> AccountNonces::fill_gap(Fees fees) {
   co_await take_with_nothing(latest_, fees, false);
   const std::string text =
       fmt::format("nonce {} is unused: filling the gap with a zero-value transfer", latest_);
-  call_.log(Stream::err, text);
+  log_or_show(call_, text);
 }
 
 bool AccountNonces::has_gap() const {

@@ -21,14 +21,15 @@ struct GivesBack {
 Task<void> NonceGap::fill(SenderQueue& queue, const TransactionIntent& waiting,
                           std::uint64_t count) {
   const auto now = call_.host().loop.clock().steady();
+  auto& since = queue.waits.at(waiting.nonce).gap_since;
   const auto first = queue.active.lower_bound(count);
   const bool another_sees_to_it = first != queue.active.end() && first->first < waiting.nonce;
   if (count >= waiting.nonce || another_sees_to_it) {
-    since_.reset();
+    since.reset();
     co_return;
   }
-  const bool is_due = since_ && now - *since_ >= kGapAfter;
-  since_ = is_due ? now : since_.value_or(now);
+  const bool is_due = since && now - *since >= kGapAfter;
+  since = is_due ? now : since.value_or(now);
   if (!is_due) {
     co_return;
   }

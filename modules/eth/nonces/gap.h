@@ -20,13 +20,13 @@ class NonceGap {
   /// seconds, and no call of this session sees to it, sends transactions under way again, and takes
   /// a nonce that nobody wants or has with a transfer of nothing. Throws as AccountNonces::read()
   /// and send_again(), and Error(Code::lock_held) if another run keeps the sender's lease.
+  /// REQUIRES: `queue.waits` has the nonce of `waiting`.
   Task<void> fill(SenderQueue& queue, const TransactionIntent& waiting, std::uint64_t count);
 
  private:
   Call& call_;
   const KnownChain chain_;
   const std::optional<Account> account_;
-  std::optional<std::chrono::steady_clock::time_point> since_;
 };
 
 }  // namespace runbook::eth

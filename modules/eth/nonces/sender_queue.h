@@ -52,7 +52,7 @@ class SenderQueue {
   };
 
   explicit SenderQueue(Loop& loop)
-      : head{.since = loop.clock().steady()}, loop_(loop), returned_(loop) {}
+      : head_since(loop.clock().steady()), loop_(loop), returned_(loop) {}
 
   /// Returns how many from the front are ready to be given a nonce; waiting() counts all.
   std::size_t ready() const;
@@ -78,15 +78,17 @@ class SenderQueue {
   /// Until when this session looks for the transaction with a nonce. Then a person has to decide.
   std::map<std::uint64_t, std::chrono::steady_clock::time_point> deadlines;
 
-  /// A block number with a time. These timers are kept here because a resume watches a transaction
+  /// The wait for one transaction. The session keeps it, because a resume watches the transaction
   /// in many short probes.
-  struct BlockTime {
-    std::uint64_t number = 0;
-    std::chrono::steady_clock::time_point since{};
+  struct Wait {
+    std::uint64_t offered_at = 0;  ///< the newest block when the current fee was offered
+    std::chrono::steady_clock::time_point since{};  ///< when the wait with that fee began
+    std::optional<std::chrono::steady_clock::time_point> gap_since{};  ///< of a gap before it
+    int searches = 0;  ///< failed searches for another transaction that used its nonce
   };
-  BlockTime head;  ///< the newest block, and when the session first saw it
-  /// By nonce: the block at which the current fee was offered, and when the wait for it began.
-  std::map<std::uint64_t, BlockTime> offers{};
+  std::map<std::uint64_t, Wait> waits{};  ///< by nonce
+  std::uint64_t head = 0;                 ///< the newest block, and when the session first saw it
+  std::chrono::steady_clock::time_point head_since;
 
   /// This session's requests to sign one transaction with a higher fee.
   struct BumpRequests {

@@ -118,7 +118,7 @@ Task<std::optional<Account>> account_if_known(Call& call) {
 Outcome still_open(Call& call, const TransactionIntent& intent, const std::string& text) {
   const std::shared_ptr<SenderQueue> queue = queue_of(call, intent.sender);
   if (call.host().loop.clock().steady() < queue->deadlines.at(intent.nonce)) {
-    return Outcome::in_progress(text);
+    return Outcome::in_progress(text.empty() ? intent_text(intent) : text);
   }
   Outcome outcome = Outcome::cannot_tell(text);
   outcome.error = open_error(intent, text).to_json();
@@ -277,7 +277,8 @@ Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {
   TransactionWatch watch(
       call, chain, intent, account,
       only_looks ? TransactionWatch::Begin::only_look : TransactionWatch::Begin::look);
-  const Verdict verdict = co_await watch.outcome(std::min(deadline, now + kProbePatience));
+  const auto probe_end = loop.clock().steady() + kProbePatience;
+  const Verdict verdict = co_await watch.outcome(std::min(deadline, probe_end));
   if (is_replaced && verdict.kind != Verdict::Kind::done) {
     Outcome outcome = Outcome::cannot_tell(
         fmt::format("superseded by a new run of the recipe: {}", intent_text(intent)));
@@ -297,7 +298,7 @@ Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {
       co_return Outcome::failed(error);
     }
     case Verdict::Kind::taken:
-      call.log(Stream::err, verdict.text + "; signing a new transaction");
+      call.notice(verdict.text + "; signing a new transaction");
       co_return Outcome::not_done();
     case Verdict::Kind::cancelled:
     case Verdict::Kind::lost: {

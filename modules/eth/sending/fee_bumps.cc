@@ -7,6 +7,7 @@
 #include "engine/base/log.h"
 #include "engine/store/shared_store.h"
 #include "modules/eth/sending/watch.h"
+#include "modules/eth/transactions/log_line.h"
 #include "modules/eth/transactions/signer.h"
 
 namespace runbook::eth {
@@ -80,21 +81,21 @@ bool TransactionWatch::wants_bump(std::uint64_t count) const {
   if (answer_ == SendAnswer::underpriced) {
     return true;
   }
-  const SenderQueue::BlockTime& offer = queue_->offers.at(intent_.nonce);
   const bool below_base =
       view_.head.base_fee && *view_.head.base_fee > intent_.newest().fees.most();
   if (below_base) {
-    return view_.head.number > offer.number;
+    return view_.head.number > wait_.offered_at;
   }
   const auto now = call_.host().loop.clock().steady();
-  if (call_.has("signer") && now - offer.since < kSignerBumpAfter) {
+  if (call_.has("signer") && now - wait_.since < kSignerBumpAfter) {
     return false;
   }
-  const bool is_raised_here = intent_.alternatives.size() > 1 && offer.number == view_.head.number;
-  if (has_it_ && !is_raised_here && now - std::max(offer.since, queue_->head.since) > kOverlooked) {
+  const bool is_raised_here =
+      intent_.alternatives.size() > 1 && wait_.offered_at == view_.head.number;
+  if (has_it_ && !is_raised_here && now - std::max(wait_.since, queue_->head_since) > kOverlooked) {
     return true;
   }
-  return now - offer.since > kBumpAfter && view_.head.number >= offer.number + kBumpBlocks;
+  return now - wait_.since > kBumpAfter && view_.head.number >= wait_.offered_at + kBumpBlocks;
 }
 
 Task<std::optional<Alternative>> TransactionWatch::higher(TransactionIntent transaction) {
@@ -139,9 +140,10 @@ Task<bool> TransactionWatch::bump() {
   intent_.alternatives.push_back(std::move(*alternative));
   Json amended = intent_json(intent_);
   co_await call_.amend(std::move(amended));
-  call_.log(Stream::err, fmt::format("raised the fee: {}", intent_text(intent_)));
+  log_or_show(call_, fmt::format("raised the fee: {}", intent_text(intent_)));
   made_ = call_.host().loop.clock().steady();
-  queue_->offers[intent_.nonce] = {.number = view_.head.number, .since = made_};
+  wait_.offered_at = view_.head.number;
+  wait_.since = made_;
   answer_ = SendAnswer::accepted;
   has_it_ = false;
   co_return true;

@@ -78,8 +78,9 @@ ChainObservation ChainView::read_moment(const std::vector<JsonRpcAnswer>& answer
   if (answers[0].error.is_null() && answers[0].result.is_object()) {
     head = client_.take_head(answers[0].result);
     seen.head = head.number;
-    if (head.number != queue_->head.number) {
-      queue_->head = {.number = head.number, .since = call_.host().loop.clock().steady()};
+    if (head.number != queue_->head) {
+      queue_->head = head.number;
+      queue_->head_since = call_.host().loop.clock().steady();
     }
   }
   if (answers[1].error.is_null()) {

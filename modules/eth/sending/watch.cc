@@ -25,6 +25,10 @@ bool comes_later(SendAnswer answer) {
   return answer == SendAnswer::too_high || answer == SendAnswer::later;
 }
 
+SenderQueue::Wait new_wait(Call& call, const TransactionIntent& intent) {
+  return {.offered_at = intent.head, .since = call.host().loop.clock().steady()};
+}
+
 }  // namespace
 
 TransactionWatch::TransactionWatch(Call& call, KnownChain chain, TransactionIntent intent,
@@ -35,6 +39,7 @@ TransactionWatch::TransactionWatch(Call& call, KnownChain chain, TransactionInte
       account_(std::move(account)),
       is_wanted_(begin != Begin::only_look),
       queue_(queue_of(call, intent_.sender)),
+      wait_(queue_->waits.try_emplace(intent_.nonce, new_wait(call, intent_)).first->second),
       confirmations_(static_cast<std::uint64_t>(
           std::max<std::int64_t>(1, call.integer_or("confirmations", 1)))),
       view_(call, client_, queue_),
@@ -42,10 +47,8 @@ TransactionWatch::TransactionWatch(Call& call, KnownChain chain, TransactionInte
       fresh_(begin == Begin::send),
       made_(call.host().loop.clock().steady()),
       send_next_(made_) {
-  if (fresh_ || !queue_->offers.contains(intent_.nonce)) {
-    queue_->offers[intent_.nonce] = {.number = intent_.head, .since = made_};
-  }
   if (fresh_) {
+    wait_ = new_wait(call, intent_);
     queue_->bump_requests[intent_.nonce] = {.next = made_ + kSignerBumpAfter};
   }
 }
@@ -162,7 +165,7 @@ void TransactionWatch::note_depth(const Finding& finding) {
     say("the node has returned a receipt, but does not have its block yet");
     return;
   }
-  const bool stands = call_.host().loop.clock().steady() - queue_->head.since > kStandsStill;
+  const bool stands = call_.host().loop.clock().steady() - queue_->head_since > kStandsStill;
   say(fmt::format("{} of {} confirmations{}", finding.depth, confirmations_,
                   stands ? fmt::format("; the chain has stalled at block {}. A node that mines on "
                                        "demand produces no further blocks: set confirmations = 1, "
@@ -189,6 +192,7 @@ Task<std::optional<Verdict>> TransactionWatch::pending(std::uint64_t count) {
     co_return open;
   }
   if (may_bump() && wants_bump(count) && co_await bump()) {
+    say("not mined");  // with the new hash
     co_return co_await send();
   }
   co_await gap_.fill(*queue_, intent_, count);
@@ -278,7 +282,7 @@ Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t blo
                                       intent_.nonce)};
   if (!transaction.is_object()) {
     view_.consumed_at.reset();
-    co_return ++searches_ < kMostSearches ? std::nullopt : std::optional(verdict);
+    co_return ++wait_.searches < kMostSearches ? std::nullopt : std::optional(verdict);
   }
   const std::string hash = transaction.value("hash", "");
   KnownChain chain{client_, intent_.chain};

@@ -87,12 +87,12 @@ class TransactionWatch {
   const std::optional<Account> account_;
   const bool is_wanted_;
   const std::shared_ptr<SenderQueue> queue_;
+  SenderQueue::Wait& wait_;
   const std::uint64_t confirmations_;
   ChainView view_;
   NonceGap gap_;
   bool fresh_;  ///< no node has said that it has it
 
-  int searches_ = 0;
   SendAnswer answer_ = SendAnswer::accepted;
   std::string refusal_;    ///< what the node said if it did not take it when it was last sent
   bool is_early_ = false;  ///< it is sent, or sent again, after the transaction before it

@@ -3,6 +3,9 @@
 
 #include <fmt/core.h>
 
+#include <chrono>
+#include <thread>
+
 #include "engine/base/fs/file.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/support/catch.h"
@@ -26,6 +29,11 @@ std::string pay(const std::string& to) {
   return fmt::format(
       "local paid = step('pay', function() return chain:transfer {{ to = '{}', value = 7 }} end)\n",
       to);
+}
+
+/// Returns the hash of the only pending transaction.
+std::string pending_hash(Node& node) {
+  return node.call("txpool_content").at("pending").front().front().at("hash");
 }
 
 }  // namespace
@@ -83,11 +91,11 @@ TEST_CASE("A resume replaces a transaction that the node leaves in its queue", "
   mine(node);
   FaultProxy proxy(node.url());
   ChainProject project(proxy.url(), sender.key, pay(to));
-  project.use_fields("timeout = '90s',");
+  project.use_fields("timeout = '5m',");
   project.die_at_send(proxy, 1);
 
   // anvil reaches this state by itself if it mines nonce 0 while it imports nonce 1.
-  const Json hash = node.call("txpool_content").at("pending").front().at("1").at("hash");
+  const std::string hash = pending_hash(node);
   const Json raw = node.call("eth_getRawTransactionByHash", Json::array({hash}));
   node.call("anvil_dropAllTransactions");
   node.call("anvil_setNonce", {sender.address, "0x0"});
@@ -103,8 +111,59 @@ TEST_CASE("A resume replaces a transaction that the node leaves in its queue", "
   INFO("with blocks: " << has_blocks << "\n" << resumed.err);
   CHECK(resumed.exit == 0);
   CHECK(balance_of(node, to) == Bigint(7));
+  CHECK_THAT(resumed.err, ContainsSubstring("raised the fee"));
   CHECK(count_of(node, sender.address) == 2);
   CHECK(waiting_in_pool(node) == 0);
+}
+
+TEST_CASE("A run that times out just after a higher fee reports the newest hash", "[chain]") {
+  Node node = anvil({kNoMining});
+  const Account sender = funded_account(node);
+  const CannedNode odd =
+      odd_node(node.url(), [](const std::string& method, const Json& /*params*/) {
+        if (method == "eth_maxPriorityFeePerGas") {  // signing a higher fee outlasts the timeout
+          std::this_thread::sleep_for(std::chrono::seconds(2));
+        }
+        return Json();
+      });
+  FaultProxy proxy(odd.url());
+  ChainProject project(proxy.url(), sender.key, pay(new_address()));
+  project.use_fields("timeout = '1s',");
+  project.die_at_send(proxy, 1);
+  const std::string first = pending_hash(node);
+  node.call("anvil_setNextBlockBaseFeePerGas", Json::array({Bigint::parse("10 gwei").hex()}));
+  mine(node);
+  const Ran resumed = project.go_on();
+  INFO(resumed.err);
+  REQUIRE(resumed.exit == 11);
+  const std::string report = resumed.err.substr(resumed.err.find("RB1012"));
+  CHECK_THAT(report, ContainsSubstring(pending_hash(node)) && !ContainsSubstring(first));
+}
+
+TEST_CASE("A resume on a slow node fills a gap, and reports a nonce whose use cannot be found",
+          "[chain]") {
+  const bool has_gap = GENERATE(true, false);
+  Node node = anvil({kNoMining});
+  const Account sender = funded_account(node);
+  const std::string to = new_address();
+  node.call("anvil_setNonce", {sender.address, "0x1"});
+  mine(node);
+  FaultProxy proxy(node.url());
+  ChainProject project(proxy.url(), sender.key, pay(to));
+  project.use_fields("timeout = '5m',");
+  project.die_at_send(proxy, 1);
+  node.call("anvil_dropAllTransactions");
+  node.call("anvil_setNonce", {sender.address, has_gap ? "0x0" : "0x2"});
+  mine(node);
+  node.call("evm_setAutomine", Json::array({true}));
+  const std::chrono::milliseconds latency(has_gap ? 1'500 : 300);
+  proxy.on_request("eth_getTransactionCount", [latency] { std::this_thread::sleep_for(latency); });
+  const Ran resumed = project.go_on();
+  INFO(resumed.err);
+  CHECK(resumed.exit == (has_gap ? 0 : 11));
+  CHECK(balance_of(node, to) == Bigint(has_gap ? 7 : 0));
+  CHECK_THAT(resumed.err, ContainsSubstring(has_gap ? "filling the gap" : "cannot be found") &&
+                              !ContainsSubstring("in progress: ;"));
 }
 
 TEST_CASE("A fee is known where only the transaction says the price of gas", "[chain]") {
