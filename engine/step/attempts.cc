@@ -102,6 +102,7 @@ struct AttemptEnd {
   std::optional<RawJson> value;
   std::optional<Error> error;
   bool cut_short = false;  ///< calls that it had begun have to be examined
+  bool has_inherited_call = false;
 };
 
 /// The attempts of one request. Lives in the frame of run_attempts().
@@ -274,6 +275,7 @@ AttemptEnd AttemptRunner::end_by(const Attempt& attempt, std::exception_ptr thro
   } catch (const CutShort& cut) {
     ended.error = cut.error;
     ended.cut_short = true;
+    ended.has_inherited_call = cut.is_inherited;
   } catch (const Cancelled& cancelled) {
     if (!timed_out || outer.cancel->requested()) {
       end_cut_off(cancelled.reason);
@@ -377,8 +379,8 @@ Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::stri
       if (examined.result) {
         co_return std::move(*examined.result);
       }
-      if (examined.has_done) {
-        continue;  // the interrupted call took effect, so the body continues after it
+      if (examined.has_done || ended.has_inherited_call) {
+        continue;  // the body skips a call that took effect, and makes one that did not
       }
       nothing_done = apply_finding(examined, spec, error);
     }

@@ -260,6 +260,13 @@ void close_calls_of_probed_steps(Session& session) {
   }
 }
 
+void stop_dry_run_at(const RunState& state, const std::string& path) {
+  const auto open = state.open_calls_of(path);
+  stop_at(path, Error(Code::unknown_in_plan,
+                      fmt::format("a resume first checks whether {} took effect",
+                                  open.empty() ? "this step" : open_call_text(*open.front()))));
+}
+
 Task<std::optional<Error>> examine_failure(Session& session, const CallState& call, Error failure,
                                            CancelPtr cancel) {
   const Outcome outcome =

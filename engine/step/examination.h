@@ -22,6 +22,10 @@ struct ExaminationResult {
 Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::string path,
                                      const StepSpec& spec);
 
+/// Ends a dry run at a step that a real resume would have to examine: a probe may have side
+/// effects.
+[[noreturn]] void stop_dry_run_at(const RunState& state, const std::string& path);
+
 /// Asks at once about a call that ended with an error which proves nothing. Returns nullopt if it
 /// happened after all, which is then recorded; else the call's error, whose `effect` says what is
 /// known now. What is still in progress is not waited for.

@@ -7,6 +7,7 @@
 
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/changed_inputs.h"
@@ -25,6 +26,7 @@ struct OnceMatcher {
   bool is_said_to_be_new(const CallRequest& request) const;
   const CallState* find_former(const CallRequest& request) const;
   CallAction take_moved(const CallRequest& request) const;
+  [[noreturn]] void examine_inherited(const CallRequest& request) const;
 };
 
 CallAction indexed_call_action(const RunState& state, Attempt& attempt,
@@ -88,9 +90,26 @@ CallAction OnceMatcher::decide(const CallRequest& request) const {
                                      former->end == CallState::End::ok ? "made" : "may have made",
                                      former->primitive, call_description(*former))));
   }
+  const bool has_open_call =
+      std::ranges::any_of(state.calls_of(*state.find_step(former->step)),
+                          [](const CallState* call) { return call->end == CallState::End::open; });
   record_rename(session, request.step, std::string(former->step));
   scope.attempt->once_index = {};
+  if (has_open_call) {
+    examine_inherited(request);
+  }
   return indexed_call_action(state, *scope.attempt, request);
+}
+
+/// Ends the attempt, so that an open call that the step has just taken over is examined.
+void OnceMatcher::examine_inherited(const CallRequest& request) const {
+  if (session.dry_run != nullptr) {
+    stop_dry_run_at(session.state(), request.step);
+  }
+  CutShort cut(Error(Code::cancelled,
+                     "a call was interrupted before an edit renamed its step or moved it here"));
+  cut.is_inherited = true;
+  throw cut;
 }
 
 /// Returns whether the step's calls need not be compared with those of other steps.
@@ -119,11 +138,7 @@ CallAction OnceMatcher::take_moved(const CallRequest& request) const {
       scope.attempt->number);
   scope.attempt->once_index = {};
   if (moved->end == CallState::End::open) {
-    throw CutShort(Error(
-        Code::cancelled,
-        fmt::format(
-            "the {} call was interrupted in another step and has since been moved to this step",
-            moved->primitive)));
+    examine_inherited(request);
   }
   return Claim{moved};
 }

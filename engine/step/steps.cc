@@ -8,7 +8,6 @@
 #include <boost/asio/post.hpp>
 
 #include "engine/base/path.h"
-#include "engine/journal/open_call.h"
 #include "engine/step/attempts.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
@@ -54,15 +53,6 @@ Task<void> give_loop_a_turn(Session& session) {
   if (session.is_stopping()) {
     throw Cancelled(CancelReason::stop);
   }
-}
-
-/// Ends a dry run at a step that a real resume would have to examine: a probe may have side
-/// effects.
-[[noreturn]] void stop_dry_run_at(const RunState& state, const std::string& path) {
-  const auto open = state.open_calls_of(path);
-  stop_at(path, Error(Code::unknown_in_plan,
-                      fmt::format("a resume first checks whether {} took effect",
-                                  open.empty() ? "this step" : open_call_text(*open.front()))));
 }
 
 /// Runs a step inside another one, to which its failure is like that of a call.

@@ -25,6 +25,7 @@ struct SessionStop : std::exception {
 /// never leaves the step.
 struct CutShort : std::exception {
   Error error;
+  bool is_inherited = false;  ///< the call came from another step, so this attempt has not failed
   explicit CutShort(Error why) : error(std::move(why)) {}
   const char* what() const noexcept override { return error.what(); }
 };

@@ -12,7 +12,7 @@ struct PlannedStep {
   std::string name;
   int payments = 0;
   bool fails = false;
-  bool crashes = false;  ///< in its first payment
+  bool crashes = false;  ///< in its last payment
   std::vector<PlannedStep> children{};
 };
 
@@ -23,8 +23,8 @@ Task<void> run_planned(StepRun& run, Scope& outer, const PlannedStep& planned) {
     }
     Json result;
     for (int i = 0; i < planned.payments; ++i) {
-      CallSpec spec = run.call("pay", Effect::once, [&planned] {
-        if (planned.crashes) {
+      CallSpec spec = run.call("pay", Effect::once, [&planned, i] {
+        if (planned.crashes && i + 1 == planned.payments) {
           throw Crash();
         }
       });
@@ -104,17 +104,31 @@ TEST_CASE("of two equal calls one can be moved, and the other stays replayed") {
   CHECK(run.world["pay"] == 2);
 }
 
-TEST_CASE("an open call that is moved is examined in its new step") {
+TEST_CASE("an open call is examined in its new step after a move or a rename") {
+  const std::string old_step = GENERATE("release", "inlined");  // the second name is gone
+  const bool took_effect = GENERATE(true, false);
+  CAPTURE(old_step, took_effect);
   StepRun run;
-  run_version(run, 1, {{.name = "release", .payments = 1, .crashes = true}});
+  run_version(run, 1, {{.name = old_step, .payments = 1, .crashes = true}});
   const std::vector<PlannedStep> steps = {pays("pay"), {.name = "release"}};
   CHECK(run_version(run, 2, steps).phase == RunPhase::interrupted);
+  run.probe_call = [took_effect](const CallState&, CancelPtr) -> Task<std::optional<Outcome>> {
+    co_return took_effect ? Outcome::done("receipt") : Outcome::not_done();
+  };
+  CHECK(run_version(run, 2, steps, said("same", "pay")).phase == RunPhase::ok);
+  CHECK((run.result_of("pay") == Json("receipt")) == took_effect);
+  CHECK(run.world["pay"] == (took_effect ? 1 : 2));  // the count includes the crashed call
+}
+
+TEST_CASE("an open call after a finished one is examined when their step is renamed") {
+  StepRun run;
+  run_version(run, 1, {{.name = "inlined", .payments = 2, .crashes = true}});
   run.probe_call = [](const CallState&, CancelPtr) -> Task<std::optional<Outcome>> {
     co_return Outcome::done("receipt");
   };
-  CHECK(run_version(run, 2, steps, said("same", "pay")).phase == RunPhase::ok);
-  CHECK(run.result_of("pay") == Json("receipt"));
-  CHECK(run.world["pay"] == 1);
+  CHECK(run_version(run, 2, {{.name = "pay", .payments = 2}}, said("same", "pay")).phase ==
+        RunPhase::ok);
+  CHECK(run.world["pay"] == 2);
 }
 
 TEST_CASE("a call of a finished child is not repeated when it is merged into its failed parent") {
