@@ -28,6 +28,7 @@ namespace {
 using Rank = Suggestion::Rank;
 
 constexpr const char* kReason = "--reason '...'";
+constexpr const char* kUnhandledKey = "unhandled";  ///< in the detail of the run's error
 
 /// Whether the next session attempts this failed step again. The recipe may have gone on after it,
 /// or after a step around it; an `on_fail` belongs to its session.
@@ -64,8 +65,8 @@ bool is_work(const StepState& step) {
 
 /// What the recipe has done around a step whose failure it caught.
 struct Surroundings {
-  bool keeps_work = false;   ///< a rewind to the step keeps finished steps before it
-  bool has_reacted = false;  ///< something was done because the step had failed
+  bool keeps_work = false;                  ///< a rewind to the step keeps finished steps before it
+  std::vector<const StepState*> reactions;  ///< the steps that ran after its failure
 };
 
 Surroundings surroundings_of(const RunState& state, const StepState& caught) {
@@ -81,8 +82,9 @@ Surroundings surroundings_of(const RunState& state, const StepState& caught) {
       finished -= is_finished(*step) ? 1 : 0;
       // A step that was stopped before its end may belong to another version of the recipe.
       const bool has_ended = has_result(step->state) || step->state == State::failed;
-      around.has_reacted |=
-          has_ended && step->started > caught.finished && !is_under(path, caught.path);
+      if (has_ended && step->started > caught.finished && !is_under(path, caught.path)) {
+        around.reactions.push_back(step);
+      }
     }
   }
   around.keeps_work = finished > 0;
@@ -160,14 +162,16 @@ Suggestions steps_if_caught(const RunState& state, const std::string& run,
     return {};
   }
   const Surroundings around = surroundings_of(state, *caught);
-  if (failed != nullptr && !around.has_reacted) {
+  const bool has_reacted =
+      !around.reactions.empty() && !Error::from_json(state.error).detail.contains(kUnhandledKey);
+  if (failed != nullptr && !has_reacted) {
     return {};
   }
   Suggestions steps;
   if (is_mistake) {  // or the recipe's own words: error 'it is rolled back'
     steps.push_back(continuation(state, run, "continues after you fix the recipe"));
   }
-  if (around.has_reacted && around.keeps_work) {
+  if (has_reacted && around.keeps_work) {
     steps.push_back({"cancel", run,
                      "cancels the run (the recipe stopped after " +
                          shown_step(state, caught->path) + " failed); a new run starts over" +
@@ -288,6 +292,20 @@ const StepState* failed_step(const RunState& state) {
     }
   }
   return first;
+}
+
+void note_unhandled_mark(Error& error, const RunState& state, const SessionView& view) {
+  const StepState* failed = state.find_step(error.path);
+  if (failed == nullptr || failed->state != State::failed || !failed->marked) {
+    return;
+  }
+  const std::vector<const StepState*> later = surroundings_of(state, *failed).reactions;
+  const auto is_in_recipe = [&](const StepState* step) {
+    return view.has_requested(state, step->path);
+  };
+  if (!later.empty() && std::ranges::none_of(later, is_in_recipe)) {
+    error.detail[kUnhandledKey] = true;
+  }
 }
 
 Suggestion way_on(const RunState& state, const std::string& run, const StepState* failed) {

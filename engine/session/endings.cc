@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/advice/after_failure.h"
 #include "engine/base/path.h"
 #include "engine/lua/globals/situation.h"
 #include "engine/session/opened_run.h"
@@ -127,6 +128,9 @@ Task<void> run_endings(EngineParts& parts, lua::Globals& globals, RunReport& rep
   if (is_for_good(report.phase)) {
     co_await run_finally(parts, globals, report);
   } else if (report.phase == RunPhase::failed) {
+    if (report.error) {
+      note_unhandled_mark(*report.error, parts.journal.state(), parts.session.view);
+    }
     co_await run_on_fail(parts, globals, report);
   }
 }

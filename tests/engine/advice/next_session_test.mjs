@@ -168,3 +168,46 @@ test('the resume of a long run keeps every step, with its result of any size', a
   assert.match(output, /running +last/);
   assert.doesNotMatch(output, /running +item/);
 });
+
+async function projectWithFailedMark(t, recipe) {
+  const project = projectWith(t, recipe);
+  await type(project, 'runbook run r.lua', 1);
+  await type(project, 'runbook mark @last deploy failed --reason broken', 0);
+  return project;
+}
+
+const PREPARE = "step('prepare', function() process.run { 'work', 'prepare' } end)\n";
+const DEPLOY = "step('deploy', function() process.run { 'cat', 'package' } end)\n";
+const ANNOUNCE = `step('announce', function() process.run { 'work', 'announce' } end)
+step('verify', function() assert(fs.exists 'package') end)`;
+
+test('steps that ran while a marked step was out of the recipe do not count as its error handling', async (t) => {
+  const project = await projectWithFailedMark(t, PREPARE + DEPLOY + ANNOUNCE);
+  const recipe = project.read('r.lua');
+  project.write('r.lua', recipe.replace(DEPLOY, ''));
+  await type(project, 'runbook resume', 1);
+  project.write('r.lua', recipe);
+  project.write('package', '');
+
+  const [first] = advice(await type(project, 'runbook resume', 1));
+  assert.match(first, /--rerun deploy /);
+  assert.match((await status(project)).next[0], /--rerun deploy$/);
+  await type(project, first, 0);
+  assert.equal(project.read('ledger'), 'prepare\nannounce\n');
+});
+
+test('a rerun is not suggested if the recipe has handled the marked failure, even after an edit', async (t) => {
+  const project = await projectWithFailedMark(t, PREPARE + DEPLOY);
+  const withHandler = project.read('r.lua').replace(DEPLOY, `local ok, problem = pcall(function() ${DEPLOY} end)
+if not ok then
+  step('clean up', function() process.run { 'work', 'clean up' } end)
+  error(problem)
+end`);
+  for (const recipe of [withHandler, `${withHandler}\n${ANNOUNCE}`]) {
+    project.write('r.lua', recipe);
+    const report = await type(project, 'runbook resume', 1);
+    assert.match(report, /RB1211/);
+    assert.deepEqual(verbs(report), ['cancel', 'run']);
+  }
+  assert.equal(project.read('ledger'), 'prepare\nclean up\n');
+});
