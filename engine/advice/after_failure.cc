@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstddef>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "engine/advice/decision_commands.h"
@@ -28,7 +28,6 @@ namespace {
 using Rank = Suggestion::Rank;
 
 constexpr const char* kReason = "--reason '...'";
-constexpr const char* kUnhandledKey = "unhandled";  ///< in the detail of the run's error
 
 /// Whether the next session attempts this failed step again. The recipe may have gone on after it,
 /// or after a step around it; an `on_fail` belongs to its session.
@@ -63,32 +62,12 @@ bool is_work(const StepState& step) {
   return acts && step.state != State::pending && !is_ending(step.path);
 }
 
-/// What the recipe has done around a step whose failure it caught.
-struct Surroundings {
-  bool keeps_work = false;                  ///< a rewind to the step keeps finished steps before it
-  std::vector<const StepState*> reactions;  ///< the steps that ran after its failure
-};
-
-Surroundings surroundings_of(const RunState& state, const StepState& caught) {
-  const std::vector<std::string> forgotten = forgotten_by_rewind(state, caught.path);
-  const auto is_finished = [](const StepState& step) {
-    return is_work(step) && has_result(step.state);
-  };
-  std::ptrdiff_t finished = std::ranges::count_if(state.steps, is_finished);
-  Surroundings around;
-  for (const std::string& path : forgotten) {
-    const StepState* step = state.find_step(path);
-    if (step != nullptr && is_work(*step)) {
-      finished -= is_finished(*step) ? 1 : 0;
-      // A step that was stopped before its end may belong to another version of the recipe.
-      const bool has_ended = has_result(step->state) || step->state == State::failed;
-      if (has_ended && step->started > caught.finished && !is_under(path, caught.path)) {
-        around.reactions.push_back(step);
-      }
-    }
-  }
-  around.keeps_work = finished > 0;
-  return around;
+bool rewind_keeps_work(const RunState& state, const StepState& target) {
+  const std::vector<std::string> paths = forgotten_by_rewind(state, target.path);
+  const std::set<std::string_view> forgotten(paths.begin(), paths.end());
+  return std::ranges::any_of(state.steps, [&](const StepState& step) {
+    return is_work(step) && has_result(step.state) && !forgotten.contains(step.path);
+  });
 }
 
 /// What helps after this failure, before all else.
@@ -161,9 +140,8 @@ Suggestions steps_if_caught(const RunState& state, const std::string& run,
   if (!gave_up || caught == nullptr || caught->state != State::failed) {
     return {};
   }
-  const Surroundings around = surroundings_of(state, *caught);
-  const bool has_reacted =
-      !around.reactions.empty() && !Error::from_json(state.error).detail.contains(kUnhandledKey);
+  const bool has_reacted = !reactions_to(state, *caught).empty() &&
+                           !Error::from_json(state.error).detail.contains("unhandled");
   if (failed != nullptr && !has_reacted) {
     return {};
   }
@@ -171,11 +149,11 @@ Suggestions steps_if_caught(const RunState& state, const std::string& run,
   if (is_mistake) {  // or the recipe's own words: error 'it is rolled back'
     steps.push_back(continuation(state, run, "continues after you fix the recipe"));
   }
-  if (has_reacted && around.keeps_work) {
+  if (has_reacted && rewind_keeps_work(state, *caught)) {
     steps.push_back({"cancel", run,
                      "cancels the run (the recipe stopped after " +
                          shown_step(state, caught->path) + " failed); a new run starts over" +
-                         new_run_repeats(state)});
+                         new_run_repeats(state, " and repeats ")});
   } else {
     steps.push_back(rewind_suggestion(state, run, caught->path, "starts the failed step over"));
     add_undo(steps, state, run);
@@ -200,7 +178,7 @@ Suggestions steps_if_failed_again(const RunState& state, const std::string& run,
   Suggestions steps = {
       {"cancel", run,
        "ends the run, whose finished steps keep their results; a new run starts over" +
-           new_run_repeats(state)},
+           new_run_repeats(state, " and repeats ")},
       continuation(state, run, "if you have changed the recipe or the cause of its failure")};
   add_undo(steps, state, run);
   add_steps_for_changed_files(steps, state, run);
@@ -294,18 +272,17 @@ const StepState* failed_step(const RunState& state) {
   return first;
 }
 
-void note_unhandled_mark(Error& error, const RunState& state, const SessionView& view) {
-  const StepState* failed = state.find_step(error.path);
-  if (failed == nullptr || failed->state != State::failed || !failed->marked) {
-    return;
+std::vector<const StepState*> reactions_to(const RunState& state, const StepState& failed) {
+  std::vector<const StepState*> reactions;
+  for (const std::string& path : forgotten_by_rewind(state, failed.path)) {
+    const StepState* step = state.find_step(path);
+    // A step that was stopped before its end may belong to another version of the recipe.
+    if (step != nullptr && (has_result(step->state) || step->state == State::failed) &&
+        is_work(*step) && step->started > failed.finished && !is_under(path, failed.path)) {
+      reactions.push_back(step);
+    }
   }
-  const std::vector<const StepState*> later = surroundings_of(state, *failed).reactions;
-  const auto is_in_recipe = [&](const StepState* step) {
-    return view.has_requested(state, step->path);
-  };
-  if (!later.empty() && std::ranges::none_of(later, is_in_recipe)) {
-    error.detail[kUnhandledKey] = true;
-  }
+  return reactions;
 }
 
 Suggestion way_on(const RunState& state, const std::string& run, const StepState* failed) {

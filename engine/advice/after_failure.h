@@ -4,8 +4,6 @@
 #include <string>
 
 #include "engine/advice/suggestion.h"
-#include "engine/base/error.h"
-#include "engine/journal/next_action.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -19,10 +17,8 @@ Suggestion mark_suggestion(const std::string& run, const std::string& step, cons
 /// Returns the step that the last session's error names. Else the first one that is still open and
 /// failed in the last session that had a failure; null if there is none.
 const StepState* failed_step(const RunState& state);
-/// Adds a detail to the session's error if it is a marked failure, and the session has reached none
-/// of the steps that ran after the mark. They belong to another version of the recipe, so the
-/// suggestions must not treat them as error handling.
-void note_unhandled_mark(Error& error, const RunState& state, const SessionView& view);
+/// Returns the steps that ran after `failed` had failed, and may be its error handling.
+std::vector<const StepState*> reactions_to(const RunState& state, const StepState& failed);
 
 /// Returns the command that goes on with what the last session was for. `failed` may be null.
 Suggestion way_on(const RunState& state, const std::string& run, const StepState* failed);

@@ -104,6 +104,23 @@ Task<void> run_on_fail(EngineParts& parts, lua::Globals& globals, const RunRepor
   }
 }
 
+/// Adds a detail to the session's error if it is a marked failure, and the session has reached none
+/// of the steps that ran after the mark. They belong to another version of the recipe, so the
+/// suggestions must not treat them as error handling.
+void note_unhandled_mark(Error& error, const RunState& state, const SessionView& view) {
+  const StepState* failed = state.find_step(error.path);
+  if (failed == nullptr || failed->state != State::failed || !failed->marked) {
+    return;
+  }
+  const std::vector<const StepState*> later = reactions_to(state, *failed);
+  const auto is_in_recipe = [&](const StepState* step) {
+    return view.has_requested(state, step->path);
+  };
+  if (!later.empty() && std::ranges::none_of(later, is_in_recipe)) {
+    error.detail["unhandled"] = true;
+  }
+}
+
 }  // namespace
 
 int exit_code(const Error& error, const RunState& state) {
