@@ -98,19 +98,22 @@ void move_step(RunState& state, StepState& step, std::string path) {
   }
 }
 
-/// A step that is not blank gets the calls of its former self, and its result unless it has one or
-/// runs.
+/// A step that is not blank receives the former step's calls. Unless it has a result or is running,
+/// it also receives the result or the marked failure.
 void take_over(RunState& state, StepState& step, StepState& former) {
   for (const std::uint32_t index : former.calls) {
     state.calls[index].step = step.path;
   }
   step.calls.insert(step.calls.end(), former.calls.begin(), former.calls.end());
   std::ranges::sort(step.calls);
-  if (has_result(former.state) && !has_result(step.state) && step.state != State::running) {
+  const bool has_ended =
+      has_result(former.state) || (former.state == State::failed && former.marked);
+  if (has_ended && !has_result(step.state) && step.state != State::running) {
     step.state = former.state;
     step.value = former.value;
     step.marked = former.marked;
     step.has_undo = former.has_undo;
+    step.started_time = former.started_time;
     step.finished = former.finished;
     step.finished_time = former.finished_time;
   }

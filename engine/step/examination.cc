@@ -106,6 +106,28 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
   co_return outcome;
 }
 
+/// Like ask_primitive(), but repeats while a call that has had no effect may still have one, as a
+/// transaction may until its replacement is mined. At the deadline, the outcome is unknown.
+Task<Outcome> ask_until_final(Session& session, const CallState& call,
+                              std::chrono::milliseconds limit,
+                              std::chrono::steady_clock::time_point deadline, CancelPtr cancel) {
+  for (;;) {
+    Outcome outcome = co_await ask_primitive(session, call, limit, cancel);
+    if (outcome.kind != Outcome::Kind::not_done || outcome.text.empty()) {
+      co_return outcome;
+    }
+    if (session.loop.clock().steady() >= deadline) {
+      outcome.kind = Outcome::Kind::cannot_tell;
+      co_return outcome;
+    }
+    co_await session.loop.sleep(kVoidPause, cancel);
+  }
+}
+
+bool is_payment(const CallState& call) {
+  return signed_nonce({}, call, SignedNonce::State::unwanted).has_value();
+}
+
 void report_open(Session& session, const CallState& call, const std::string& reason) {
   session.notice(fmt::format("the outcome of {} in {} is unknown{}{}", call.primitive,
                              shown_step(session.state(), call.step), reason.empty() ? "" : ": ",
@@ -236,7 +258,14 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
   }
   while (!step.open().empty()) {
     const CallState& call = *step.open().front();
-    const Outcome outcome = co_await ask_primitive(session, call, step.limit, outer.cancel);
+    Outcome outcome;
+    if (is_payment(call) && !is_ending(path) && !is_decided(session.state(), call)) {
+      // Another step may have abandoned it before an edit moved it here.
+      const auto deadline = session.loop.clock().steady() + kVoidLimit;
+      outcome = co_await ask_until_final(session, call, step.limit, deadline, outer.cancel);
+    } else {
+      outcome = co_await ask_primitive(session, call, step.limit, outer.cancel);
+    }
     if (outcome.kind == Outcome::Kind::cannot_tell) {
       step.settle_unknown(call, outcome);
       continue;
@@ -319,9 +348,7 @@ Task<void> settle_calls(Session& session, OpenCalls which) {
   const auto is_meant = [&state, which](std::uint32_t index) {
     const CallState& call = state.calls[index];
     return which == OpenCalls::all ||
-           (which == OpenCalls::payments
-                ? signed_nonce({}, call, SignedNonce::State::unwanted).has_value()
-                : !is_under(call.step, "finally"));
+           (which == OpenCalls::payments ? is_payment(call) : !is_under(call.step, "finally"));
   };
   const std::chrono::milliseconds limit = which == OpenCalls::payments ? kVoidLimit : kSettleLimit;
   const auto deadline = session.loop.clock().steady() + kVoidLimit;
@@ -332,13 +359,9 @@ Task<void> settle_calls(Session& session, OpenCalls which) {
     }
     const CallState& call = state.calls[*open];
     co_await session.prepare_to_act();
-    const Outcome outcome = co_await ask_primitive(session, call, limit, session.root.cancel);
-    const bool may_happen = outcome.kind == Outcome::Kind::not_done && !outcome.text.empty();
-    if (may_happen && session.loop.clock().steady() < deadline) {
-      co_await session.loop.sleep(kVoidPause, session.root.cancel);
-      continue;
-    }
-    if (may_happen || outcome.kind == Outcome::Kind::cannot_tell) {
+    const Outcome outcome =
+        co_await ask_until_final(session, call, limit, deadline, session.root.cancel);
+    if (outcome.kind == Outcome::Kind::cannot_tell) {
       throw SessionStop(RunPhase::unknown, unknown_error(call.step, call, outcome));
     }
     record_outcome(session, call, outcome, "probe");

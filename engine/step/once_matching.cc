@@ -25,6 +25,7 @@ struct OnceMatcher {
   CallAction decide(const CallRequest& request) const;
   bool is_said_to_be_new(const CallRequest& request) const;
   const CallState* find_former(const CallRequest& request) const;
+  void adopt(const StepState& former, const CallRequest& request) const;
   CallAction take_moved(const CallRequest& request) const;
   [[noreturn]] void examine_inherited(const CallRequest& request) const;
 };
@@ -90,15 +91,26 @@ CallAction OnceMatcher::decide(const CallRequest& request) const {
                                      former->end == CallState::End::ok ? "made" : "may have made",
                                      former->primitive, call_description(*former))));
   }
-  const bool has_open_call =
-      std::ranges::any_of(state.calls_of(*state.find_step(former->step)),
-                          [](const CallState* call) { return call->end == CallState::End::open; });
-  record_rename(session, request.step, std::string(former->step));
+  adopt(*state.find_step(former->step), request);
+  return indexed_call_action(state, *scope.attempt, request);
+}
+
+/// Transfers the former step's record. Throws CutShort if the body cannot continue with it.
+void OnceMatcher::adopt(const StepState& former, const CallRequest& request) const {
+  const std::string old_path = former.path;
+  if (former.marked || former.state == State::skipped) {
+    const Error why(Code::cancelled, "the step was marked or skipped under its former name");
+    // A running step would receive only the calls, and not the decision.
+    record_error(session, request.step, scope.attempt->number, State::interrupted, why);
+    record_rename(session, request.step, old_path);
+    throw CutShort(why);
+  }
+  const bool has_open_call = !session.state().open_calls_of(old_path).empty();
+  record_rename(session, request.step, old_path);
   scope.attempt->once_index = {};
   if (has_open_call) {
     examine_inherited(request);
   }
-  return indexed_call_action(state, *scope.attempt, request);
 }
 
 /// Ends the attempt, so that an open call that the step has just taken over is examined.

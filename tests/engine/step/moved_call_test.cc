@@ -131,6 +131,21 @@ TEST_CASE("an open call after a finished one is examined when their step is rena
   CHECK(run.world["pay"] == 2);
 }
 
+TEST_CASE("a step that is recognized by its call keeps the mark of its former name") {
+  const State marked = GENERATE(State::ok, State::failed);
+  StepRun run;
+  run_version(run, 1, {{.name = "inlined", .payments = 1, .fails = true}});
+  run.mark("inlined", marked, marked == State::ok ? Json("by hand") : failure("no").to_json());
+  run.clock.advance(std::chrono::seconds(1));
+  const std::vector<PlannedStep> steps = {{.name = "pay", .payments = 2}};
+  const RunPhase expected = marked == State::ok ? RunPhase::ok : RunPhase::failed;
+  CHECK(run_version(run, 2, steps, said("same", "pay")).phase == expected);
+  const StepState step = *run.state().find_step("pay");
+  CHECK(step.marked);
+  CHECK(step.started_time <= step.finished_time);
+  CHECK(run.world["pay"] == 1);
+}
+
 TEST_CASE("a call of a finished child is not repeated when it is merged into its failed parent") {
   StepRun run;
   run_version(run, 1, {{.name = "release", .fails = true, .children = {pays("inlined")}}});

@@ -283,6 +283,41 @@ TEST_CASE("A payment that was marked as failed and is made again happens once", 
   CHECK(balance_of(run.node, ada) == Bigint(7));
 }
 
+TEST_CASE("A payment that was skipped or marked as failed is not made when its step is renamed",
+          "[chain]") {
+  const bool is_skipped = GENERATE(true, false);
+  const std::string to = new_address();
+  Killed run(pay_step(to), true);
+  const Ran decided = is_skipped ? run.type({"skip", "@last", "pay", "--reason", "not needed"})
+                                 : run.type({"mark", "@last", "pay", "failed", "--reason", "lost"});
+  REQUIRE(decided.exit == 0);
+  run.project.write_recipe(pay_step(to, "wages"));
+  const Ran resumed = run.type({"resume", "--same", "wages"});
+  INFO(resumed.err);
+  CHECK(resumed.exit == (is_skipped ? 0 : 1));
+  CHECK((resumed.err.find("RB1211") == std::string::npos) == is_skipped);
+  CHECK(balance_of(run.node, to) == Bigint(0));
+}
+
+TEST_CASE("An abandoned payment that moves to another step is not repeated while it can be mined",
+          "[chain]") {
+  const std::string to = new_address();
+  Killed run(pay_step(to, "release"), true);
+  REQUIRE(run.type({"mark", "@last", "release", "failed", "--reason", "lost"}).exit == 0);
+  run.project.write_recipe(pay_step(to) + "if false then step('release', function() end) end\n");
+  int looks = 0;
+  const Ran resumed = run.project.type({"resume", "--same", "pay"}, [&] {
+    // The empty transfer waits long enough for a premature payment to replace it.
+    if (pool_of(run.node) != run.old && ++looks > 50) {
+      mine_without(run.node, run.old);
+    }
+  });
+  INFO(resumed.err);
+  CHECK(resumed.exit == 0);
+  CHECK(balance_of(run.node, to) == Bigint(7));
+  CHECK(count_of(run.node, run.sender.address) == 2);
+}
+
 TEST_CASE("A new run does not adopt the payment that a rerun has already made", "[chain]") {
   const std::string ada = new_address();
   Killed run(pay_step(ada) + kNotYet, true);
