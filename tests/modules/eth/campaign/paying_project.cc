@@ -268,6 +268,9 @@ std::vector<std::string> PayingProject::way_on(const std::string& run) const {
     if (std::ranges::count(command, "--rerun") + std::ranges::count(command, "--same") > 0) {
       return {command.begin() + 1, command.end()};
     }
+    if (std::ranges::count(command, "not-done") > 0) {
+      return {"mark", run, command.at(3), "not-done", "--reason", "the report suggests it"};
+    }
   }
   return {"resume", run};
 }

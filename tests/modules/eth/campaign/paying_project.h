@@ -50,8 +50,8 @@ class PayingProject {
   /// Complains if what status says of these payments does not fit what was seen.
   void check_status(const std::vector<Payment>& payments, const Wishes& wishes, int exit) const;
 
-  /// What status says to type next: resume, with --rerun where a step must be done again, and with
-  /// --same where it has another name now.
+  /// Returns the command that status suggests first: a resume, possibly with --rerun or --same, or
+  /// the mark that clears a failure.
   std::vector<std::string> way_on(const std::string& run) const;
   const std::string& said() const { return said_; }  ///< all that was printed
   /// How many sessions this signal has ended.

@@ -65,8 +65,13 @@ void Person::go_on(const std::optional<Kill>& kill) {
     start({"run", "pay.lua"}, kill);
     return;
   }
-  const int exit = project_.type(
-      is_cancelling_ ? std::vector<std::string>{"cancel", run_} : project_.way_on(run_), kill);
+  std::vector<std::string> command =
+      is_cancelling_ ? std::vector<std::string>{"cancel", run_} : project_.way_on(run_);
+  if (command.front() == "mark") {
+    project_.type(command);
+    command = {"resume", run_};
+  }
+  const int exit = project_.type(command, kill);
   is_over_ = exit == 0;
   if (is_cancelling_) {
     note_promise();
