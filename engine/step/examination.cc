@@ -260,7 +260,8 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
     const CallState& call = *step.open().front();
     Outcome outcome;
     if (is_payment(call) && !is_ending(path) && !is_decided(session.state(), call)) {
-      // Another step may have abandoned it before an edit moved it here.
+      // Another step may have abandoned the payment before an edit moved it here. Calls never move
+      // into `finally`, `on_fail` or `undo`.
       const auto deadline = session.loop.clock().steady() + kVoidLimit;
       outcome = co_await ask_until_final(session, call, step.limit, deadline, outer.cancel);
     } else {

@@ -105,7 +105,9 @@ void OnceMatcher::adopt(const StepState& former, const CallRequest& request) con
     record_rename(session, request.step, old_path);
     throw CutShort(why);
   }
-  const bool has_open_call = !session.state().open_calls_of(old_path).empty();
+  const bool has_open_call =
+      std::ranges::any_of(session.state().calls_of(former),
+                          [](const CallState* call) { return call->end == CallState::End::open; });
   record_rename(session, request.step, old_path);
   scope.attempt->once_index = {};
   if (has_open_call) {

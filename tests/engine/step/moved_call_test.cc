@@ -13,6 +13,7 @@ struct PlannedStep {
   int payments = 0;
   bool fails = false;
   bool crashes = false;  ///< in its last payment
+  bool uses_nonce = false;
   std::vector<PlannedStep> children{};
 };
 
@@ -28,6 +29,11 @@ Task<void> run_planned(StepRun& run, Scope& outer, const PlannedStep& planned) {
           throw Crash();
         }
       });
+      if (planned.uses_nonce) {
+        spec.prepare = [](CancelPtr, std::uint32_t) -> Task<Intent> {
+          co_return Intent{.data = nullptr, .resource = "eth/1/0xabc"};
+        };
+      }
       result = co_await make_call(*run.current, scope, std::move(spec));
     }
     if (planned.fails) {
@@ -128,6 +134,17 @@ TEST_CASE("an open call after a finished one is examined when their step is rena
   };
   CHECK(run_version(run, 2, {{.name = "pay", .payments = 2}}, said("same", "pay")).phase ==
         RunPhase::ok);
+  CHECK(run.world["pay"] == 2);
+}
+
+TEST_CASE("an open call that a rerun has discarded does not stop its renamed step") {
+  StepRun run;
+  run_version(run, 1, {{.name = "inlined", .payments = 1, .crashes = true, .uses_nonce = true}});
+  run.rerun("inlined");
+  run_version(run, 1, {{.name = "inlined", .payments = 1, .fails = true}});
+  REQUIRE(run.state().open_calls.size() == 1);
+  run_version(run, 2, {pays("pay")}, said("same", "pay"));
+  CHECK(run.state_of("pay") == "ok");
   CHECK(run.world["pay"] == 2);
 }
 
