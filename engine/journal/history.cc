@@ -106,9 +106,8 @@ void take_over(RunState& state, StepState& step, StepState& former) {
   }
   step.calls.insert(step.calls.end(), former.calls.begin(), former.calls.end());
   std::ranges::sort(step.calls);
-  const bool has_ended =
-      has_result(former.state) || (former.state == State::failed && former.marked);
-  if (has_ended && !has_result(step.state) && step.state != State::running) {
+  if (has_result_or_failed_mark(former) && !has_result(step.state) &&
+      step.state != State::running) {
     step.state = former.state;
     step.value = former.value;
     step.marked = former.marked;

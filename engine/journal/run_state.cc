@@ -40,4 +40,8 @@ bool is_ending(std::string_view path) {
   return first == "finally" || first == "on_fail" || first == "undo";
 }
 
+bool has_result_or_failed_mark(const StepState& step) {
+  return has_result(step.state) || (step.state == State::failed && step.marked);
+}
+
 }  // namespace runbook

@@ -167,4 +167,6 @@ struct RunState {
 /// Returns whether a step runs in `finally`, `on_fail` or `undo`, not in the recipe itself.
 bool is_ending(std::string_view path);
 
+bool has_result_or_failed_mark(const StepState& step);
+
 }  // namespace runbook

@@ -58,8 +58,7 @@ RawJson recorded_end(Session& session, const StepState& step, const StepSpec& sp
 
 bool is_ended_by_hand(const RunState& state, std::string_view path) {
   const StepState* step = state.find_step(path);
-  return step != nullptr &&
-         (has_result(step->state) || (step->state == State::failed && step->marked));
+  return step != nullptr && has_result_or_failed_mark(*step);
 }
 
 // Of those that left its innermost closed prefix, the failure that came first.
