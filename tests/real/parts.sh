@@ -239,7 +239,12 @@ prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_tes
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_edits() { node --test tests/engine/store/released/saved_edits_test.mjs; }
 prove_upgrade_calls() { offline node tests/conformance/released_calls_test.mjs; }
-prove_upgrade_root() { RUNBOOK_RELEASED=4073d7dc node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released; }
+# Version 0.5.0 is the last that takes any outer .runbook as the project root.
+prove_upgrade_root() {
+  RUNBOOK_RELEASED=4073d7dc node tests/engine/store/released/outer_root_test.mjs &&
+    RUNBOOK_RELEASED=4073d7dc node tests/engine/recipe/project_root_test.mjs --released &&
+    node tests/engine/recipe/project_root_test.mjs --released
+}
 prove_upgrade_coophive() {
   from_releases node --test tests/recipes/coophive/upgrade_test.mjs &&
     from_releases alone node --test tests/recipes/coophive/production_upgrade_test.mjs

@@ -27,3 +27,5 @@ export const isFormat2Release = releasedCommit.startsWith('b798ade');
 
 /** Whether a release is older than version 0.3.0. */
 export const isBeforeV03 = (commit = releasedCommit) => /^(3892a13|b798ade|7fbe7c6|8c30fcf)/.test(commit);
+/** Whether a release is older than version 0.6.0, which made the last changes to edition 3. */
+export const isBeforeV06 = (commit = releasedCommit) => isBeforeV03(commit) || /^(9802a88|38e9010f|4073d7dc)/.test(commit);

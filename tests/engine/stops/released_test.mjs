@@ -1,10 +1,10 @@
-// Before edition 3, an unattended run ends as it does with the last release, also if that release has started it.
+// In a released edition, an unattended run ends as it does with the last release, also if that release has started it.
 // Needs `sh tests/real/setup.sh released`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { runbook } from '../../support/paths.mjs';
-import { releasedProgram } from '../../support/released.mjs';
+import { isBeforeV06, releasedProgram } from '../../support/released.mjs';
 import { cases, StopProject } from './cases.mjs';
 
 async function ending(t, prepare, header, [starter, finisher]) {
@@ -16,8 +16,13 @@ async function ending(t, prepare, header, [starter, finisher]) {
   return { code, effects: project.lines('effects'), states: (await project.json('runs')).map(({ state }) => state) };
 }
 
+const HEADERS = [
+  'recipe {}', "recipe { on_replay = 'ask' }", 'recipe { edition = 2 }', "recipe { edition = 2, on_replay = 'repeat' }",
+  ...isBeforeV06() ? [] : ['recipe { edition = 3 }'],
+];
+
 for (const [kind, { prepare }] of Object.entries(cases)) {
-  for (const header of ['recipe {}', "recipe { on_replay = 'ask' }", 'recipe { edition = 2 }', "recipe { edition = 2, on_replay = 'repeat' }"]) {
+  for (const header of HEADERS) {
     test(`${kind} with ${header}`, async (t) => {
       const expected = await ending(t, prepare, header, [releasedProgram, releasedProgram]);
       assert.deepEqual(await ending(t, prepare, header, [releasedProgram, runbook]), expected);

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { top } from '../../support/project.mjs';
 
 /** The newest first. */
-export const COMMITS = ['4073d7dc', '38e9010f', '9802a88', '8c30fcf', '7fbe7c6', 'b798ade', '3892a13'];
+export const COMMITS = ['c8d54039', '4073d7dc', '38e9010f', '9802a88', '8c30fcf', '7fbe7c6', 'b798ade', '3892a13'];
 
 const git = (...args) => execFileSync('git', ['-C', top, ...args], { maxBuffer: 1 << 28 });
 
