@@ -9,10 +9,10 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
-#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/moved_calls.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/value_key.h"
+#include "engine/journal/session_start.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/question_history.h"
 
@@ -33,27 +33,7 @@ class Fold {
   }
 
   void operator()(event::SessionStarted& session) {
-    for (; state_.running_from < state_.steps.size(); ++state_.running_from) {
-      StepState& step = state_.steps[state_.running_from];
-      if (step.state == State::running) {
-        step.state = State::interrupted;
-      }
-    }
-    note_session_start(state_);
-    state_.session = std::move(session);
-    take_names("new", state_.said_new);
-    take_names("same", state_.said_same);
-    state_.session_started_time = event_.time;
-    state_.starts.push_back(event_.sequence);
-    note_directory(state_);
-    ++state_.sessions;
-    state_.session_open = true;
-    if (std::exchange(state_.finished, false)) {  // --rerun or undo of a run that was done
-      state_.cancel.reset();                      // a cancel ended it then, not this session
-    }
-    state_.phase = RunPhase::running;
-    state_.exit = -1;
-    state_.error = nullptr;
+    start_session(state_, event_, std::move(session));
   }
 
   void operator()(event::SessionEnded& session) {
@@ -76,6 +56,7 @@ class Fold {
   void operator()(event::StepStarted& started) {
     note_progress(state_, event_.step, Progress::began);
     StepState& step = begin_attempt();
+    keep_former_record(state_, step);
     if (step.handled) {
       reopen(state_, step.path);
     }
@@ -87,6 +68,7 @@ class Fold {
     step.attempts = event_.attempt;
     step.handled = false;
     step.marked = false;
+    step.is_skipped_by_operator = false;
     step.has_undo = started.has_undo;
     step.value = {};
     step.waiting_for = {};
@@ -151,12 +133,17 @@ class Fold {
       return;
     }
     StepState& step = find_or_add();
+    keep_record_before_mark(state_, step, marked.state, marked.value);
     reopen(state_, step.path);
     finish(step, marked.state, std::move(marked.value));
     step.marked = true;
   }
   void operator()(event::StepSkipped& skipped) {
     StepState& step = find_or_add();
+    if (!skipped.actor.empty()) {
+      keep_former_record(state_, step);
+    }
+    step.is_skipped_by_operator = !skipped.actor.empty();
     reopen(state_, step.path);
     finish(step, State::skipped, std::move(skipped.value));
     note_end(state_, step.path, nullptr);
@@ -194,6 +181,8 @@ class Fold {
     call.error = std::move(ended.error);
     const bool by_hand = ended.settled == "mark" || ended.settled == "skip";
     call.said_done = by_hand ? std::optional(!failed) : std::nullopt;
+    call.is_abandoned =
+        failed && (by_hand || ended.settled == "rerun" || ended.settled == "on_unknown");
     std::erase(state_.open_calls, index);
     settle_unknown(call.step);
   }
@@ -210,6 +199,7 @@ class Fold {
       contradicts(fmt::format("call {} already has a recorded outcome", marked.call));
     }
     call.said_done = marked.done;
+    call.is_abandoned = false;
     call.result = std::move(marked.result);
     if (call.resource.empty()) {
       call.end = marked.done ? CallState::End::ok : CallState::End::failed;
@@ -217,6 +207,7 @@ class Fold {
       std::erase(state_.open_calls, entry->second);
     }
     StepState& step = *state_.steps.find(call.step);
+    keep_record_before_mark(state_, step, State::interrupted, {});
     reopen(state_, step.path);
     finish(step, State::interrupted, {});
     step.marked = false;
@@ -285,16 +276,6 @@ class Fold {
   }
 
  private:
-  /// The steps that an option of this session names.
-  void take_names(const char* option, std::vector<std::string>& names) const {
-    const Json& options = state_.session.options;
-    if (options.is_object() && options.contains(option) && options[option].is_array()) {
-      for (const Json& name : options[option]) {
-        names.push_back(name.is_string() ? name.get<std::string>() : name.dump());
-      }
-    }
-  }
-
   [[noreturn]] void contradicts(std::string_view what) const {
     const std::string_view name = event_name(event_.payload);
     throw Error(Code::journal_corrupt,

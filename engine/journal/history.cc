@@ -17,7 +17,7 @@ bool is_above(std::string_view path, std::string_view target) {
   return path != target && is_under(target, path);
 }
 
-void forget_step(RunState& state, StepState& step, bool calls_too) {
+void forget_step(StepState& step) {
   step.state = State::pending;
   step.value = {};
   step.marked = false;
@@ -25,9 +25,13 @@ void forget_step(RunState& state, StepState& step, bool calls_too) {
   step.finished_time = 0;
   step.waiting_until = 0;
   step.waiting_for = {};
-  if (calls_too) {
-    for (const std::uint32_t index : step.calls) {
-      state.calls[index].forgotten = true;
+}
+
+void forget_calls(RunState& state, const StepState& step) {
+  for (const std::uint32_t index : step.calls) {
+    CallState& call = state.calls[index];
+    if (!std::exchange(call.forgotten, true)) {
+      call.forgotten_at = state.last + 1;
     }
   }
 }
@@ -51,9 +55,9 @@ void rename_failures(RunState::Failures& failures, std::string_view from, const 
 }
 
 /// Who has the name of a former step from now on is a new step.
-void leave_name(RunState& state, StepState& former) {
+void leave_name(StepState& former) {
   former.calls.clear();
-  forget_step(state, former, false);
+  forget_step(former);
   former.first_started = 0;
   former.first_started_time = 0;
   former.is_moved = true;
@@ -77,7 +81,7 @@ void fill_step(RunState& state, StepState& blank, StepState& former) {
       use.first = blank.index;
     }
   }
-  leave_name(state, former);
+  leave_name(former);
 }
 
 /// The step goes on under another path, with all that it has. REQUIRES: what has that is blank.
@@ -111,12 +115,26 @@ void take_over(RunState& state, StepState& step, StepState& former) {
     step.state = former.state;
     step.value = former.value;
     step.marked = former.marked;
+    step.is_skipped_by_operator = former.is_skipped_by_operator;
     step.has_undo = former.has_undo;
     step.started_time = former.started_time;
     step.finished = former.finished;
     step.finished_time = former.finished_time;
+  } else if (former.state == State::ok) {
+    keep_former_record(state, former);
   }
-  leave_name(state, former);
+  leave_name(former);
+}
+
+void rename_former_records(RunState& state, const std::string& from, const std::string& to) {
+  if (auto entry = state.former_records.extract(from)) {
+    std::vector<StepState>& records = state.former_records[to];
+    for (StepState& record : entry.mapped()) {
+      record.path = to;
+      records.push_back(std::move(record));
+    }
+    std::ranges::stable_sort(records, {}, &StepState::started);
+  }
 }
 
 void rename_values(RunState& state, std::string_view from, std::string_view to) {
@@ -135,6 +153,23 @@ void rename_values(RunState& state, std::string_view from, std::string_view to) 
 
 }  // namespace
 
+void keep_former_record(RunState& state, const StepState& step) {
+  if (step.state != State::pending && (has_result(step.state) || !only_waits(step.kind))) {
+    state.former_records[step.path].emplace_back(step).calls = {};
+  }
+}
+
+void keep_record_before_mark(RunState& state, const StepState& step, State mark,
+                             const RawJson& result) {
+  if (has_operator_decision(step) && (mark == State::interrupted || mark == step.state)) {
+    return;
+  }
+  keep_former_record(state, step);
+  if (mark == State::ok && step.state == State::ok) {
+    state.former_records.at(step.path).back().value = result;
+  }
+}
+
 void forget_results(RunState& state, const event::RunRewound& rewound) {
   std::unordered_set<std::string_view> forgotten;
   for (const std::string& path : rewound.forgotten) {
@@ -142,10 +177,14 @@ void forget_results(RunState& state, const event::RunRewound& rewound) {
     if (!above) {
       forgotten.insert(path);
     }
-    reopen(state, path);
     if (StepState* step = state.steps.find(path)) {
-      forget_step(state, *step, !above);
+      keep_former_record(state, *step);
+      forget_step(*step);
+      if (!above) {
+        forget_calls(state, *step);
+      }
     }
+    reopen(state, path);
   }
   std::erase_if(state.values, [&](const auto& value) {
     return is_in_forgotten_scope(forgotten, scope_of_key(value.first));
@@ -174,13 +213,15 @@ bool rename_step(RunState& state, std::string_view from, std::string_view to, bo
   }
   for (const std::uint32_t index : renamed) {
     StepState& step = state.steps[index];
-    std::string path = std::string(to) + step.path.substr(from.size());
+    const std::string old_path = step.path;
+    const std::string path = std::string(to) + old_path.substr(from.size());
     StepState* there = state.steps.find(path);
     if (there == nullptr || (!as_in_0_1_0 && is_blank(*there))) {
-      move_step(state, step, std::move(path));
+      move_step(state, step, path);
     } else {
       take_over(state, *there, step);
     }
+    rename_former_records(state, old_path, path);
   }
   if (!state.values.empty()) {
     rename_values(state, from, to);

@@ -7,6 +7,12 @@
 
 namespace runbook {
 
+/// Adds the step's record to RunState::former_records, if it has one. Call it before replacing it.
+void keep_former_record(RunState& state, const StepState& step);
+/// The same before a mark, which may correct the record: `done` replaces a result, and `not-done`
+/// withdraws an earlier mark.
+void keep_record_before_mark(RunState& state, const StepState& step, State mark,
+                             const RawJson& result);
 /// Clears the results of all forgotten paths. Of those above `rewound.to` only the result goes:
 /// their calls and recorded values stay, since their bodies run again up to the forgotten step.
 void forget_results(RunState& state, const event::RunRewound& rewound);

@@ -44,4 +44,9 @@ bool has_result_or_failed_mark(const StepState& step) {
   return has_result(step.state) || (step.state == State::failed && step.marked);
 }
 
+bool has_operator_decision(const StepState& step) {
+  return step.state == State::skipped ? step.is_skipped_by_operator
+                                      : step.marked && has_result_or_failed_mark(step);
+}
+
 }  // namespace runbook

@@ -29,6 +29,9 @@ struct CallState {
   std::uint32_t occurrence = 0;
   End end = End::open;
   bool forgotten = false;
+  /// A skip, a failed mark, --rerun or on_unknown has ended it, although its outcome is unknown.
+  bool is_abandoned = false;
+  Sequence forgotten_at = 0;  ///< the event that discarded it, with the other calls of its step
   /// What a person said: whether it happened. A call that uses up a resource stays open with that,
   /// until its primitive has looked.
   std::optional<bool> said_done;
@@ -104,10 +107,15 @@ struct RunState {
   event::SessionStarted session;  ///< the latest
   Timestamp session_started_time = 0, updated = 0;
   bool finished = false;  ///< run.finished: for good
+  /// An undo has reopened the run after its cancel, or after an earlier undo.
+  bool is_reopened_by_undo = false;
   Sequence last = 0;
   std::optional<Submission> submission;  ///< the latest
 
   StepList steps;
+  /// The records of steps that a new attempt, a rewind, a skip or a mark has replaced, by the path
+  /// that the step has now, oldest first. Their `calls` are empty.
+  std::map<std::string, std::vector<StepState>, std::less<>> former_records{};
   /// No step below this index is `running`: a session that starts need not look at those.
   std::size_t running_from = 0;
   std::deque<CallState> calls;
@@ -168,5 +176,7 @@ struct RunState {
 bool is_ending(std::string_view path);
 
 bool has_result_or_failed_mark(const StepState& step);
+/// Returns whether an operator has skipped the step, or marked it as done or failed.
+bool has_operator_decision(const StepState& step);
 
 }  // namespace runbook

@@ -85,9 +85,9 @@ std::string undo_path(const RunState& state, std::string_view step) {
 }
 
 bool undo_has_begun(const RunState& state) {
-  return std::ranges::any_of(state.steps, [](const StepState& step) {
-    return step.kind == Kind::undo && step.state != State::pending;
-  });
+  return state.is_reopened_by_undo || std::ranges::any_of(state.steps, [](const StepState& step) {
+           return step.kind == Kind::undo && step.state != State::pending;
+         });
 }
 
 bool is_being_undone(const RunState& state) {

@@ -36,6 +36,7 @@ inline constexpr RunRecord<std::string> kKubeconfigTarget{"later sources", "kube
 inline constexpr RunRecord<bool> kMayChange{"may_change"};
 inline constexpr RunRecord<Json> kLocations{"locations"};
 inline constexpr RunRecord<bool> kUndoIncludesFailed{"undo", "include failed"};
+inline constexpr RunRecord<int> kCancelExit{"later sources", "cancel exit"};
 
 // Secrets
 

@@ -5,7 +5,7 @@
 
 namespace runbook {
 
-inline constexpr int kLatestEdition = 3;
+inline constexpr int kLatestEdition = 4;
 
 /// The edition of the main recipe in that session. It decides which checks stop the session.
 inline constexpr const char* kSessionEdition = "edition";
@@ -18,6 +18,12 @@ inline constexpr const char* kProjectEdition = "project_edition";
 inline int recorded_edition(const RunState& state, const char* option = kSessionEdition) {
   const Json& options = state.session.options;
   return options.is_object() ? options.value(option, 1) : 1;
+}
+
+/// Returns whether the repair commands follow the rules of edition 4. The run's first session
+/// decides, so that a confirmation and the session that follows it cannot disagree.
+inline bool has_strict_repairs(const RunState& state) {
+  return recorded_edition(state, kDefaultsEdition) >= 4;
 }
 
 }  // namespace runbook
