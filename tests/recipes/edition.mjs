@@ -7,7 +7,7 @@ import { seed } from '../support/random.mjs';
 
 /** RUNBOOK_TEST_EDITION, or else 3 for an odd seed and 1 for an even one. 1 means no edition. */
 export const edition = Number(process.env.RUNBOOK_TEST_EDITION ?? (seed % 2 === 1 ? 3 : 1));
-assert.ok([1, 2, 3].includes(edition), 'RUNBOOK_TEST_EDITION must be 1, 2 or 3');
+assert.ok([1, 2, 3, 4].includes(edition), 'RUNBOOK_TEST_EDITION must be from 1 to 4');
 
 /** Sets the edition in the runbook.yaml of the project in `root`. Edition 1 removes the key, which older versions reject. */
 export function setEdition(root, chosen = edition) {

@@ -45,6 +45,19 @@ for (const header of ['', "recipe { on_replay = 'repeat' }"]) {
   });
 }
 
+for (const [source, header, key] of [['header', 'recipe { edition = 4 }', ''], ['runbook.yaml', '', 'edition: 4']]) {
+  test(`edition 4 in the ${source} applies to checks, stops, modules and undo`, async (t) => {
+    const site = new Site(t, header);
+    site.configure(key);
+    await site.exits(0, 'check', 'r.lua');
+    await site.failAndCorrect();
+    assert.match(await site.exits(11, 'resume'), /app.conf has changed/);
+    await site.exits(0, 'resume', '--reuse', 'configure');
+    await site.exits(0, 'undo', '@last', '--yes');
+    assert.deepEqual([site.read('finish'), site.read('undo')], ['4', '4']);
+  });
+}
+
 test("the main recipe's own edition wins, also for the recipes that it calls", async (t) => {
   for (const edition of ['1', '2']) {
     const site = new Site(t, "recipe { on_replay = 'repeat' }");
@@ -92,9 +105,9 @@ test('an invalid edition is rejected before a run exists', async (t) => {
   const site = new Site(t);
   for (const value of ['three', '0', '-1', '2.5', '[3]', '', 'true', '99999999999']) {
     site.configure(`edition: ${value}`);
-    assert.match(await site.exits(2, 'run', 'r.lua'), /RB0120: runbook.yaml:2: edition must be an integer from 1 to 3/);
+    assert.match(await site.exits(2, 'run', 'r.lua'), /RB0120: runbook.yaml:2: edition must be an integer from 1 to 4/);
   }
-  site.configure('later_key: 1\nedition: 4');
+  site.configure('later_key: 1\nedition: 5');
   for (const command of ['run', 'plan', 'check', 'test']) {
     assert.match(await site.exits(2, command, 'r.lua'), /runbook.yaml:3: edition needs a later version/);
   }
@@ -141,10 +154,11 @@ test('plans and tests use the edition, and a test can replace it', async (t) => 
       assert(test.run('r.lua', { calls = { process = {} } }).steps['edition 3'])
       local first = test.run('r.lua', { calls = { process = {} }, edition = 1 })
       assert(first.steps['edition 1'] and test.run('r.lua', { after = first }).steps['edition 1'])
+      assert(test.run('r.lua', { calls = { process = {} }, edition = 4 }).steps['edition 4'])
     end)`);
   await site.exits(0, 'test');
-  site.write('r_test.lua', "local test = require 'test' test('invalid', function() test.run('r.lua', { edition = 4 }) end)");
-  assert.match(await site.exits(1, 'test'), /`edition` option must be an integer from 1 to 3/);
+  site.write('r_test.lua', "local test = require 'test' test('invalid', function() test.run('r.lua', { edition = 5 }) end)");
+  assert.match(await site.exits(1, 'test'), /`edition` option must be an integer from 1 to 4/);
 });
 
 test('a run from the web UI has the edition', async (t) => {

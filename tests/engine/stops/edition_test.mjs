@@ -6,12 +6,12 @@ import { cases, StopProject } from './cases.mjs';
 
 const CHECK = "step('check', verify)";
 
-for (const [fields, hint] of [['edition = 4, future = true', /upgrade runbook/], ["edition = '2'", /edition = 3/], ['edition = 0', /edition = 3/]]) {
+for (const [fields, hint] of [['edition = 5, future = true', /upgrade runbook/], ["edition = '2'", /edition = 4/], ['edition = 0', /edition = 4/]]) {
   test(`${fields} is rejected`, async (t) => {
     const project = new StopProject(t, `recipe { ${fields} }`);
     project.recipe(CHECK);
     const output = await project.exits(3, 'run', 'r.lua');
-    assert.match(output, /supports editions 1 to 3/);
+    assert.match(output, /supports editions 1 to 4/);
     assert.match(output, hint);
   });
 }
@@ -106,7 +106,7 @@ test('the run may change its own kubeconfig', async (t) => {
   await project.exits(0, ...await project.fails(`step('log in', function() process.sh 'sed -i s/old/new/ config' end)\n${CHECK}`));
 });
 
-for (const [edition, result] of [[2, 'null'], [3, 'nil']]) {
+for (const [edition, result] of [[2, 'null'], [3, 'nil'], [4, 'nil']]) {
   test(`setup returns ${result} for nil in edition ${edition}`, async (t) => {
     const project = new StopProject(t, `recipe { edition = ${edition} }`);
     project.recipe(`assert(tostring(setup(function() return nil end)) == '${result}')

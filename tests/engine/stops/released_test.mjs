@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { runbook } from '../../support/paths.mjs';
-import { isBeforeV06, releasedProgram } from '../../support/released.mjs';
+import { isBeforeV06, recentPrograms, releasedProgram } from '../../support/released.mjs';
 import { cases, StopProject } from './cases.mjs';
 
 async function ending(t, prepare, header, [starter, finisher]) {
@@ -52,5 +52,20 @@ for (const [change, code] of [[':', 0], ['echo >>app/a.yaml', 11]]) {
     project.program = runbook;
     await project.exits(code, 'resume');
     await project.exits(0, 'resume', '--rerun', 'deploy');
+  });
+}
+
+for (const [source, header, code, error] of [['header', 'recipe { edition = 4 }', 3, /supports editions 1 to 3/], ['runbook.yaml', '', 2, /needs a later version/]]) {
+  test(`version 0.6.0 reads a run with edition 4 in its ${source}, and does not resume it`, { skip: !recentPrograms.c8d54039 }, async (t) => {
+    const project = new StopProject(t, header);
+    if (!header) project.write('runbook.yaml', 'version: 1\nedition: 4\n');
+    await project.fails("step('pay', function() effect 'pay' end) step('check', verify) step('send', function() effect 'send' end)");
+    project.program = recentPrograms.c8d54039;
+    assert.equal((await project.json('status')).state, 'failed');
+    assert.match(await project.exits(code, 'resume'), error);
+    assert.deepEqual(project.lines('effects'), ['pay']);
+    project.program = runbook;
+    await project.exits(0, 'resume');
+    assert.deepEqual(project.lines('effects'), ['pay', 'send']);
   });
 }

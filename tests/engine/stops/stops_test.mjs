@@ -1,4 +1,5 @@
 // In edition 3, every row of the table of stops has the same outcome at a terminal, in a pipe and in CI.
+// Edition 4 has that outcome too.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
@@ -8,7 +9,6 @@ import { TerminalRun } from '../../support/terminal_run.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { cases, StopProject } from './cases.mjs';
 
-const LATEST = 'recipe { edition = 3 }';
 const RUN_ID = /\b[0-9a-z]{4}-[a-z]+-[a-z]+\b/;
 
 /** Leaves any question unanswered. */
@@ -27,6 +27,8 @@ const MODES = {
   CI: (project, args) => project.start('env', 'CI=true', project.program, ...args).ended,
 };
 
+const SETTINGS = [...Object.keys(MODES).map((mode) => ({ mode, edition: 3 })), { mode: 'pipe', edition: 4 }];
+
 /** Returns the complete commands after `Next:`, without the program's name and the --yes of --from. */
 function printedAnswers(output) {
   const advice = output.slice(output.lastIndexOf('Next:'));
@@ -34,12 +36,12 @@ function printedAnswers(output) {
   return commands.map((command) => command.trim().replace(/(--from .*) --yes$/, '$1')).filter((command) => !command.includes('PATTERN'));
 }
 
-async function stop(t, row, mode) {
-  const project = new StopProject(t, LATEST);
+async function stop(t, row, { mode, edition }) {
+  const project = new StopProject(t, `recipe { edition = ${edition} }`);
   const args = await cases[row.kind].prepare(project, true);
   const effects = project.read('effects');
   const { code, output } = await MODES[mode](project, args);
-  assert.equal(code, row.exit, `${mode}:\n${output}`);
+  assert.equal(code, row.exit, `${mode}, edition ${edition}:\n${output}`);
   assert.match(output, new RegExp(`^${row.code}  [^]*^Next:`, 'm'));
   assert.doesNotMatch(output.slice(output.lastIndexOf('Next:')), /runbook rewind|: +runbook /);
   assert.equal(project.read('effects'), effects, output);
@@ -66,19 +68,19 @@ test('every row has a case', () => {
   assert.deepEqual(Object.keys(cases).sort(), rows.map(({ kind }) => kind).sort());
 });
 
-describe('edition 3', { concurrency: 2 }, () => {
+describe('editions 3 and 4', { concurrency: 2 }, () => {
   for (const row of sampled(rows.filter(({ kind }) => cases[kind]))) {
     const { prepare, answers: expected = [], otherAnswer } = cases[row.kind];
 
     test(`${row.kind} stops in every mode, and each answer finishes the run`, async (t) => {
       const stops = [];
-      for (const mode of Object.keys(MODES)) stops.push(await stop(t, row, mode));
+      for (const setting of SETTINGS) stops.push(await stop(t, row, setting));
       const [first, ...others] = await Promise.all(stops.map(outcomeOf));
       for (const other of others) assert.deepEqual(other, first);
       for (const pattern of expected) assert.match(first.answers.join('\n'), pattern);
       assert.ok(expected.length > 0 || otherAnswer, 'the case has no answer');
 
-      const nextStop = () => stops.shift() ?? stop(t, row, 'pipe');
+      const nextStop = () => stops.shift() ?? stop(t, row, { mode: 'pipe', edition: 3 });
       for (const index of first.answers.keys()) {
         const { project, answers } = await nextStop();
         await cases[row.kind].correct?.(project);
@@ -88,10 +90,10 @@ describe('edition 3', { concurrency: 2 }, () => {
     });
 
     test(`${row.kind} has a harmless neighbour that does not stop`, async (t) => {
-      for (const [mode, execute] of Object.entries(MODES)) {
-        const project = new StopProject(t, LATEST);
-        const { code, output } = await execute(project, await prepare(project, false));
-        assert.equal(code, 0, `${mode}:\n${output}`);
+      for (const { mode, edition } of SETTINGS) {
+        const project = new StopProject(t, `recipe { edition = ${edition} }`);
+        const { code, output } = await MODES[mode](project, await prepare(project, false));
+        assert.equal(code, 0, `${mode}, edition ${edition}:\n${output}`);
       }
     });
   }
