@@ -1,6 +1,7 @@
 #include "engine/io/rpc/node_answer.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <string_view>
 
 #include "engine/base/numbers/hash.h"
@@ -12,10 +13,14 @@ namespace {
 using Read = ReadAnswer;
 using Send = SendAnswer;
 
+/// The reasons for a refusal that callers distinguish.
+enum class Cause : std::uint8_t { other, invalid, balance };
+
 struct Meaning {
   std::string_view words;  ///< as spaced_words() gives them
   Read read;
   Send send;
+  Cause cause = Cause::other;
 };
 
 /// The first whose words stand in the message decides.
@@ -27,6 +32,7 @@ constexpr Meaning kMeanings[] = {
     {"already in the pool", Read::refused, Send::known},
     {"known transaction", Read::refused, Send::known},
     {"existing txn with same hash", Read::refused, Send::known},
+    {"existing tx with same hash", Read::refused, Send::known},
     // Its nonce.
     {"tries to replace pending", Read::refused, Send::later},
     {"replacement transaction underpriced", Read::refused, Send::occupied},
@@ -62,17 +68,25 @@ constexpr Meaning kMeanings[] = {
     {"gas limit is too high", Read::refused, Send::refused},
     {"transaction gas limit", Read::refused, Send::refused},
     {"exceeds block gas limit", Read::refused, Send::refused},
+    // The calldata floor (EIP-7623) depends only on the data. Intrinsic gas varies on some rollups.
+    {"floor data gas", Read::refused, Send::refused, Cause::invalid},
+    {"gas floor", Read::refused, Send::refused, Cause::invalid},
     {"intrinsic gas", Read::refused, Send::refused},
-    {"insufficient funds", Read::refused, Send::refused},
-    {"exceeds account balance", Read::refused, Send::refused},
-    {"enough funds to send", Read::refused, Send::refused},
+    {"insufficient funds", Read::refused, Send::refused, Cause::balance},
+    {"exceeds account balance", Read::refused, Send::refused, Cause::balance},
+    {"enough funds to send", Read::refused, Send::refused, Cause::balance},
+    {"transaction cost overflow", Read::refused, Send::refused},
     {"requires at least", Read::refused, Send::refused},
     {"max initcode size exceeded", Read::refused, Send::refused},
     {"initcode too large", Read::refused, Send::refused},
     {"oversized data", Read::refused, Send::refused},
     {"exceeds the maximum allowed size", Read::refused, Send::refused},
+    {"transaction too large", Read::refused, Send::refused},
+    {"rlp too big", Read::refused, Send::refused},
+    {"rlptoo long", Read::refused, Send::refused},  // "RLPTooLong"
     {"negative value", Read::refused, Send::refused},
     {"invalid sender", Read::refused, Send::refused},
+    {"failed to recover sender", Read::refused, Send::refused},
     {"invalid signature", Read::refused, Send::refused},
     {"invalid chain id", Read::refused, Send::refused},
     {"wrong chain id", Read::refused, Send::refused},
@@ -87,6 +101,9 @@ constexpr Meaning kMeanings[] = {
     {"account is locked", Read::refused, Send::refused},
     {"enter the wallet passphrase", Read::refused, Send::refused},
     {"not supported", Read::refused, Send::refused},
+    {"unsupported transaction type", Read::refused, Send::refused},
+    {"plugin has marked the transaction", Read::refused, Send::refused},
+    {"transaction invalid", Read::refused, Send::refused},
     // The node is not ready.
     {"node is syncing", Read::later, Send::later},
     {"sync is still in progress", Read::later, Send::later},
@@ -131,6 +148,9 @@ constexpr Meaning kMeanings[] = {
     {"missing trie node", Read::behind, Send::open},
     {"state unavailable", Read::behind, Send::open},
     {"state is not available", Read::behind, Send::open},
+    {"state has been pruned", Read::behind, Send::open},
+    {"is pruned", Read::behind, Send::open},
+    {"not available due to pruning", Read::behind, Send::open},
     {"pruned history unavailable", Read::refused, Send::open},
     // What the call itself does wrong; it may have been mined so.
     {"out of gas", Read::refused, Send::open},
@@ -152,6 +172,30 @@ constexpr Meaning kNoAnswer{"", Read::later, Send::open};
 constexpr Meaning kNotAllowed{"", Read::refused, Send::refused};
 constexpr Meaning kUnknown{"", Read::unclear, Send::open};
 
+constexpr Meaning kUnlisted{"", Read::unclear, Send::open};  ///< by neither its text nor its code
+
+struct CodeMeaning {
+  int code;
+  Send send;
+};
+
+/// The codes of execution-apis that say what became of a transaction. 801, "ran out of gas", does
+/// not: it may have been mined so.
+constexpr CodeMeaning kTransactionCodes[] = {
+    {800, Send::refused},      // intrinsic gas too low
+    {802, Send::underpriced},  // gas price below the node's minimum
+    {803, Send::refused},      // gas limit above the block's
+    {804, Send::refused},      // priority fee above the maximum fee
+    {805, Send::refused},      // gas overflow
+    {806, Send::underpriced},  // maximum fee below the base fee
+    {807, Send::refused},      // priority fee overflow
+    {808, Send::refused},      // maximum fee overflow
+    {809, Send::refused},      // insufficient funds
+    {1000, Send::known},       // already known
+    {1001, Send::refused},     // invalid sender
+    {2000, Send::refused},     // out of counters, on a ZK rollup
+};
+
 constexpr int kRevertCode = 3;      ///< geth and most others
 constexpr int kLimitCode = -32005;  ///< too often or too much (EIP-1474), whatever data is with it
 
@@ -172,6 +216,22 @@ std::string spaced_words(const Json& message) {
     last = c;
   }
   return plain;
+}
+
+/// Removes the state root from geth's "historical state ROOT is not available".
+std::string without_state_root(std::string text) {
+  constexpr std::string_view kBefore = "state ";
+  const std::size_t end = text.find(" is not available");
+  const std::size_t before = end == std::string::npos ? end : text.rfind(kBefore, end);
+  if (before == std::string::npos || before + kBefore.size() >= end) {
+    return text;
+  }
+  const std::size_t begin = before + kBefore.size();
+  const std::string_view root = std::string_view(text).substr(begin, end - begin);
+  if (std::ranges::all_of(root.substr(root.starts_with("0x") ? 2 : 0), is_hex_digit)) {
+    text.erase(begin, end + 1 - begin);
+  }
+  return text;
 }
 
 /// As whole words: "known transaction" is not in "unknown transaction type".
@@ -222,7 +282,7 @@ const Meaning& of_code(const Json& code) {
   if (code == -32700 || code == -32600 || code == -32601 || code == -32602) {
     return kNotAllowed;
   }
-  return code == 429 ? kNotNow : kUnknown;
+  return code == 429 ? kNotNow : kUnlisted;
 }
 
 /// eth_sendRawTransactionSync has put the transaction into the pool, but has no receipt (EIP-7966).
@@ -244,7 +304,7 @@ const Meaning& meaning_of(const Json& error) {
     return *meaning;
   }
   const Json code = error.value("code", Json());
-  const std::string text = spaced_words(error.value("message", Json()));
+  const std::string text = without_state_root(spaced_words(error.value("message", Json())));
   if (code == kRevertCode || says(text, "revert") || says(text, "reverted") ||
       (code != kLimitCode && !bytes_of(error.value("data", Json())).empty())) {
     return kReverted;
@@ -265,6 +325,25 @@ ReadAnswer read_answer(const Json& error) {
 
 SendAnswer send_answer(const Json& error) {
   return error.is_null() ? SendAnswer::accepted : meaning_of(error).send;
+}
+
+SendAnswer transaction_answer(const Json& error) {
+  if (&meaning_of(error) == &kUnlisted) {
+    for (const CodeMeaning& listed : kTransactionCodes) {
+      if (error.value("code", Json()) == listed.code) {
+        return listed.send;
+      }
+    }
+  }
+  return send_answer(error);
+}
+
+bool proves_invalid(const Json& error) {
+  return meaning_of(error).cause == Cause::invalid;
+}
+
+bool reports_low_balance(const Json& error) {
+  return meaning_of(error).cause == Cause::balance;
 }
 
 std::optional<std::string> revert_data(const Json& error) {

@@ -40,6 +40,14 @@ enum class SendAnswer {
 ReadAnswer read_answer(const Json& error);
 /// Returns what it means to whoever sends a transaction.
 SendAnswer send_answer(const Json& error);
+/// Does the same for eth_sendRawTransaction and eth_sendTransaction, which also have the error
+/// codes of Ethereum's execution-apis. Other servers use those numbers for errors of their own.
+SendAnswer transaction_answer(const Json& error);
+/// Returns whether the error says that no block can contain the transaction, whatever its fees are.
+/// Unlike other refusals, this also covers what was sent earlier, and to other nodes.
+bool proves_invalid(const Json& error);
+/// Returns whether the error says that the sender cannot afford the transaction.
+bool reports_low_balance(const Json& error);
 /// Returns the raw bytes with which a contract refused, perhaps none. Returns nothing if the error
 /// says something else.
 std::optional<std::string> revert_data(const Json& error);

@@ -144,3 +144,45 @@ TEST_CASE("A revert is known by its number, its data or its words", "[node_answe
   CHECK_FALSE(revert_data(error_of(-32015, "gateway timeout", 504)));
   CHECK_FALSE(revert_data(nullptr));
 }
+
+TEST_CASE("Refusals of Nethermind, Erigon and Besu are understood", "[node_answer]") {
+  const char* message =
+      GENERATE("transaction too large", "transaction invalid", "unsupported transaction type",
+               "failed to recover sender", "transaction cost overflow", "RLPTooLong",
+               "txn rlp too big", "Plugin has marked the transaction as invalid",
+               "Plugin has marked the transaction as not acceptable by the transaction pool");
+  CHECK(sent(message) == SendAnswer::refused);
+  CHECK_FALSE(proves_invalid(error_of(-32000, message)));
+}
+
+TEST_CASE("A gas limit below the calldata floor can never be mined", "[node_answer]") {
+  const char* message =
+      GENERATE("insufficient gas for floor data gas cost: gas 40000, minimum needed 61000",
+               "Transaction requires gas floor of 61000 but got limit of 40000",
+               "gas floor exceeds the gas limit");
+  CHECK(sent(message) == SendAnswer::refused);
+  CHECK(proves_invalid(error_of(-32000, message)));
+  CHECK_FALSE(proves_invalid(error_of(-32000, message, 504)));
+  CHECK_FALSE(proves_invalid(error_of(3, message)));
+}
+
+TEST_CASE("The codes of execution-apis count only for transactions", "[node_answer]") {
+  CHECK(transaction_answer(error_of(803, "Tx gas limit exceeds max block gas limit")) ==
+        SendAnswer::refused);
+  CHECK(transaction_answer(error_of(2000, "Out of counters")) == SendAnswer::refused);
+  CHECK(transaction_answer(error_of(806, "")) == SendAnswer::underpriced);
+  CHECK(transaction_answer(error_of(1000, "")) == SendAnswer::known);
+  CHECK(transaction_answer(error_of(801, "")) == SendAnswer::open);
+  CHECK(transaction_answer(error_of(803, "", 504)) == SendAnswer::open);
+  CHECK(transaction_answer(nullptr) == SendAnswer::accepted);
+  CHECK(sent("the order is being processed", 2000) == SendAnswer::open);
+}
+
+TEST_CASE("Pruned state is not an unclear error", "[node_answer]") {
+  const char* message =
+      GENERATE("historical state 5e0f is not available", "state 0x5e0f is not available",
+               "historical state has been pruned, first: 9, state: 2",
+               "state at block #7 is pruned", "old data not available due to pruning");
+  CHECK(read(message) == ReadAnswer::behind);
+  CHECK(read("the state service is not available") == ReadAnswer::unclear);
+}
