@@ -11,9 +11,9 @@
 #include "modules/eth/chain/receipt.h"
 #include "modules/eth/deployments/create2.h"
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/nonce_user.h"
 #include "modules/eth/nonces/other_urls.h"
 #include "modules/eth/nonces/take_nonce.h"
-#include "modules/eth/transactions/nonce_use.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
 
@@ -95,7 +95,7 @@ Task<Json> deployment_receipt(Call& call, ChainClient& client, SignedDeployment 
       co_return receipt;
     }
   }
-  const Json used_by = co_await find_nonce_use(client, sent.intent, block, call.cancel());
+  const Json used_by = co_await find_nonce_user(call, client, sent.intent, block);
   if (used_by.is_null()) {
     co_return Json();
   }

@@ -7,6 +7,7 @@
 #include "engine/store/shared_store.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/other_urls.h"
+#include "modules/eth/transactions/handle_fees.h"
 #include "modules/eth/transactions/log_line.h"
 #include "modules/eth/transactions/nonce_use.h"
 #include "modules/eth/transactions/send_newest.h"
@@ -20,6 +21,15 @@ using State = SignedTransactions::State;
 constexpr std::chrono::milliseconds kGapAge{3'000};
 constexpr int kMostRaises = 8;  // an eighth more each time: two and a half times as much
 constexpr std::uint64_t kGasOfRefusing = 100'000;  // of an account with code: reverting is enough
+
+/// Returns whether a node has the transfer, but cannot mine it at the present base fee.
+Task<bool> is_parked(ChainClient& client, SendResult sent, Fees fees, CancelPtr cancel) {
+  if (!sent.is_in_pool() || sent.is_earlier) {
+    co_return false;
+  }
+  const Head head = co_await client.recent_head(std::move(cancel));
+  co_return head.base_fee&& fees.most() < *head.base_fee;
+}
 
 }  // namespace
 
@@ -64,7 +74,7 @@ Task<void> AccountNonces::fill_old_gap(SenderQueue& queue) {
 }
 
 // What is raised is durable before it is sent. Where no higher fee is possible, the old one is
-// offered: a node that has lost the other bytes takes it.
+// offered, as far as the limits allow: a node that has lost the other bytes takes it.
 Task<void> AccountNonces::take_with_nothing(std::uint64_t nonce, Fees offered, bool outbids) {
   TransactionIntent empty;
   if (const SignedTransactions* known = find(nonce, State::empty)) {
@@ -83,12 +93,16 @@ Task<void> AccountNonces::take_with_nothing(std::uint64_t nonce, Fees offered, b
   const bool is_ours = is_given_up(nonce);  // what others sent is not outbid
   for (int raises = 0; raises < kMostRaises; ++raises) {
     const SendResult sent = co_await send_newest(client_, empty, call_.cancel());
-    if (sent.answer != SendAnswer::underpriced &&
-        !(is_ours && sent.answer == SendAnswer::occupied)) {
+    const Fees fees = empty.newest().fees;
+    const bool is_outbid = is_ours && sent.answer == SendAnswer::occupied;
+    const bool waits_for_fee = co_await is_parked(client_, sent, fees, call_.cancel());
+    if (sent.answer != SendAnswer::underpriced && !is_outbid && !waits_for_fee) {
       co_return;
     }
-    const std::optional<Fees> more = co_await raised(empty.newest().fees, empty.gas);
+    const Fees& to_beat = is_outbid && offered.most() > fees.most() ? offered : fees;
+    const std::optional<Fees> more = co_await raised(to_beat, empty.gas);
     if (!more) {
+      warn_of_limited_transfer(call_, empty);
       co_return;
     }
     co_await keep_signed(empty, *more);
@@ -120,12 +134,13 @@ Task<TransactionIntent> AccountNonces::empty_transfer(std::uint64_t nonce) {
 
 Task<std::optional<Fees>> AccountNonces::raised(Fees offered, std::uint64_t gas) {
   const FeeData market = co_await client_.fee_data(call_.cancel());
-  const FeeLimits limits = read_fee_limits(call_.options().value("fees", Json()));
+  const FeeLimits limits = fee_limits_of(call_);
   co_return bumped_fees(offered, market, Bigint(static_cast<std::int64_t>(gas)), limits);
 }
 
 Task<void> AccountNonces::keep_signed(TransactionIntent& empty, Fees fees) {
   require_state_key(call_.host().shared_store, "a signed transaction");
+  fees = limited_fees(std::move(fees), empty.gas, fee_limits_of(call_));  // for the message
   if (account_->key == nullptr) {
     call_.announce(fmt::format(
         "asking the signer for a zero-value transfer to its own address, to {} nonce {} ({})",

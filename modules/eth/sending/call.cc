@@ -11,6 +11,7 @@
 #include "modules/eth/sending/replaced_payments.h"
 #include "modules/eth/sending/result.h"
 #include "modules/eth/sending/watch.h"
+#include "modules/eth/transactions/handle_fees.h"
 #include "modules/eth/transactions/signer.h"
 #include "modules/eth/values/address.h"
 
@@ -195,6 +196,7 @@ Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Tick
   TransactionIntent intent = intent_of_request(request, chain, account.address);
   co_await bind_to_url(call, chain.client, intent);
   intent.own = call.own_bytes();
+  intent.fees_from = fee_source(call);
   std::optional<TransactionIntent> made = co_await take_replaced(call, chain, intent);
   if (!made) {
     intent.gas = co_await gas_for(call, chain.client, intent, request);
@@ -297,6 +299,8 @@ Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {
           co_await revert_of(call, chain.client, watch.intent(), verdict.receipt, request);
       co_return Outcome::failed(error);
     }
+    case Verdict::Kind::refused:
+      co_return Outcome::failed(refused_error(request.subject, verdict.text));
     case Verdict::Kind::taken:
       call.notice(verdict.text + "; signing a new transaction");
       co_return Outcome::not_done();

@@ -7,6 +7,7 @@
 #include "modules/eth/sending/final_check.h"
 #include "modules/eth/sending/options.h"
 #include "modules/eth/transactions/account.h"
+#include "modules/eth/transactions/handle_fees.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
 
@@ -19,6 +20,7 @@ Json sender_of_function(Call& call) {
 }
 
 Task<Json> connect(Call& call) {
+  note_handle(call);
   const KnownChain known = co_await chain_of(call);
   Json found = {{"chain_id", known.identity.chain_id}};
   if (!known.identity.genesis.empty()) {
@@ -99,6 +101,7 @@ Task<Json> verify(Call& call) {
   if (call.has("final")) {
     co_return co_await verify_finally(call);
   }
+  note_resumed_handle(call);
   KnownChain known = co_await chain_of(call);
   const Json sender = has_sender(call) ? Json(checksum_address(sender_of(call))) : Json();
   const std::string changed = difference(call.options().at("recorded"), known.identity, sender);

@@ -7,6 +7,7 @@
 #include "engine/base/log.h"
 #include "engine/store/shared_store.h"
 #include "modules/eth/sending/watch.h"
+#include "modules/eth/transactions/handle_fees.h"
 #include "modules/eth/transactions/log_line.h"
 #include "modules/eth/transactions/signer.h"
 
@@ -103,11 +104,16 @@ Task<std::optional<Alternative>> TransactionWatch::higher(TransactionIntent tran
   if (view_.head.base_fee) {
     market.base_fee = view_.head.base_fee;
   }
-  const FeeLimits limits = read_fee_limits(call_.options().value("fees", Json()));
+  const FeeLimits limits = fee_limits_of(call_);
   const Bigint gas(static_cast<std::int64_t>(transaction.gas));
   const std::optional<Fees> fees = bumped_fees(transaction.newest().fees, market, gas, limits);
+  is_limited_ = !fees;
   if (!fees) {
-    say("not mined, and fees.max_fee or fees.max_spend prevents a higher fee");
+    say(fmt::format("not mined, and fees.max_fee or fees.max_spend prevents a higher fee{}",
+                    follows_handle_fees(call_)
+                        ? ""
+                        : ". The limit is recorded with this call, so a higher one applies only "
+                          "after the call is marked not-done"));
     co_return std::nullopt;
   }
   require_state_key(call_.host().shared_store, "a signed transaction");

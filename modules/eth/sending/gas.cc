@@ -9,11 +9,18 @@
 #include "modules/eth/chain/read.h"
 #include "modules/eth/chain/revert_error.h"
 #include "modules/eth/nonces/sender_queue.h"
+#include "modules/eth/sending/description.h"
+#include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
 
 namespace runbook::eth {
 
 namespace {
+
+std::string reason_of(const Json& error) {
+  const Json message = error.value("message", Json());
+  return message.is_string() ? message.get<std::string>() : error.dump();
+}
 
 /// Returns the estimate, or the node's error as an object.
 ChainRead estimate_at(const Json& transaction, const char* block) {
@@ -53,6 +60,31 @@ Task<Json> estimate(Call& call, ChainClient& client, const TransactionIntent& in
   co_return has_others_in_flight ? pending : at_head;
 }
 
+/// Throws if the sender's balance explains why the node could not estimate the transaction.
+Task<void> expect_funds(Call& call, ChainClient& client, const TransactionIntent& intent,
+                        std::string subject, Json error) {
+  const bool is_reported = reports_low_balance(error);
+  if (!is_reported && intent.value == Bigint()) {
+    co_return;
+  }
+  Json params = Json::array({"0x" + to_hex(intent.sender), "latest"});
+  const JsonRpcAnswer answer =
+      co_await client.ask("eth_getBalance", std::move(params), call.cancel());
+  if (!answer.result.is_string()) {
+    co_return;  // the caller reports the node's own error
+  }
+  const Bigint balance = node_quantity(answer.result);
+  if (is_reported || balance < intent.value) {
+    const std::string sender = checksum_address(intent.sender);
+    refuse(Code::transaction_refused,
+           fmt::format("{}: the sender {} has {}, but needs {} plus gas{}. The node reports: {}",
+                       subject, sender, ether_text(balance), ether_text(intent.value),
+                       balance < intent.value ? "" : ", after its pending transactions",
+                       reason_of(error)),
+           fmt::format("fund {} or lower the value, then runbook resume", sender));
+  }
+}
+
 std::string estimation_hint(const std::string& reason) {
   const auto mentions = [&reason](const char* text) {
     return reason.find(text) != std::string::npos;
@@ -79,8 +111,8 @@ Task<std::uint64_t> gas_for(Call& call, ChainClient& client, const TransactionIn
     if (revert_data(result)) {
       throw revert_error(request.subject, request.abi, result);
     }
-    const Json message = result.value("message", Json());
-    const std::string reason = message.is_string() ? message.get<std::string>() : result.dump();
+    co_await expect_funds(call, client, intent, request.subject, result);
+    const std::string reason = reason_of(result);
     refuse(Code::transaction_refused,
            fmt::format("{}: gas estimation failed: {}", request.subject, reason),
            estimation_hint(reason));

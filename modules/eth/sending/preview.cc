@@ -87,7 +87,7 @@ Task<void> expect_no_revert(Call& call, ChainClient& client, const TransactionIn
   }
   const std::string reason = answer.error.is_object() ? string_field(answer.error, "message") : "";
   for (const char* text : {"out of gas", "OutOfGas", "intrinsic gas"}) {
-    if (reason.find(text) != std::string::npos) {
+    if (reason.find(text) != std::string::npos || proves_invalid(answer.error)) {
       refuse(Code::transaction_refused, fmt::format("{}: {}", request.subject, reason),
              "raise the option gas, or omit it to use the node's estimate");
     }

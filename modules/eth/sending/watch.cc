@@ -7,6 +7,8 @@
 
 #include "modules/eth/chain/newest_receipt.h"
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/nonce_user.h"
+#include "modules/eth/transactions/handle_fees.h"
 #include "modules/eth/transactions/nonce_use.h"
 
 namespace runbook::eth {
@@ -187,11 +189,20 @@ Task<std::optional<Verdict>> TransactionWatch::pending(std::uint64_t count) {
           ? fmt::format("not mined; waiting for nonce {} of the same sender", count)
       : refusal_.empty() ? "not mined"
                          : "not mined; the node reports: " + refusal_);
+  warn_if_above_limits(call_, intent_);
   if (!is_wanted_) {
     Verdict open{.kind = Verdict::Kind::open, .receipt = nullptr, .text = why_};
     co_return open;
   }
-  if (may_bump() && wants_bump(count) && co_await bump()) {
+  // A higher fee cannot overcome a refusal, and may be its cause. So the node is asked first.
+  const bool is_due = may_bump() && wants_bump(count);
+  if (is_due && !is_refused_.has_value()) {
+    std::optional<Verdict> verdict = co_await send();
+    if (verdict) {
+      co_return verdict;
+    }
+  }
+  if (is_due && !is_refused_.value_or(true) && co_await bump()) {
     say("not mined");  // with the new hash
     co_return co_await send();
   }
@@ -213,10 +224,12 @@ Task<std::optional<Verdict>> TransactionWatch::send() {
   send_pause_ = std::clamp(send_pause_ * 2, kFirstSendPause, kLongestSendPause);
   send_next_ = call_.host().loop.clock().steady() + (is_early_ ? kLongestSendPause : send_pause_);
   if (sent.answer == SendAnswer::refused) {
-    co_return co_await refused(sent.message);
+    co_return co_await refused(sent);
   }
   if (sent.answer == SendAnswer::underpriced) {
-    say("the node requires a higher fee: " + sent.message);
+    if (!is_limited_) {
+      say("the node requires a higher fee: " + sent.message);
+    }
     co_return std::nullopt;
   }
   if (sent.answer == SendAnswer::open) {
@@ -246,15 +259,16 @@ void TransactionWatch::note_answer(const SendResult& sent, bool was_behind) {
   if (is_too_many || has_forgotten) {
     queue_->fall_back(intent_.nonce);
   }
-  has_it_ = answer_ == SendAnswer::accepted || answer_ == SendAnswer::known;
+  has_it_ = sent.is_in_pool();
+  is_refused_ = answer_ == SendAnswer::refused || sent.is_earlier;
   if (has_it_ || answer_ == SendAnswer::open) {
     queue_->note(intent_.nonce, SenderQueue::Progress::taken);
   }
 }
 
 // Some nodes answer a transaction that reverts with an error, and have mined it (Hardhat).
-Task<std::optional<Verdict>> TransactionWatch::refused(std::string message) {
-  say("the node rejects the transaction: " + message);
+Task<std::optional<Verdict>> TransactionWatch::refused(SendResult sent) {
+  say("the node rejects the transaction: " + sent.message);
   const std::string& hash = intent_.newest().hash;
   std::vector<JsonRpcCall> calls = {
       {"eth_getTransactionCount", Json::array({"0x" + to_hex(intent_.sender), "latest"})}};
@@ -266,16 +280,16 @@ Task<std::optional<Verdict>> TransactionWatch::refused(std::string message) {
   const bool unknown = std::ranges::all_of(answers, [](const JsonRpcAnswer& answer) {
     return answer.error.is_null() && !answer.result.is_object();
   });
-  if (!fresh_ || !unknown || intent_.alternatives.size() > 1 ||
-      node_number(answers[0].result) > intent_.nonce) {
+  const bool is_final = sent.is_invalid || (fresh_ && intent_.alternatives.size() == 1);
+  if (!is_final || !unknown || node_number(answers[0].result) > intent_.nonce) {
     co_return std::nullopt;
   }
-  Verdict verdict{.kind = Verdict::Kind::refused, .receipt = nullptr, .text = std::move(message)};
+  Verdict verdict{.kind = Verdict::Kind::refused, .receipt = nullptr, .text = sent.message};
   co_return verdict;
 }
 
 Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t block) {
-  const Json transaction = co_await find_nonce_use(client_, intent_, block, call_.cancel());
+  const Json transaction = co_await find_nonce_user(call_, client_, intent_, block);
   Verdict verdict{.kind = Verdict::Kind::lost,
                   .receipt = nullptr,
                   .text = fmt::format("nonce {} was used by a transaction that cannot be found",

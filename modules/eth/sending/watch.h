@@ -15,7 +15,7 @@ struct Verdict {
     reverted,
     taken,      ///< another transaction has used up the nonce, and nothing of ours happened
     cancelled,  ///< likewise, and that one is a transfer of nothing to the sender itself
-    refused,    ///< no node has ever had it, and none takes it
+    refused,    ///< no node has ever had it and none takes it, or no block can contain it
     lost,       ///< the nonce is used up, and nobody can tell whether by ours
     open        ///< time is over, and it can still happen
   };
@@ -63,8 +63,8 @@ class TransactionWatch {
   Task<bool> wait_for_turn(std::chrono::milliseconds pause);
   /// Notes what the node said of the transaction, here and in the queue.
   void note_answer(const SendResult& sent, bool was_behind);
-  /// Returns Verdict::Kind::refused if no node can ever have had the transaction.
-  Task<std::optional<Verdict>> refused(std::string message);
+  /// Returns Verdict::Kind::refused if no node can ever have had the transaction, or mine it.
+  Task<std::optional<Verdict>> refused(SendResult sent);
   /// Finds what used up the nonce, at `block` at the latest. Returns taken, cancelled or lost.
   Task<std::optional<Verdict>> used_by_another(std::uint64_t block);
   /// Returns whether a higher fee may be signed now. An external signer is asked rarely.
@@ -97,6 +97,9 @@ class TransactionWatch {
   std::string refusal_;    ///< what the node said if it did not take it when it was last sent
   bool is_early_ = false;  ///< it is sent, or sent again, after the transaction before it
   bool has_it_ = false;    ///< the node has said that it has the newest alternative
+  /// Whether the node refused the newest alternative; nullopt until this watch has sent it.
+  std::optional<bool> is_refused_;
+  bool is_limited_ = false;  ///< the limits prevented the last attempt to raise the fee
   std::chrono::steady_clock::time_point made_;  ///< when the watch began, or last raised the fee
   std::chrono::steady_clock::time_point send_next_;  ///< when it is sent again
   std::chrono::milliseconds send_pause_{0};

@@ -72,6 +72,30 @@ FeeLimits read_fee_limits(const Json& fees) {
   return limits;
 }
 
+FeeLimits lower_limits(FeeLimits limits, const FeeLimits& other) {
+  const auto lower = [](std::optional<Bigint>& limit, const std::optional<Bigint>& candidate) {
+    if (candidate && (!limit || *candidate < *limit)) {
+      limit = candidate;
+    }
+  };
+  lower(limits.max_fee, other.max_fee);
+  lower(limits.max_spend, other.max_spend);
+  return limits;
+}
+
+Fees limited_fees(Fees fees, std::uint64_t gas, const FeeLimits& limits) {
+  const std::optional<Bigint> most = most_per_gas(Bigint(static_cast<std::int64_t>(gas)), limits);
+  if (!most) {
+    return fees;
+  }
+  if (fees.gas_price) {
+    fees.gas_price = std::min(*fees.gas_price, *most);
+  }
+  fees.max_fee = std::min(fees.max_fee, *most);
+  fees.max_priority_fee = std::min(fees.max_priority_fee, *most);
+  return fees;
+}
+
 Fees first_fees(const FeeData& market, const Bigint& gas, const FeeLimits& limits) {
   const std::optional<Bigint> most = most_per_gas(gas, limits);
   Fees fees;

@@ -27,6 +27,10 @@ struct FeeLimits {
 /// Returns the option's limits, none if it is no table. Throws Error(Code::option_invalid) for an
 /// unknown field and a negative number, Error(Code::bigint_invalid) for what is no number.
 FeeLimits read_fee_limits(const Json& fees);
+/// Returns `limits` with the max_fee and max_spend of `other` where those are lower.
+FeeLimits lower_limits(FeeLimits limits, const FeeLimits& other);
+/// Returns the fees, lowered as far as max_fee and max_spend require for so much gas.
+Fees limited_fees(Fees fees, std::uint64_t gas, const FeeLimits& limits);
 
 /// Returns what a new transaction offers that may use so much gas: the `gas_price` of the limits,
 /// or the market's if the chain has no base fee; else twice the base fee and the tip, which the

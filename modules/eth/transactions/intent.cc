@@ -104,10 +104,20 @@ Json intent_json(const TransactionIntent& intent) {
   if (!intent.reason.empty()) {
     json["reason"] = intent.reason;
   }
+  if (intent.fees_from != FeeSource::unknown) {
+    json["fees_from"] = intent.fees_from == FeeSource::handle ? "handle" : "call";
+  }
   for (const TransactionIntent& filler : intent.fillers) {
     json["fillers"].push_back(intent_json(filler));
   }
   return json;
+}
+
+FeeSource read_fee_source(const Json& json) {
+  if (!json.contains("fees_from")) {
+    return FeeSource::unknown;
+  }
+  return json.at("fees_from") == "handle" ? FeeSource::handle : FeeSource::call;
 }
 
 TransactionIntent read_intent(const Json& json) {
@@ -126,6 +136,7 @@ TransactionIntent read_intent(const Json& json) {
   intent.head = json.at("head").get<std::uint64_t>();
   intent.reason = json.value("reason", "");
   intent.name = json.value("name", "");
+  intent.fees_from = read_fee_source(json);
   intent.node = json.value("node", "");
   intent.path = json.value("path", "");
   intent.host = json.value("host", "");

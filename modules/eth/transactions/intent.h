@@ -17,6 +17,13 @@ struct Alternative {
   std::string encrypted{};
 };
 
+/// Where a call's option `fees` comes from.
+enum class FeeSource : std::uint8_t {
+  unknown,  ///< in older stores, and for empty transfers
+  handle,
+  call
+};
+
 /// The intent of a call that sends a transaction.
 struct TransactionIntent {
   ChainIdentity chain;
@@ -37,6 +44,7 @@ struct TransactionIntent {
   std::uint64_t resets = 0;  ///< count_chain_resets() of the node when it was signed
   std::string own;           ///< Call::own_bytes(), so that no other call signs the same
   std::string name{};        ///< of a named deployment
+  FeeSource fees_from = FeeSource::unknown;
   /// Only in older stores: transfers of nothing that take lower nonces, which nobody else had.
   std::vector<TransactionIntent> fillers;
 
@@ -45,12 +53,14 @@ struct TransactionIntent {
 };
 
 /// Returns { chain_id, genesis, sender, nonce, to, value, data, gas, head, alternatives, text },
-/// and of { node, path, host, instance, handle, resets, own, name, reason, fillers } those that are
-/// set. REQUIRES: it is signed.
+/// and of { node, path, host, instance, handle, resets, own, name, reason, fees_from, fillers }
+/// those that are set. REQUIRES: it is signed.
 Json intent_json(const TransactionIntent& intent);
 /// Returns the intent that intent_json() has written. Throws Error(Code::jsonrpc_invalid) if there
 /// are no alternatives in it: then it is that of another kind of call.
 TransactionIntent read_intent(const Json& json);
+/// Returns only its `fees_from`. Accepts the intent of any call.
+FeeSource read_fee_source(const Json& json);
 
 /// Returns the name under which the store keeps the nonces of an account: "eth/<genesis>/<chain
 /// id>/<address in lower case>". `address` has 20 bytes.

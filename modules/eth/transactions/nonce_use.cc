@@ -148,17 +148,26 @@ Task<Json> find_nonce_use(ChainClient& client, TransactionIntent intent, std::ui
     (used_up ? block : before) = middle;
   }
   for (const std::uint64_t candidate : {block, before}) {
-    Json params = Json::array({hex_number(candidate), true});
-    const JsonRpcAnswer answer =
-        co_await client.ask("eth_getBlockByNumber", std::move(params), cancel);
-    if (!answer.error.is_null() || !answer.result.is_object()) {
-      continue;
+    Json transaction = co_await nonce_use_in_block(client, intent, candidate, cancel);
+    if (transaction.is_object()) {
+      co_return transaction;
     }
-    for (const Json& transaction : answer.result.value("transactions", Json::array())) {
-      if (transaction.is_object() && has_nonce_of(transaction, intent)) {
-        node_text(transaction, "hash");  // or it throws: nobody can judge one without
-        co_return transaction;
-      }
+  }
+  co_return nullptr;
+}
+
+Task<Json> nonce_use_in_block(ChainClient& client, TransactionIntent intent, std::uint64_t block,
+                              CancelPtr cancel) {
+  Json params = Json::array({hex_number(block), true});
+  const JsonRpcAnswer answer =
+      co_await client.ask("eth_getBlockByNumber", std::move(params), std::move(cancel));
+  if (!answer.error.is_null() || !answer.result.is_object()) {
+    co_return nullptr;
+  }
+  for (const Json& transaction : answer.result.value("transactions", Json::array())) {
+    if (transaction.is_object() && has_nonce_of(transaction, intent)) {
+      node_text(transaction, "hash");  // or it throws: nobody can judge one without
+      co_return transaction;
     }
   }
   co_return nullptr;

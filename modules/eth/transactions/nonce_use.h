@@ -11,6 +11,10 @@ namespace runbook::eth {
 Task<Json> find_nonce_use(ChainClient& client, TransactionIntent intent, std::uint64_t block,
                           CancelPtr cancel);
 
+/// Does the same, but reads only this block.
+Task<Json> nonce_use_in_block(ChainClient& client, TransactionIntent intent, std::uint64_t block,
+                              CancelPtr cancel);
+
 /// The least gas limit of runbook's zero-value transfers when it has no key. It distinguishes them
 /// from a wallet's cancellation, and is above own_gas() of a plain transfer.
 constexpr std::uint64_t kEmptyTransferGas = 29'417;

@@ -1,0 +1,91 @@
+#include "modules/eth/transactions/handle_fees.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+namespace runbook::eth {
+
+namespace {
+
+struct HandleFees {
+  std::map<std::string, Json> created;  ///< url_and_fees() by the name of the handle
+  std::map<std::string, Json> resumed;  ///< the option `fees` by the name of the handle
+  std::set<std::string> warnings;
+};
+
+Json fees_option(const Call& call) {
+  return call.options().value("fees", Json());
+}
+
+Json url_and_fees(const Call& call) {
+  return Json::array({call.text("url"), fees_option(call)});
+}
+
+std::string handle_name(const Call& call) {
+  return call.text_or("chain", "");
+}
+
+FeeSource recorded_fee_source(const Call& call) {
+  return call.intents().empty() ? FeeSource::call : read_fee_source(call.intent());
+}
+
+void warn_once(Call& call, const std::string& text) {
+  if (call.host().of_session<HandleFees>().warnings.insert(text).second) {
+    call.warn("fee limit", text);
+  }
+}
+
+}  // namespace
+
+// A recipe may also call eth.connect itself, so a later call does not replace the first.
+void note_handle(Call& call) {
+  call.host().of_session<HandleFees>().created.try_emplace(handle_name(call), url_and_fees(call));
+}
+
+void note_resumed_handle(Call& call) {
+  call.host().of_session<HandleFees>().resumed[handle_name(call)] = fees_option(call);
+}
+
+FeeSource fee_source(Call& call) {
+  const auto& created = call.host().of_session<HandleFees>().created;
+  const auto handle = created.find(handle_name(call));
+  return handle != created.end() && handle->second == url_and_fees(call) ? FeeSource::handle
+                                                                         : FeeSource::call;
+}
+
+bool follows_handle_fees(Call& call) {
+  return recorded_fee_source(call) == FeeSource::handle &&
+         call.host().of_session<HandleFees>().created.contains(handle_name(call));
+}
+
+FeeLimits fee_limits_of(Call& call) {
+  const FeeLimits own = read_fee_limits(fees_option(call));
+  const auto& resumed = call.host().of_session<HandleFees>().resumed;
+  const auto handle = resumed.find(handle_name(call));
+  const FeeSource source = recorded_fee_source(call);
+  if (source == FeeSource::call || handle == resumed.end()) {
+    return own;
+  }
+  const FeeLimits current = read_fee_limits(handle->second);
+  return source == FeeSource::handle ? current : lower_limits(own, current);
+}
+
+void warn_if_above_limits(Call& call, const TransactionIntent& intent) {
+  const Fees& signed_fees = intent.newest().fees;
+  const Fees allowed = limited_fees(signed_fees, intent.gas, fee_limits_of(call));
+  if (allowed.most() < signed_fees.most()) {
+    warn_once(call, fmt::format("the fees option now allows {}, but a lower limit cannot withdraw "
+                                "a signed transaction, which can still be mined: {}",
+                                fees_text(allowed), intent_text(intent)));
+  }
+}
+
+void warn_of_limited_transfer(Call& call, const TransactionIntent& empty) {
+  warn_once(call, fmt::format("fees.max_fee or fees.max_spend prevents a higher fee for the "
+                              "zero-value transfer with {}",
+                              intent_text(empty)));
+}
+
+}  // namespace runbook::eth
