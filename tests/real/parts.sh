@@ -126,7 +126,7 @@ prove_safe_purposes() { node --test tests/modules/safe/purposes_test.mjs; }
 prove_safe_endpoints() { node --test tests/modules/safe/endpoints_test.mjs; }
 prove_safe_upgrade() { node --test tests/modules/safe/upgrade_test.mjs; }
 prove_contract_release() { offline node tests/modules/safe/release_test.mjs; }
-prove_geth() { program modules/test_chains '[.geth]'; }
+prove_geth() { offline build/tests/modules/test_chains '[.geth]' && offline node --test tests/modules/eth/stuck_on_geth_test.mjs; }
 # From a git URL, too, is a build of its own: packages.sh git.
 prove_packages() { sh tests/real/packages.sh deb tarball glibc container; }
 prove_docker_build() { node --test tests/engine/packages/docker_build_test.mjs; }
@@ -290,7 +290,7 @@ prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]' && plans 
 prove_helm_warnings() { offline node tests/modules/helm/warnings_test.mjs; }
 prove_kubectl_migration() { offline node tests/modules/kubectl/field_migration_test.mjs; }
 prove_second_deployments() { offline node tests/modules/kubectl/second_deployment_test.mjs; }
-prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
+prove_crib_on_geth() { offline build/tests/recipes/crib/test_crib '[.geth]'; }
 prove_crib_pods() { node --test tests/recipes/crib/pods_test.mjs; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
 prove_recipe_plans() { build/runbook test --plan recipes/*/tests/*_test.lua; }

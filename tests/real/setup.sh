@@ -11,7 +11,7 @@ set -eu
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
-geth_version=1.14.12
+geth_version=1.17.10
 all='age ansible arm64 arm64_machine aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
 hardhat_deploy2 keystone_contracts kubernetes linters mkdocs nginx nix nomad nomad16 containerd kubelet older_release postgres provider pyinfra registry released rsync safe sops ssh
 terraform terraform012 terraform013 terraform15 terraform012_providers tofu vault'
@@ -347,7 +347,8 @@ seconds_for() {
     ansible | clang | cue | keystone_contracts | pyinfra | safe) echo 40 ;;
     arm64 | browser | debian | debian_image | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;
-    arm64_machine | aws1 | geth | kwok) echo 100 ;;
+    arm64_machine | aws1 | kwok) echo 100 ;;
+    geth) echo 180 ;;
     consul) echo 220 ;;
     older_release) echo 400 ;;
     released) echo 800 ;;
