@@ -37,6 +37,7 @@ class EffectsOf {
 
   void operator()(const event::SessionStarted& session) {
     set_row(RunPhase::running, is_job_session(session) ? kExitWhileSubmitted : -1);
+    apply_enclosing_decisions();
   }
   void operator()(const event::SessionEnded& session) {
     if (!outlasts_session(before_, session)) {
@@ -70,15 +71,18 @@ class EffectsOf {
     if (call != nullptr && !call->resource.empty()) {
       append_.closed.push_back(ended.call);
       if (ended.error.is_null()) {
-        keep_nonce(*call, SignedNonce::State::paid);
+        const bool is_mark = ended.settled == kSettledByCallDone;
+        keep_nonce(*call, is_mark ? SignedNonce::State::left : SignedNonce::State::paid);
       }
     }
   }
   // A person's word is no receipt.
   void operator()(const event::StepMarked& marked) {
     if (marked.state == State::ok && marked.renamed_from.empty()) {
-      for (const CallState* call : before_.open_calls_of(event_.step)) {
-        keep_nonce(*call, SignedNonce::State::left);
+      for (const CallState* call : open_calls_under(before_, event_.step)) {
+        if (call->step == event_.step || !is_given_up(before_, *call, event_.step)) {
+          keep_nonce(*call, SignedNonce::State::left);
+        }
       }
     }
   }
@@ -102,6 +106,18 @@ class EffectsOf {
   }
 
  private:
+  /// Up to version 0.6.0, a skip or mark did not change the nonces of the steps below it.
+  void apply_enclosing_decisions() {
+    for (const std::uint32_t index : before_.open_calls) {
+      const CallState& call = before_.calls[index];
+      const StepState* above = decided_ancestor(before_, call.step);
+      const StepState* own = before_.find_step(call.step);
+      if (above != nullptr && (own == nullptr || above->finished > own->finished)) {
+        keep_nonce(call, is_given_up(before_, call) ? SignedNonce::State::unwanted
+                                                    : SignedNonce::State::left);
+      }
+    }
+  }
   void set_row(RunPhase phase, int exit) {
     append_.run_state = static_cast<int>(phase);
     append_.run_exit = exit;

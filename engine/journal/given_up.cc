@@ -17,11 +17,12 @@ class GivenUp {
 
   Calls operator()(const event::StepMarked& marked) const {
     return marked.state == State::failed && marked.renamed_from.empty()
-               ? before_.open_calls_of(event_.step)
+               ? open_calls_under(before_, event_.step)
                : Calls();
   }
-  Calls operator()(const event::StepSkipped& /*skipped*/) const {
-    return before_.open_calls_of(event_.step);
+  Calls operator()(const event::StepSkipped& skipped) const {
+    return skipped.actor.empty() ? before_.open_calls_of(event_.step)
+                                 : open_calls_under(before_, event_.step);
   }
   Calls operator()(const event::CallMarked& marked) const {
     const auto entry = before_.call_index.find(marked.call);
@@ -69,6 +70,38 @@ Json not_done_error(const std::string& progress) {
     error.detail["progress"] = progress;
   }
   return error.with_effect(EffectDone::none).to_json();
+}
+
+Calls open_calls_under(const RunState& state, std::string_view path) {
+  Calls calls;
+  for (const std::uint32_t index : state.open_calls) {
+    if (is_under(state.calls[index].step, path)) {
+      calls.push_back(&state.calls[index]);
+    }
+  }
+  return calls;
+}
+
+const StepState* decided_ancestor(const RunState& state, std::string_view path) {
+  const StepState* latest = nullptr;
+  for (path = parent_path(path); !path.empty(); path = parent_path(path)) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && has_operator_decision(*step) &&
+        (latest == nullptr || step->finished > latest->finished)) {
+      latest = step;
+    }
+  }
+  return latest;
+}
+
+bool is_given_up(const RunState& state, const CallState& call, std::string_view scope) {
+  for (std::string_view path = call.step; path.size() > scope.size(); path = parent_path(path)) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && has_operator_decision(*step) && step->state != State::ok) {
+      return true;
+    }
+  }
+  return call.forgotten || !call.said_done.value_or(true) || state.cancel.has_value();
 }
 
 bool gives_up_calls(const Payload& payload) {

@@ -3,6 +3,7 @@
 // rewind or --rerun, or cancelled with their run. What they would still do must not happen.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/journal/run_state.h"
@@ -12,6 +13,19 @@ namespace runbook {
 /// Returns the recorded error of a call that did not finish, and may be made again. `progress`
 /// describes what it has done, if anything.
 Json not_done_error(const std::string& progress = {});
+
+/// The value of event::CallEnded::settled for a call that returns the result of its mark, because
+/// its primitive has found no effect.
+inline constexpr std::string_view kSettledByCallDone = "call-done";
+
+/// Returns the open calls of a step and of the steps below it, to which a decision about it
+/// applies.
+std::vector<const CallState*> open_calls_under(const RunState& state, std::string_view path);
+/// Returns the step above `path` that an operator has skipped or marked last, or null.
+const StepState* decided_ancestor(const RunState& state, std::string_view path);
+/// Returns whether an open call has been given up. Of the decisions about steps, only those below
+/// `scope` count; an empty scope has all steps.
+bool is_given_up(const RunState& state, const CallState& call, std::string_view scope = {});
 
 /// Returns whether calls_given_up() may return any for such an event.
 bool gives_up_calls(const Payload& payload);

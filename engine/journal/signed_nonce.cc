@@ -2,15 +2,22 @@
 
 namespace runbook {
 
+bool is_payment(const CallState& call) {
+  if (call.resource.empty()) {
+    return false;
+  }
+  const Json& intent = call.intents.back();
+  return intent.contains("alternatives") && intent.value("nonce", Json()).is_number_unsigned();
+}
+
 std::optional<SignedNonce> signed_nonce(const std::string& run, const CallState& call,
                                         SignedNonce::State state) {
-  const Json& intent = call.intents.back();
-  const Json nonce = intent.is_object() ? intent.value("nonce", Json()) : Json();
-  if (call.resource.empty() || !nonce.is_number_unsigned() || !intent.contains("alternatives")) {
+  if (!is_payment(call)) {
     return std::nullopt;
   }
+  const Json& intent = call.intents.back();
   return SignedNonce{.account = call.resource,
-                     .nonce = nonce.get<std::uint64_t>(),
+                     .nonce = intent.at("nonce").get<std::uint64_t>(),
                      .state = state,
                      .run = run,
                      .call = call.begun,

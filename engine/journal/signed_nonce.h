@@ -14,6 +14,9 @@ namespace runbook {
 std::optional<SignedNonce> signed_nonce(const std::string& run, const CallState& call,
                                         SignedNonce::State state);
 
+/// Returns whether the call has signed a transaction.
+bool is_payment(const CallState& call);
+
 /// Returns the nonce of a call that is done and is made again, as State::paid, and without its
 /// transactions: nobody sends them any more. Nothing if signed_nonce() finds none.
 std::optional<SignedNonce> made_again(const std::string& run, const CallState& call);

@@ -10,6 +10,7 @@
 #include "engine/base/formats/decoded_result.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/open_conflicts.h"
 
@@ -38,9 +39,21 @@ const CallState* call_meant(const RunState& state, const StepState& step, bool i
   return said == calls.rend() ? nullptr : *said;
 }
 
-std::string sentence_of(const CallState& call, const CallVerdict& word) {
+std::string marked_payment_text(const std::string& run, const std::string& step) {
+  return "\nIts transaction can still be mined. The next session waits for that, and neither signs "
+         "nor resends it.\nIf the payment was made in another way, cancel the transaction "
+         "instead: " +
+         command_text("skip", {run, step}, "--reason '...'");
+}
+
+std::string sentence_of(const std::string& run, const CallState& call, const CallVerdict& word) {
   std::string text = fmt::format("Marked {} in {} as {}: {}", call.primitive, call.step,
                                  word.done ? "done" : "not done", call_description(call));
+  if (is_payment(call)) {
+    return text + (word.done ? marked_payment_text(run, call.step)
+                             : "\nThe next session cancels its transaction, and then repeats the "
+                               "call. If the transaction is mined first, the call counts as done.");
+  }
   if (!call.resource.empty()) {
     return text + fmt::format(
                       "\nBecause the call uses {}, the next session checks the call's outcome "
@@ -86,7 +99,7 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
                               : "to run a step again: runbook resume --rerun STEP");
   }
   if (call != nullptr) {
-    SettledCall settled{.sentence = sentence_of(*call, word)};
+    SettledCall settled{.sentence = sentence_of(run, *call, word)};
     Sequence marked = call->begun;
     if (call->end == CallState::End::failed && !call->said_done.has_value()) {
       settled.events.emplace_back(copy_for_mark(*call));
@@ -116,6 +129,17 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
           fmt::format("{} is no longer marked {}: the next session runs the step. Its finished "
                       "non-idempotent calls are not repeated.",
                       step.path, state_name(step.state))};
+}
+
+std::string open_call_notice(const std::string& run, const std::string& step, const CallState& call,
+                             bool is_done) {
+  const std::string text =
+      fmt::format("\nThis call may still take effect: {}.", open_call_text(call));
+  if (!is_payment(call)) {
+    return text + "\nThe run's next session checks its outcome.";
+  }
+  return text + (is_done ? marked_payment_text(run, step)
+                         : "\nThe next session cancels its transaction, unless it is mined first.");
 }
 
 std::string left_out_by_hand(const RunState& state, const std::string& run, const StepState& step) {

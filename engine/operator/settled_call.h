@@ -27,6 +27,11 @@ struct SettledCall {
 SettledCall settle_call(const RunState& state, const std::string& run, const StepState& step,
                         CallVerdict word);
 
+/// Returns the lines, each after a newline, about a call that stays open although `step` has been
+/// marked as done, or else skipped or marked as failed.
+std::string open_call_notice(const std::string& run, const std::string& step, const CallState& call,
+                             bool is_done);
+
 /// Returns a newline and what a step that was cut off will not do once it is marked done as a
 /// whole, or skipped; an empty text if it has no open call.
 std::string left_out_by_hand(const RunState& state, const std::string& run, const StepState& step);

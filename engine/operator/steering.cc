@@ -12,6 +12,7 @@
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/text/valid_text.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/operator/permitted_actors.h"
@@ -298,9 +299,8 @@ class Steering {
   }
 
   void refuse_acting(const StepState& step) const {
-    const bool examined = std::ranges::any_of(state_.calls_of(step), [](const CallState* call) {
-      return call->end == CallState::End::open;
-    });
+    const bool examined =
+        !std::ranges::all_of(open_calls_under(state_, step.path), &CallState::forgotten);
     if (driven_ && (examined || (step.state == State::running && !only_waits(step.kind)))) {
       throw Error(Code::step_acting,
                   fmt::format("{} is currently executing ({} since {})", step.path,
@@ -311,11 +311,9 @@ class Steering {
   /// A call whose intent names a resource stays open: only its primitive can tell what became of
   /// it.
   void settle_calls(std::string_view how, const Json& failure) {
-    for (const CallState* call : state_.open_calls_of(said_.step)) {
+    for (const CallState* call : open_calls_under(state_, said_.step)) {
       if (!call->resource.empty()) {
-        steered_.sentence += fmt::format(
-            "\nThis call may still take effect: {}.\nThe run's next session checks its outcome.",
-            open_call_text(*call));
+        steered_.sentence += open_call_notice(said_.run, said_.step, *call, failure.is_null());
         continue;
       }
       event::CallEnded ended;
@@ -327,6 +325,8 @@ class Steering {
         ended.error = failure;
       }
       add(std::move(ended));
+      steered_.events.back().step = call->step;
+      steered_.events.back().attempt = state_.find_step(call->step)->attempts;
     }
   }
 

@@ -58,7 +58,7 @@ Error unknown_error(const std::string& path, const CallState& call, const Outcom
 bool is_decided(const RunState& state, const CallState& call) {
   const StepState* step = state.find_step(call.step);
   return call.forgotten || call.said_done || step == nullptr || step->marked ||
-         has_result(step->state);
+         has_result(step->state) || decided_ancestor(state, call.step) != nullptr;
 }
 
 /// Records how the call ended, and who found that out.
@@ -67,6 +67,9 @@ void record_outcome(Session& session, const CallState& call, const Outcome& outc
   event::CallEnded ended{
       .call = call.begun, .result = {}, .error = nullptr, .settled = std::string(settled)};
   if (outcome.kind == Outcome::Kind::done) {
+    if (outcome.is_over) {
+      ended.settled = kSettledByCallDone;
+    }
     ended.result = valid_json(recordable(session.vault, outcome.value));
   } else if (outcome.kind == Outcome::Kind::failed) {
     ended.error = recordable(session.vault, outcome.error);
@@ -76,25 +79,42 @@ void record_outcome(Session& session, const CallState& call, const Outcome& outc
   session.journal.append(std::move(ended), call.step, call.attempt);
 }
 
+/// Returns the result that `call-done` gave to a call that can no longer take effect.
+Outcome marked_outcome(const Session& session, const CallState& call) {
+  Outcome outcome = Outcome::done(session.vault.from_references(call.result.parse()));
+  outcome.is_over = true;
+  return outcome;
+}
+
+/// Returns whether a call has had no effect but still may, as a transaction may until its
+/// replacement is mined.
+bool may_still_happen(const Outcome& outcome) {
+  return outcome.kind == Outcome::Kind::not_done && !outcome.text.empty();
+}
+
 /// Asks the call's primitive. If that has no probe, nobody can tell. A call that cannot happen any
-/// more ends as a person has said.
+/// more ends as a person has said. With `is_final`, one that may still happen is in progress.
 Task<Outcome> ask_primitive(Session& session, const CallState& call,
-                            std::chrono::milliseconds limit, CancelPtr cancel) {
-  Probe probe = [&session, &call, &cancel]() -> Task<Outcome> {
+                            std::chrono::milliseconds limit, CancelPtr cancel,
+                            bool is_final = true) {
+  Probe probe = [&session, &call, &cancel, is_final]() -> Task<Outcome> {
     std::optional<Outcome> found;
     if (session.probe_call) {
       found = co_await session.probe_call(call, cancel);
     }
-    co_return unless_unproven(session, call, found.value_or(Outcome::cannot_tell({})));
+    Outcome probed = unless_unproven(session, call, found.value_or(Outcome::cannot_tell({})));
+    if (is_final && is_payment(call) && may_still_happen(probed)) {
+      probed.kind =
+          probed.error.is_null() ? Outcome::Kind::in_progress : Outcome::Kind::cannot_tell;
+    }
+    co_return probed;
   };
   Outcome outcome = co_await ask_until_settled(session, std::move(probe), call.step, limit, cancel);
   if (outcome.kind != Outcome::Kind::cannot_tell) {
     co_return outcome;
   }
   if (outcome.is_over && is_decided(session.state(), call)) {
-    co_return call.said_done.value_or(false)
-        ? Outcome::done(session.vault.from_references(call.result.parse()))
-        : Outcome::not_done();
+    co_return call.said_done.value_or(false) ? marked_outcome(session, call) : Outcome::not_done();
   }
   const std::string ended = ended_with_session(
       session.logs.file(session.state().find_step(call.step)->index + 1, call.step, call.attempt));
@@ -106,26 +126,20 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
   co_return outcome;
 }
 
-/// Like ask_primitive(), but repeats while a call that has had no effect may still have one, as a
-/// transaction may until its replacement is mined. At the deadline, the outcome is unknown.
+/// Like ask_primitive(), but waits only until `deadline` for a call that may still happen.
 Task<Outcome> ask_until_final(Session& session, const CallState& call,
                               std::chrono::milliseconds limit,
                               std::chrono::steady_clock::time_point deadline, CancelPtr cancel) {
   for (;;) {
-    Outcome outcome = co_await ask_primitive(session, call, limit, cancel);
-    if (outcome.kind != Outcome::Kind::not_done || outcome.text.empty()) {
+    Outcome outcome = co_await ask_primitive(session, call, limit, cancel, false);
+    if (!may_still_happen(outcome)) {
       co_return outcome;
     }
     if (session.loop.clock().steady() >= deadline) {
-      outcome.kind = Outcome::Kind::cannot_tell;
-      co_return outcome;
+      co_return Outcome::cannot_tell(outcome.text);
     }
     co_await session.loop.sleep(kVoidPause, cancel);
   }
-}
-
-bool is_payment(const CallState& call) {
-  return signed_nonce({}, call, SignedNonce::State::unwanted).has_value();
 }
 
 void report_open(Session& session, const CallState& call, const std::string& reason) {
@@ -258,14 +272,13 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
   }
   while (!step.open().empty()) {
     const CallState& call = *step.open().front();
-    Outcome outcome;
-    if (is_payment(call) && !is_ending(path) && !is_decided(session.state(), call)) {
-      // Another step may have abandoned the payment before an edit moved it here. Calls never move
-      // into `finally`, `on_fail` or `undo`.
-      const auto deadline = session.loop.clock().steady() + kVoidLimit;
-      outcome = co_await ask_until_final(session, call, step.limit, deadline, outer.cancel);
-    } else {
-      outcome = co_await ask_primitive(session, call, step.limit, outer.cancel);
+    Outcome outcome = co_await ask_primitive(session, call, step.limit, outer.cancel);
+    if (outcome.kind == Outcome::Kind::not_done && is_payment(call) &&
+        call.said_done.value_or(false)) {  // a cancel or a skip has voided it since
+      session.warn(fmt::format(
+          "warning: runbook has paid nothing for a call that was marked as done: {} was cancelled",
+          open_call_text(call)));
+      outcome = marked_outcome(session, call);
     }
     if (outcome.kind == Outcome::Kind::cannot_tell) {
       step.settle_unknown(call, outcome);

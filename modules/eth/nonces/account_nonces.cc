@@ -211,12 +211,19 @@ std::optional<UnwantedNonce> AccountNonces::first_unwanted() const {
   return std::nullopt;
 }
 
-bool AccountNonces::has(State state, const TransactionIntent& intent) const {
+State AccountNonces::state_of_call(const TransactionIntent& intent) const {
   const auto entries = by_nonce_.find(intent.nonce);
-  return entries != by_nonce_.end() &&
-         std::ranges::any_of(entries->second, [&](const SignedTransactions& one) {
-           return one.state == state && is_same(one, call_.host().run_id, intent);
-         });
+  if (entries == by_nonce_.end()) {
+    return State::open;
+  }
+  const SignedTransactions* latest = nullptr;
+  for (const SignedTransactions& one : entries->second) {
+    if (is_same(one, call_.host().run_id, intent) &&
+        (latest == nullptr || one.call >= latest->call)) {
+      latest = &one;
+    }
+  }
+  return latest == nullptr ? State::open : latest->state;
 }
 
 bool AccountNonces::is_given_up(std::uint64_t nonce) const {

@@ -70,8 +70,9 @@ class AccountNonces {
   /// Throws as wait_until_node_knows() if incoming() would count a transaction to `to` that may
   /// have been signed for a fork.
   Task<void> check_incoming(std::string to);
-  /// Returns whether this run's transaction is in this state. REQUIRES: it is signed.
-  bool has(SignedTransactions::State state, const TransactionIntent& intent) const;
+  /// Returns the state of this run's latest call with the transaction, which an abandoned call may
+  /// share with its replacement. Returns `open` if there is none. REQUIRES: it is signed.
+  SignedTransactions::State state_of_call(const TransactionIntent& intent) const;
 
   /// Sends, the lowest nonce first, what is open, paid or empty and no call of this session sees
   /// to, of nonces lower than `below`: nodes forget transactions, and a reorganisation takes
@@ -87,6 +88,8 @@ class AccountNonces {
   /// `spared`. A node that refuses one is no error. REQUIRES, as the next two: an account that
   /// signs, and its lease.
   Task<void> void_unwanted(std::optional<std::uint64_t> spared);
+  /// Voids the nonce of a transaction that was marked as done, and that the node has lost.
+  Task<void> void_lost(std::uint64_t nonce);
   /// Takes the first nonce with a transfer of nothing that offers `fees`.
   Task<void> fill_gap(Fees fees);
   /// Does the same if nobody has the nonce and something waits behind it, 3 s after the first call.

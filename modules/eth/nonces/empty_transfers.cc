@@ -44,6 +44,15 @@ Task<void> AccountNonces::void_unwanted(std::optional<std::uint64_t> spared) {
   }
 }
 
+Task<void> AccountNonces::void_lost(std::uint64_t nonce) {
+  if (nonce >= counted_ && find(nonce, State::left) != nullptr &&
+      find(nonce, State::open) == nullptr && find(nonce, State::paid) == nullptr) {
+    Fees offered = most_offered(nonce);
+    const bool is_first = find(nonce, State::empty) == nullptr;
+    co_await take_with_nothing(nonce, offered, is_first);
+  }
+}
+
 const TransactionIntent* AccountNonces::empty_transfer_with(std::uint64_t nonce) const {
   const SignedTransactions* empty = find(nonce, State::empty);
   return empty == nullptr ? nullptr : &empty->intent;

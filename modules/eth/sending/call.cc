@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "engine/store/shared_store.h"
-#include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/chain_instance.h"
 #include "modules/eth/nonces/other_urls.h"
 #include "modules/eth/nonces/take_nonce.h"
@@ -19,27 +18,11 @@ namespace runbook::eth {
 
 namespace {
 
-constexpr std::chrono::milliseconds kTimeout{std::chrono::minutes(10)};
-/// Of a probe, before it says why it is not settled.
-constexpr std::chrono::milliseconds kProbePatience{5'000};
-constexpr std::chrono::milliseconds kVoidPatience{10'000};
-
 Error not_sent(const TransactionIntent& intent, const std::string& why) {
   Error error(Code::transaction_refused,
               fmt::format("not sent: nonce {} of {} was rejected: {}", intent.nonce,
                           checksum_address(intent.sender), why));
   return error.with_effect(EffectDone::none);
-}
-
-Error open_error(const TransactionIntent& intent, const std::string& text) {
-  Error error(Code::transaction_open, text.empty() ? intent_text(intent) : text);
-  error.detail = {{"hash", intent.newest().hash}, {"nonce", intent.nonce}};
-  return error.with_effect(EffectDone::unknown);
-}
-
-Error refused_error(const std::string& subject, const std::string& why) {
-  return Error(Code::transaction_refused, fmt::format("{}: {}", subject, why))
-      .with_effect(EffectDone::none);
 }
 
 /// The call has its nonce's place in flight until it ends.
@@ -108,60 +91,22 @@ Task<Json> result_on_chain(Call& call, ChainClient& client, TransactionIntent in
   }
 }
 
-Task<std::optional<Account>> account_if_known(Call& call) {
-  if (!has_sender(call) || (call.has("keystore") && !call.has("password"))) {
-    co_return std::nullopt;
-  }
-  co_return co_await account_of(call);
-}
-
-/// Looked for until the session has waited as long as the call may; then nobody can tell.
-Outcome still_open(Call& call, const TransactionIntent& intent, const std::string& text) {
-  const std::shared_ptr<SenderQueue> queue = queue_of(call, intent.sender);
-  if (call.host().loop.clock().steady() < queue->deadlines.at(intent.nonce)) {
-    return Outcome::in_progress(text.empty() ? intent_text(intent) : text);
-  }
-  Outcome outcome = Outcome::cannot_tell(text);
-  outcome.error = open_error(intent, text).to_json();
-  return outcome;
-}
-
-/// Nobody wants it any more: its nonce is taken by a transfer of nothing, if there is a key. Until
-/// that is mined it may still happen, which the outcome says.
-Task<Outcome> voided(Call& call, ChainClient& client, AccountNonces& nonces, bool can_sign,
-                     TransactionIntent intent) {
-  Outcome outcome = Outcome::not_done();
-  outcome.text = may_happen_text(intent);
-  const std::shared_ptr<SenderQueue> queue = queue_of(call, intent.sender);
-  if (can_sign && !queue->cannot_void) {
-    std::string resource = account_resource(intent.chain, intent.sender);
-    co_await lease_account(call, client, std::move(resource), kVoidPatience);
-    co_await nonces.read(intent.nonce);
-    try {
-      co_await nonces.void_unwanted(std::nullopt);
-      // It is mined when all before it are.
-      co_await nonces.send_again(*queue, intent.nonce);
-      co_await nonces.fill_old_gap(*queue);
-    } catch (const Error& error) {
-      if (!is_signer_error(error)) {
-        throw;
-      }
-      call.announce(error.message);
-      queue->cannot_void = true;
-    }
-    call.give_back_leases();
-  }
-  if (!can_sign || queue->cannot_void) {
-    outcome.text += "; no key is available to cancel it";
-  } else if (const TransactionIntent* empty = nonces.empty_transfer_with(intent.nonce)) {
-    outcome.text += fmt::format(
-        "; it will be cancelled when this zero-value transfer with the same nonce is mined: {}",
-        intent_text(*empty));
-  }
-  co_return outcome;
-}
-
 }  // namespace
+
+std::chrono::milliseconds transaction_timeout(const Call& call) {
+  return call.duration_or("timeout", std::chrono::minutes(10));
+}
+
+Error open_error(const TransactionIntent& intent, const std::string& text) {
+  Error error(Code::transaction_open, text.empty() ? intent_text(intent) : text);
+  error.detail = {{"hash", intent.newest().hash}, {"nonce", intent.nonce}};
+  return error.with_effect(EffectDone::unknown);
+}
+
+Error refused_error(const std::string& subject, const std::string& why) {
+  return Error(Code::transaction_refused, fmt::format("{}: {}", subject, why))
+      .with_effect(EffectDone::none);
+}
 
 Json transaction_identity(Call& call, const TransactionRequest& request) {
   return {{"to", request.to.empty() ? Json() : Json(checksum_address(request.to))},
@@ -221,7 +166,7 @@ Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Tick
 Task<Json> run_transaction(Call& call, TransactionRequest request) {
   TransactionIntent intent = read_intent(call.intent());
   const Place place{queue_of(call, intent.sender), intent};
-  auto deadline = call.host().loop.clock().steady() + call.duration_or("timeout", kTimeout);
+  auto deadline = call.host().loop.clock().steady() + transaction_timeout(call);
   place.queue->deadlines[intent.nonce] = deadline;
   KnownChain chain = co_await chain_of_intent(call, intent.chain);
   const Account account = co_await account_of(call);
@@ -244,7 +189,7 @@ Task<Json> run_transaction(Call& call, TransactionRequest request) {
         place.queue->release(intent.nonce);
         intent = co_await signed_anew(call, chain, account, intent, verdict.text);
         if (account.key == nullptr) {  // the signature may have taken minutes
-          deadline = call.host().loop.clock().steady() + call.duration_or("timeout", kTimeout);
+          deadline = call.host().loop.clock().steady() + transaction_timeout(call);
         }
         place.queue->deadlines[intent.nonce] = deadline;
         continue;
@@ -252,87 +197,6 @@ Task<Json> run_transaction(Call& call, TransactionRequest request) {
         place.queue->deadlines[intent.nonce] = call.host().loop.clock().steady();
         throw open_error(watch.intent(), verdict.text);
     }
-  }
-}
-
-namespace {
-
-Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {
-  const TransactionIntent intent = read_intent(call.intents().back());
-  Loop& loop = call.host().loop;
-  const auto now = loop.clock().steady();
-  const std::shared_ptr<SenderQueue> queue = queue_of(call, intent.sender);
-  const auto deadline =
-      queue->deadlines.try_emplace(intent.nonce, now + call.duration_or("timeout", kTimeout))
-          .first->second;
-  KnownChain chain = co_await chain_of_intent(call, intent.chain);
-  std::optional<Account> account = co_await account_if_known(call);
-  AccountNonces nonces(call, chain, intent.sender, account);
-  co_await nonces.read(intent.nonce);
-  const bool is_unwanted = nonces.has(SignedTransactions::State::unwanted, intent);
-  const bool is_left = nonces.has(SignedTransactions::State::left, intent);
-  const bool is_replaced = nonces.has(SignedTransactions::State::replaced, intent);
-  const bool only_looks = is_unwanted || is_left || is_replaced;
-  if (!only_looks) {
-    co_await nonces.send_again(*queue, intent.nonce);
-  }
-  TransactionWatch watch(
-      call, chain, intent, account,
-      only_looks ? TransactionWatch::Begin::only_look : TransactionWatch::Begin::look);
-  const auto probe_end = loop.clock().steady() + kProbePatience;
-  const Verdict verdict = co_await watch.outcome(std::min(deadline, probe_end));
-  if (is_replaced && verdict.kind != Verdict::Kind::done) {
-    Outcome outcome = Outcome::cannot_tell(
-        fmt::format("superseded by a new run of the recipe: {}", intent_text(intent)));
-    outcome.is_over = true;
-    co_return outcome;
-  }
-  if (is_unwanted &&
-      (verdict.kind == Verdict::Kind::cancelled || verdict.kind == Verdict::Kind::taken)) {
-    co_return Outcome::not_done();
-  }
-  switch (verdict.kind) {
-    case Verdict::Kind::done:
-      co_return co_await outcome_of(call, chain.client, watch.intent(), verdict.receipt);
-    case Verdict::Kind::reverted: {
-      const Error error =
-          co_await revert_of(call, chain.client, watch.intent(), verdict.receipt, request);
-      co_return Outcome::failed(error);
-    }
-    case Verdict::Kind::refused:
-      co_return Outcome::failed(refused_error(request.subject, verdict.text));
-    case Verdict::Kind::taken:
-      call.notice(verdict.text + "; signing a new transaction");
-      co_return Outcome::not_done();
-    case Verdict::Kind::cancelled:
-    case Verdict::Kind::lost: {
-      Outcome outcome = Outcome::cannot_tell(verdict.text);
-      outcome.is_over = true;  // its nonce is used up
-      co_return outcome;
-    }
-    default:
-      if (is_unwanted) {
-        co_return co_await voided(call, chain.client, nonces, account.has_value(), intent);
-      }
-      if (is_left) {
-        co_return Outcome::not_done();
-      }
-      co_return still_open(call, watch.intent(), verdict.text);
-  }
-}
-
-}  // namespace
-
-Task<Outcome> probe_transaction(Call& call, TransactionRequest request) {
-  try {
-    co_return co_await examine_transaction(call, std::move(request));
-  } catch (const Error& error) {
-    if (error.code != Code::state_key_missing) {
-      throw;
-    }
-    Outcome outcome = Outcome::cannot_tell(error.message);
-    outcome.error = error.to_json();  // its code and hint say what helps
-    co_return outcome;
   }
 }
 

@@ -8,6 +8,13 @@
 
 namespace runbook::eth {
 
+/// Returns how long the call waits for a transaction.
+std::chrono::milliseconds transaction_timeout(const Call& call);
+/// Returns the Error(transaction_open) of a transaction whose outcome is unknown.
+Error open_error(const TransactionIntent& intent, const std::string& text);
+/// Returns the Error(transaction_refused) of a transaction that no node accepts.
+Error refused_error(const std::string& subject, const std::string& why);
+
 /// Returns { to, value, data, sender, chain }: two calls with the same are the same call. `chain`
 /// is the name of the handle. Throws as sender_of().
 Json transaction_identity(Call& call, const TransactionRequest& request);
@@ -29,7 +36,8 @@ Task<Intent> prepare_transaction(Call& call, TransactionRequest request);
 Task<Json> run_transaction(Call& call, TransactionRequest request);
 /// Returns the outcome of a call that was cut off. Sends its transaction again if that waits: it is
 /// in_progress, and cannot_tell after `timeout`, or if it was cancelled, lost or replaced. If
-/// nobody wants it, it is not_done, and a transfer of nothing takes its nonce, if there is a key.
+/// it was abandoned, an empty transfer voids it; until that is mined, it is not_done with a text.
+/// If it was marked as done, it is never sent again, and is voided only if the node has lost it.
 Task<Outcome> probe_transaction(Call& call, TransactionRequest request);
 
 /// Returns the identity of a primitive whose options say all that it wants. `request_of` reads
