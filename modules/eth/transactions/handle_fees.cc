@@ -27,8 +27,13 @@ std::string handle_name(const Call& call) {
   return call.text_or("chain", "");
 }
 
+/// Older intents do not say it, but a call without fees has none of its own.
 FeeSource recorded_fee_source(const Call& call) {
-  return call.intents().empty() ? FeeSource::call : read_fee_source(call.intent());
+  if (call.intents().empty()) {
+    return FeeSource::call;
+  }
+  const FeeSource source = read_fee_source(call.intent());
+  return source == FeeSource::unknown && fees_option(call).is_null() ? FeeSource::handle : source;
 }
 
 void warn_once(Call& call, const std::string& text) {
