@@ -68,6 +68,11 @@ prove_cluster_files() { offline node --test tests/engine/cluster/project_files_t
 prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs tests/engine/cluster/consent_test.mjs; }
 prove_submissions() { offline node --test tests/engine/cluster/submissions_test.mjs; }
 prove_continuations() { offline node --test tests/engine/cluster/continuation_test.mjs; }
+prove_ci_repairs() { node tests/crash/repairs/repairs_test.mjs sample; }
+prove_repairs() { node tests/crash/repairs/repairs_test.mjs whole; }
+prove_repairs_variants() {
+  for variant in postgres concurrent signer deployment safe; do node tests/crash/repairs/repairs_test.mjs "$variant" || return; done
+}
 prove_repeating_flags() {
   node tests/crash/repeating_flags_test.mjs postgres && offline node --test tests/engine/cluster/repeating_flags_test.mjs
 }

@@ -1,0 +1,28 @@
+// Sequences that have violated a check in a released version. The sample includes them.
+
+export const KNOWN_FAULTS = [
+  // A payment is made twice.
+  'payments/flat/pending: mark charge call-done; resume',
+  'payments/flat/mined-at-replacement: mark charge not-done; resume',
+  'payments/cleanup/mined-at-replacement: cancel',
+  'payments/flat/mined-at-signing: resume --rerun charge',
+  'payments/moved/pending: mark charge done; resume',
+  // A decision about an enclosing step does not reach the payment.
+  'payments/nested/dropped: skip payout; resume',
+  'payments/nested/dropped: mark payout done; resume',
+  'payments/renamed/pending: skip payout; resume --same payouts',
+  // A cancelled run continues.
+  'commands/handlers/failed-before: cancel; resume --rerun charge',
+  'commands/flat/cancelled: resume --rerun prepare',
+  // An undo or cancel does not mention an effect.
+  'commands/flat/waiting: rewind --to charge --yes; undo --include-failed --yes',
+  'commands/flat/killed-after: skip charge; undo --include-failed --yes',
+  'commands/flat/waiting: resume --rerun charge; undo --yes',
+  'commands/flat/waiting: mark charge done; undo --yes',
+  'commands/flat/waiting: skip charge; undo --yes',
+  'commands/flat/killed-after: mark charge failed; cancel',
+  // A command repeats an effect that it has not named, or discards a skip.
+  'commands/flat/failed-after: mark charge done; resume --from charge',
+  'commands/nested/killed-after: skip payout/alice; resume --rerun payout/alice',
+  'commands/loop/failed-before: skip hosts/web3; resume --rerun hosts',
+];

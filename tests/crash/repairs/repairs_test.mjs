@@ -1,0 +1,77 @@
+// Applies sequences of repair commands to each recipe shape and starting state. See README.md.
+import assert from 'node:assert/strict';
+import { availableParallelism } from 'node:os';
+import { test } from 'node:test';
+
+import { startPostgres } from '../../support/postgres.mjs';
+import { sampled } from '../../support/share.mjs';
+import { Explorer } from './explorer.mjs';
+import { Findings } from './findings.mjs';
+import { KNOWN_FAULTS } from './known_faults.mjs';
+import { Ledger } from './ledger.mjs';
+import { Deployments, Payments, SignedPayments } from './payments.mjs';
+import * as plans from './plans.mjs';
+import { SHAPE_NAMES, Shape } from './shapes.mjs';
+import { LocalStore, SharedStore } from './stores.mjs';
+import { Trial } from './trial.mjs';
+
+const SEQUENTIAL = SHAPE_NAMES.filter((name) => name !== 'concurrent');
+const BOTH = { commands: Ledger, payments: Payments };
+
+/** Each selection has its worlds and shapes. One with `widths` is a sample: see plans.mjs. */
+const SELECTIONS = {
+  whole: () => ({ worlds: BOTH, shapes: SEQUENTIAL }),
+  sample: () => ({ worlds: BOTH, shapes: SEQUENTIAL, widths: [2, 1, 1] }),
+  postgres: () => ({ ...SELECTIONS.sample(), isShared: true }),
+  concurrent: () => ({ worlds: BOTH, shapes: ['concurrent'], widths: [8, 2, 1] }),
+  signer: () => ({ ...SELECTIONS.sample(), worlds: { payments: SignedPayments } }),
+  deployment: () => ({ ...SELECTIONS.sample(), worlds: { payments: Deployments } }),
+  safe: async () => ({ ...SELECTIONS.sample(), worlds: { proposals: (await import('./proposals.mjs')).Proposals } }),
+};
+
+const name = process.argv[2] ?? 'sample';
+assert.ok(name in SELECTIONS, `the argument must be one of: ${Object.keys(SELECTIONS).join(', ')}`);
+const { worlds, shapes, widths, isShared } = await SELECTIONS[name]();
+const { REPAIRS_SEQUENCE, REPAIRS_ONLY = '' } = process.env;
+
+/** Returns the moves of those lines that belong to a scenario. */
+function sequencesOf(scenario, lines) {
+  const own = lines.filter((line) => line.startsWith(`${scenario.name}:`));
+  return own.map((line) => line.slice(scenario.name.length + 1).split(';').map((text) => text.trim()));
+}
+
+function plansOf(scenario) {
+  if (!REPAIRS_SEQUENCE && !widths) return [plans.whole()];
+  const sequences = sequencesOf(scenario, REPAIRS_SEQUENCE ? REPAIRS_SEQUENCE.split('\n') : KNOWN_FAULTS);
+  return [sequences.length > 0 && plans.given(sequences), !REPAIRS_SEQUENCE && plans.sample(widths)].filter(Boolean);
+}
+
+const scenarios = Object.entries(worlds).flatMap(([world, World]) => shapes.flatMap((shape) => {
+  return Object.entries(World.starts).filter(([, start]) => start.shapes?.includes(shape) ?? true).map(([start, definition]) => {
+    return { name: `${world}/${shape}/${start}`, World, shape: new Shape(shape, World), start: definition };
+  });
+})).filter((scenario) => new RegExp(REPAIRS_ONLY).test(scenario.name) && plansOf(scenario).length > 0);
+
+// Payments spend most of their time waiting, so they start first, and several scenarios share a core.
+const concurrency = Number(process.env.REPAIRS_JOBS ?? 6 * availableParallelism());
+
+test(`no sequence of repair commands repeats or hides an effect: ${name}`, { concurrency }, async (t) => {
+  assert.ok(scenarios.length > 0, 'no scenario is selected');
+  const findings = new Findings();
+  const server = isShared && await startPostgres(t, { settings: { max_connections: 10 * concurrency + 20 } });
+  await Promise.all((widths ? scenarios : sampled(scenarios)).toReversed().map((scenario) => t.test(scenario.name, async (own) => {
+    const store = await (isShared ? SharedStore : LocalStore).create(own, server);
+    const trial = new Trial(scenario, store, new scenario.World(own), (...fault) => findings.add(...fault));
+    await trial.begin();
+    const restore = await trial.snapshot(true);
+    for (const [index, plan] of plansOf(scenario).entries()) {
+      await restore(index > 0);
+      await new Explorer(trial, plan, findings).explore();
+    }
+  })));
+  console.log(`scenarios: ${scenarios.length}; ${findings.counts}`);
+  if (findings.hasFaults) {
+    console.log(`${findings.faults}\nTo see the output of one sequence, pass its line in REPAIRS_SEQUENCE.`);
+    assert.fail('sequences have faults');
+  }
+});

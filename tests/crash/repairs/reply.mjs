@@ -1,0 +1,88 @@
+// Reads a command's exit code and output, as an operator would. All knowledge of runbook's wording is in this file.
+
+const PROGRESS = /^\d\d:\d\d:\d\d (\S+) +(.*)$/gm;
+const RUN_ID = '[0-9a-f]{4}-[a-z]+-[a-z]+';
+const ARGUMENT = String.raw`(?:'[^'\n]*'|[\w@./=-]*[\w@/=-])`;
+const FLAG = String.raw`--(?:yes|force|fresh|restart|continue|include-failed|all|dry-run|accept-\w+|retry-failed)\b|--[a-z-]+ ${ARGUMENT}`;
+const PRINTED = new RegExp([
+  String.raw`runbook (?:mark ${RUN_ID} ${ARGUMENT} [a-z-]+`,
+  String.raw`(?:skip|answer) ${RUN_ID} ${ARGUMENT}(?: \w+=\S+)*`,
+  String.raw`(?:approve|deny|show|logs) ${RUN_ID}(?: (?!--)${ARGUMENT}(?=$| --))?`,
+  String.raw`[a-z]+ (?:${RUN_ID}|r\.lua|RB\d+))(?: (?:${FLAG}))*`,
+].join('|'), 'gm');
+
+/** Removes each heading that matches, with the indented lines after it, unless they match `kept`. */
+function withoutList(text, heading, kept = /$^/) {
+  return text.replace(/^(\S.*:)\n((?: .*\n)+)/gm, (list, title, lines) => {
+    return heading.test(title) ? `${lines.split('\n').filter((line) => kept.test(line)).join('\n')}\n` : list;
+  });
+}
+
+/** Returns the messages, without the suggested commands and the lines that report a step's progress. */
+function prose(text) {
+  return text.replace(PROGRESS, (_, kind, rest) => (/^(note|warn)/i.test(kind) ? rest : '')).replace(PRINTED, '');
+}
+
+/** Whether the text has this step's path, or that of a step below it if `orBelow` is set. */
+export function names(text, path, orBelow = true) {
+  return new RegExp(`(?<![\\w/-])${path}(?![\\w${orBelow ? '' : '/'}-])`).test(text);
+}
+
+export class Reply {
+  constructor(move, { code, signal, stderr, output }) {
+    Object.assign(this, { move, code, signal, stderr, output });
+    const progress = [...stderr.matchAll(PROGRESS)];
+    const lines = (kind) => progress.filter((line) => line[1] === kind).map((line) => line[2]);
+    this.hasSession = progress.length > 0;
+    /** The state in which each session has left its run. */
+    this.states = lines('end').map((line) => line.split(' ')[0]);
+    this.finishedSteps = lines('ok').map((line) => line.split(' ')[0]);
+    this.reachedSteps = ['running', 'ok', 'keep', 'skipped'].flatMap(lines).flatMap((line) => line.split(/,? /));
+    this.newRun = /run=(\S+)/.exec(lines('start')[0] ?? '')?.[1];
+    /** The number of the error that the command has reported. */
+    this.error = /^(?:error )?(RB\d{4})/m.exec(stderr)?.[1];
+  }
+
+  /** Only a session can fail after it has changed something, and not with the exit code of an invalid command line. */
+  get isRefusal() {
+    return this.code !== 0 && (this.code === 2 || !this.hasSession) || /Nothing was changed/.test(this.output);
+  }
+
+  get isCrash() {
+    return [3, 50, 70].includes(this.code) || this.signal !== null;
+  }
+
+  get waitsAtGate() {
+    return this.error === 'RB0119' && this.printed.some((line) => line.startsWith('runbook deny'));
+  }
+
+  /** An edit has removed an undo function. Only a replay can find that out, so the report offers to exclude the step. */
+  get lacksUndoFunction() {
+    return this.error === 'RB1221' && this.printed.length > 0;
+  }
+
+  get needsYes() {
+    return this.isRefusal && /needs (a )?confirmation/.test(this.output);
+  }
+
+  /** What the command has said before it acted. A list of discarded results does not say that anything will be repeated. */
+  get announcement() {
+    const first = this.stderr.search(this.newRun ? /^[\d:]{8} start /m : /^[\d:]{8} (running|end) /m);
+    return withoutList(prose(first < 0 ? this.stderr : this.stderr.slice(0, first)), /discarded/);
+  }
+
+  /** What an undo or cancel has said, apart from the steps that it was going to undo. */
+  get remainder() {
+    const end = this.newRun ? this.stderr.search(/^[\d:]{8} start /m) : undefined;
+    return withoutList(prose(this.stderr.slice(0, end)), /^Steps to undo/, /excluded/);
+  }
+
+  get saysNothingIsLeft() {
+    return /Nothing (is )?left to do/.test(this.output);
+  }
+
+  /** The command lines in the output, except those in progress lines, which a later line may supersede. */
+  get printed() {
+    return [...new Set(this.output.replace(PROGRESS, '').match(PRINTED))];
+  }
+}
