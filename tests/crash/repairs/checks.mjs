@@ -14,7 +14,9 @@ export class Knowledge {
   /** The ID of the latest run, and the state in which its last session has left it. */
   run;
   state;
-  /** The `undo` or `cancel` move that has begun to end the run. */
+  /** Whether `--fresh` has left an earlier run unfinished. */
+  hasOtherRun = false;
+  /** The move that has begun to end the run. */
   ending;
   /** The skips and marks in force: `{ step, kind, effects }`. */
   decisions = [];
@@ -193,7 +195,7 @@ export function* checkCommand(known, reply, hasChanged, before, after) {
   if (hasChanged && !reply.isRefusal) {
     noteRepetitions(known, reply, before);
     noteDecisions(known, reply, before);
-    if (isEnding) known.ending = move;
+    if (isEnding || reply.isCancelling && !known.ending) known.ending = move;
   }
   const finished = known.shape.effects.filter((effect) => reply.finishedSteps.includes(known.pathOf(effect))).map(({ id }) => id);
   known.returned = [...known.returned, ...acts.filter(({ effect }) => finished.includes(effect)).map(({ id }) => id)];
@@ -208,6 +210,7 @@ export function* checkCommand(known, reply, hasChanged, before, after) {
   if (reply.newRun) {
     Object.assign(known, {
       run: reply.newRun,
+      hasOtherRun: known.hasOtherRun || move.has('--fresh') && !known.hasEnded,
       state: undefined,
       ending: undefined,
       decisions: [],

@@ -4,7 +4,7 @@ import { Move, movesOf } from './moves.mjs';
 import { isTruthful, nextMove } from './operator.mjs';
 import { GATE } from './shapes.mjs';
 
-const ENDING_COMMANDS = 20;
+const ENDING_COMMANDS = 12;
 
 /**
  * A plan selects the sequences. For a trial's present state and its `moves`, it returns the `moves` to try, in order, and a `limit`

@@ -4,6 +4,13 @@ import { GATE, RECIPE_FILE } from './shapes.mjs';
 
 const TEMPLATES = Object.values(ENUMERATED).flatMap((moves) => Object.values(moves).flat());
 
+/** What an operator types for the placeholders in a printed command. The only question with a field is about a Safe proposal. */
+const PLACEHOLDERS = [
+  [/ --reason '[^']*'/, ''],
+  [/--result ('\.\.\.'|JSON)/, '--result ["unknown"]'],
+  [/proposal=(VALUE|\.\.\.)/, 'proposal=new'],
+];
+
 export class Move {
   /** `run` is the run that the command addresses. */
   constructor(text, run = '@last') {
@@ -14,7 +21,7 @@ export class Move {
 
   /** Converts a command line that runbook has printed. `latest` is the ID of the latest run. */
   static printed(line, latest) {
-    const filled = line.replace(/ --reason '[^']*'/, '').replace(/--result ('\.\.\.'|JSON)/, '--result ["unknown"]');
+    const filled = PLACEHOLDERS.reduce((text, [placeholder, value]) => text.replace(placeholder, value), line);
     const [, command, run, rest] = /^runbook (\S+) ?(\S*)(.*)$/.exec(filled);
     return new Move(command + rest, [latest, RECIPE_FILE].includes(run) ? '@last' : run);
   }
@@ -45,13 +52,14 @@ export class Move {
 }
 
 /** Returns all moves for a state. A move with `--yes` follows the same move without it. */
-export function movesOf(shape, { isEdited, ending }) {
+export function movesOf(shape, { isEdited, ending, hasOtherRun }) {
   const values = {
     STEP: shape.targets(isEdited),
     FOCUS: [shape.focus.path(isEdited)],
     GATE: [GATE],
     EDITED: isEdited ? [shape.editedStep] : [],
     IF_EDITED: isEdited ? [''] : [],
+    IF_ONLY_RUN: hasOtherRun ? [] : [''],
     IF_UNDOING: ending?.command === 'undo' ? [''] : [],
   };
   const expand = (template) => {

@@ -3,11 +3,13 @@ import { Move } from './moves.mjs';
 import { GATE } from './shapes.mjs';
 
 /** Marks that claim work are always true, because the operator makes the missing effects by hand. See checks.mjs. */
-export function isTruthful({ decision }, known, world) {
+export function isTruthful({ text, decision }, known, world) {
+  // It would declare a Safe proposal to be new work.
+  if (text.includes('proposal=new')) return false;
   if (!decision) return true;
   const effects = known.effectsDecidedBy(decision.step).filter(({ precedesCall }) => !precedesCall);
-  // A decision under a name that the run does not use would be about other work.
-  if (effects.length === 0 && known.effectsBelow(decision.step).length > 0) return false;
+  // The run does not use this name yet, or no longer does, or the step is only a part of an effect.
+  if (effects.length === 0) return false;
   if (decision.kind === 'call-done') return effects.length === 1;
   if (decision.kind !== 'not-done') return true;
   // A pending payment has not taken effect. Nested steps that have finished are not affected.
@@ -17,8 +19,6 @@ export function isTruthful({ decision }, known, world) {
     effects.every((effect) => !isByHand(effect) && executions(effect).every(({ id }) => known.returned.includes(id)));
 }
 
-/** The errors after which the operator gives up: a step that was marked as failed, and a denied gate. */
-const GIVES_UP = ['RB1211', 'RB1218'];
 
 /** Returns the next move towards the run's end, after `reply`. It repeats nothing, and leaves out nothing. */
 export function nextMove(reply, known, world) {
@@ -30,8 +30,8 @@ export function nextMove(reply, known, world) {
   }
   const answer = printed.find((move) => move.has('--same')) ?? printed.find((move) => move.has('--reuse'));
   if (answer) return answer;
-  if (known.ending && GIVES_UP.includes(reply.error) && reply.move.command === known.ending.command) return new Move('cancel --force');
+  if (known.ending && reply.failsPermanently && reply.move.command === known.ending.command) return new Move('cancel --force');
   if (known.ending) return new Move(known.ending.command === 'undo' ? 'undo --yes' : 'cancel');
-  if (GIVES_UP.includes(reply.error) || printed.some(({ command }) => command === 'answer')) return new Move('cancel');
+  if (reply.failsPermanently || printed.some(({ command }) => command === 'answer')) return new Move('cancel');
   return new Move(reply.isRefusal && reply.move.has('--approve') ? 'resume' : `resume --approve ${GATE}`);
 }

@@ -72,25 +72,27 @@ end`;
     const calls = [JSON.parse(body)].flat();
     if (this.#phase === 'stalled' && calls.some(({ method }) => this.start.endsAt?.includes(method))) await this.settle();
     const text = await this.node.post(body);
+    const { pool, mined } = this.node;
+    const broadcast = [];
     for (const { id, params } of calls.filter(({ method }) => method === 'eth_sendRawTransaction')) {
       const { result } = [JSON.parse(text)].flat().find((response) => response.id === id);
-      if (result) await this.#broadcast(params[0], result);
+      if (result && ![...pool, ...mined].some(({ hash }) => hash === result)) broadcast.push(await this.node.accepted(params[0], result));
     }
+    if (broadcast.length > 0) await this.#react(broadcast, pool);
     return text;
   }
 
-  async #broadcast(raw, hash) {
+  /** Handles new transactions. `earlier` was the pool before them. */
+  async #react(transactions, earlier) {
     const { node, start } = this;
-    const earlier = node.pool;
-    if ([...earlier, ...node.mined].some((known) => known.hash === hash)) return;
-    const transaction = await node.accepted(raw, hash);
-    this.#acts = [...this.#acts, ...this.#executions([transaction])];
-    if (this.#phase === 'before' && this.effectOf(transaction) === this.focus) {
+    this.#acts = [...this.#acts, ...this.#executions(transactions)];
+    if (this.#phase === 'before' && transactions.some((one) => this.effectOf(one) === this.focus)) {
       this.#phase = 'starting';
       if (start.kills) this.kill();
       await node.mine(start.blocks ?? 0);
     } else if (this.#phase === 'stalled' && start.stallsFor === undefined) {
-      if (start.ignoresReplacement && earlier.some(({ nonce }) => nonce === transaction.nonce)) await node.setPool(earlier);
+      const additions = transactions.filter(({ nonce }) => !earlier.some((other) => other.nonce === nonce));
+      if (start.ignoresReplacement) await node.setPool([...earlier, ...additions]);
       await this.settle();
     } else if (this.#phase === 'before' || this.#phase === 'mining') {
       await node.mine(this.confirmations);

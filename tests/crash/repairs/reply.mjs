@@ -6,7 +6,7 @@ const ARGUMENT = String.raw`(?:'[^'\n]*'|[\w@./=-]*[\w@/=-])`;
 const FLAG = String.raw`--(?:yes|force|fresh|restart|continue|include-failed|all|dry-run|accept-\w+|retry-failed)\b|--[a-z-]+ ${ARGUMENT}`;
 const PRINTED = new RegExp([
   String.raw`runbook (?:mark ${RUN_ID} ${ARGUMENT} [a-z-]+`,
-  String.raw`(?:skip|answer) ${RUN_ID} ${ARGUMENT}(?: \w+=\S+)*`,
+  String.raw`(?:skip|answer) ${RUN_ID} ${ARGUMENT}(?: \w+=[\w.]+)*`,
   String.raw`(?:approve|deny|show|logs) ${RUN_ID}(?: (?!--)${ARGUMENT}(?=$| --))?`,
   String.raw`[a-z]+ (?:${RUN_ID}|r\.lua|RB\d+))(?: (?:${FLAG}))*`,
 ].join('|'), 'gm');
@@ -36,6 +36,7 @@ export class Reply {
     this.hasSession = progress.length > 0;
     /** The state in which each session has left its run. */
     this.states = lines('end').map((line) => line.split(' ')[0]);
+    this.isCancelling = lines('ending').length > 0;
     this.finishedSteps = lines('ok').map((line) => line.split(' ')[0]);
     this.reachedSteps = ['running', 'ok', 'keep', 'skipped'].flatMap(lines).flatMap((line) => line.split(/,? /));
     this.newRun = /run=(\S+)/.exec(lines('start')[0] ?? '')?.[1];
@@ -59,6 +60,11 @@ export class Reply {
   /** An edit has removed an undo function. Only a replay can find that out, so the report offers to exclude the step. */
   get lacksUndoFunction() {
     return this.error === 'RB1221' && this.printed.length > 0;
+  }
+
+  /** No resume helps: a step was marked as failed, a gate was denied, or a Safe proposal belongs to a step that was renamed. */
+  get failsPermanently() {
+    return ['RB1211', 'RB1218'].includes(this.error) || /another step of this run has proposed the same calls/.test(this.stderr);
   }
 
   get needsYes() {
