@@ -18,6 +18,7 @@
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/failed_command.h"
+#include "engine/journal/stops/repeated_steps.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
 
@@ -70,15 +71,23 @@ bool rewind_keeps_work(const RunState& state, const StepState& target) {
   });
 }
 
+/// Returns whether the step's last call has failed or was abandoned, and may have taken effect.
+bool has_uncertain_call(const RunState& state, const StepState& step) {
+  return std::ranges::any_of(once_effects(state, step), [](const SideEffect& effect) {
+    return !effect.is_certain() && !effect.is_earlier();
+  });
+}
+
 /// What helps after this failure, before all else.
 Suggestion first_after_failure(const RunState& state, const std::string& run,
                                const StepState* failed) {
   const std::string_view code = string_field(state.error, "code");
   if (code == code_text(Code::step_marked_failed) && failed != nullptr) {
-    const std::vector<const CallState*> calls = state.calls_of(*failed);
-    if (std::ranges::count(calls, CallState::End::ok, &CallState::end) > 0) {
+    if (!once_steps_text(state, repeated_in_steps(state, {failed->path})).empty()) {
       return mark_suggestion(run, failed->path, "not-done",
-                             "clears the failed mark, so that the rest of the step runs");
+                             has_uncertain_call(state, *failed)
+                                 ? "if its last call did not take effect: clears the failed mark"
+                                 : "clears the failed mark, so that the rest of the step runs");
     }
     return rerun_suggestion(state, run, {failed->path},
                             "runs " + shown_step(state, failed->path) + " again");
@@ -276,6 +285,9 @@ std::vector<const StepState*> reactions_to(const RunState& state, const StepStat
   std::vector<const StepState*> reactions;
   for (const std::string& path : forgotten_by_rewind(state, failed.path)) {
     const StepState* step = state.find_step(path);
+    if (failed.marked && is_under(failed.path, path)) {
+      continue;  // the steps around a marked failure start again only to reach it
+    }
     // A step that was stopped before its end may belong to another version of the recipe.
     if (step != nullptr && (has_result(step->state) || step->state == State::failed) &&
         is_work(*step) && step->started > failed.finished && !is_under(path, failed.path)) {
@@ -356,7 +368,9 @@ Suggestions steps_after_failure(const RunState& state, const std::string& run) {
     add_undo(steps, state, run);
     add_steps_for_changed_files(steps, state, run);
   }
-  if (failed != nullptr && is_of_recipe && offers_call_done(state, *failed)) {
+  const bool may_be_done = failed != nullptr && failed->marked && has_strict_repairs(state) &&
+                           has_uncertain_call(state, *failed);
+  if (may_be_done || (failed != nullptr && is_of_recipe && offers_call_done(state, *failed))) {
     steps.push_back(call_done_suggestion(run, *failed));
   }
   return steps;

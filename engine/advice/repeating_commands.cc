@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -11,7 +10,6 @@
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
-#include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/stops/repeated_steps.h"
 
@@ -21,17 +19,6 @@ namespace {
 bool has_steps_under(const RunState& state, const std::string& path) {
   return std::ranges::any_of(state.steps,
                              [&path](const StepState& step) { return is_under(step.path, path); });
-}
-
-std::vector<const CallState*> calls_in(const RunState& state,
-                                       const std::vector<std::string>& steps) {
-  std::vector<const CallState*> calls;
-  for (const std::string& path : steps) {
-    if (const StepState* step = state.find_step(path)) {
-      std::ranges::copy(state.calls_of(*step), std::back_inserter(calls));
-    }
-  }
-  return calls;
 }
 
 }  // namespace
@@ -51,7 +38,8 @@ std::vector<std::string> restarted_steps(const RunState& state, const Suggestion
     }
   }
   for (const StepState& step : state.steps) {
-    if (!reruns.empty() && is_under_any(step.path, reruns)) {
+    if (!reruns.empty() && is_under_any(step.path, reruns) &&
+        !is_kept_by_decision(state, step.path, reruns)) {
       steps.push_back(step.path);
     }
   }
@@ -61,9 +49,11 @@ std::vector<std::string> restarted_steps(const RunState& state, const Suggestion
 Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
                               const IsLostCall& is_lost) {
   const std::vector<std::string> steps = restarted_steps(state, suggestion);
-  std::vector<const CallState*> calls = calls_in(state, steps);
+  Repetitions calls = repeated_in_steps(state, steps);
   if (is_lost != nullptr) {
-    std::erase_if(calls, [&is_lost](const CallState* call) { return is_lost(*call); });
+    std::erase_if(calls, [&is_lost](const Repetition& repetition) {
+      return repetition.effect.call != nullptr && is_lost(*repetition.effect.call);
+    });
   }
   const std::string names = once_steps_text(state, calls);
   suggestion.repeats_calls |= !names.empty();
@@ -91,7 +81,7 @@ std::vector<std::string> repeats_in_hint(const RunState& state, const std::strin
   std::vector<std::string> sentences;
   for (const Suggestion& found : commands_in(hint)) {
     const std::string names =
-        once_steps_text(state, calls_in(state, restarted_steps(state, found)));
+        once_steps_text(state, repeated_in_steps(state, restarted_steps(state, found)));
     if (!names.empty() && (found.run.empty() || found.run == run || found.run == "@last")) {
       sentences.push_back(fmt::format("the hint's {} repeats {}",
                                       found.has("--rerun") ? "--rerun" : "rewind", names));
@@ -102,7 +92,7 @@ std::vector<std::string> repeats_in_hint(const RunState& state, const std::strin
 
 std::string repeats_comment(const RunState& state, const Suggestion& suggestion) {
   const std::string names =
-      once_steps_text(state, calls_in(state, restarted_steps(state, suggestion)));
+      once_steps_text(state, repeated_in_steps(state, restarted_steps(state, suggestion)));
   return names.empty() ? "" : "  # repeats " + names;
 }
 
@@ -111,13 +101,15 @@ std::string command_with_repeats(const RunState& state, const Suggestion& sugges
 }
 
 std::string new_run_repeats(const RunState& state, const char* prefix) {
-  std::string names = once_steps_text(state, calls_outside_handlers(state));
-  const auto failed = std::ranges::find_if(state.steps, [&state](const StepState& step) {
-    return !step.calls.empty() && !is_ending(step.path) && partly_done_call(state, step) != nullptr;
+  const Repetitions repetitions = repeated_by_new_run(state);
+  std::string names = once_steps_text(state, repetitions);
+  const auto failed = std::ranges::find_if(repetitions, [](const Repetition& repetition) {
+    return repetition.effect.source == EffectSource::failed_command &&
+           !repetition.effect.is_earlier() && !repetition.needs_confirmation;
   });
-  if (failed != state.steps.end()) {
-    names +=
-        fmt::format("{}the failed command of \"{}\"", names.empty() ? "" : " and ", failed->path);
+  if (failed != repetitions.end()) {
+    names += fmt::format("{}the failed command of \"{}\"", names.empty() ? "" : " and ",
+                         failed->effect.step->path);
   }
   return names.empty() ? "" : prefix + names;
 }

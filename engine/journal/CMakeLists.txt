@@ -11,5 +11,5 @@ runbook_library(runbook_journal HOT
     records/input_records.cc records/input_changes.cc
     stops/rollbacks.cc waits/expired_questions.cc stops/other_commit.cc step_titles.cc
     stops/stop_table.cc stops/failed_command.cc stops/correction_list.cc stops/repeated_steps.cc records/start_arguments.cc
-    stops/repeat_from.cc waits/gate_evidence.cc
+    stops/repeat_from.cc waits/gate_evidence.cc side_effects.cc repeated_work.cc permitted_commands.cc
   LINK runbook_store runbook_io)

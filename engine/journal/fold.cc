@@ -56,7 +56,9 @@ class Fold {
   void operator()(event::StepStarted& started) {
     note_progress(state_, event_.step, Progress::began);
     StepState& step = begin_attempt();
-    keep_former_record(state_, step);
+    if (step.state != State::waiting || step.session != state_.sessions) {  // else it is a retry
+      keep_former_record(state_, step);
+    }
     if (step.handled) {
       reopen(state_, step.path);
     }

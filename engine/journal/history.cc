@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/value_key.h"
@@ -152,6 +153,33 @@ void rename_values(RunState& state, std::string_view from, std::string_view to) 
 }
 
 }  // namespace
+
+std::vector<const StepState*> records_of(const RunState& state, const StepState& step) {
+  std::vector<const StepState*> records;
+  if (const auto found = state.former_records.find(step.path);
+      found != state.former_records.end()) {
+    for (const StepState& former : found->second) {
+      records.push_back(&former);
+    }
+  }
+  if (step.state != State::pending) {
+    records.push_back(&step);
+  }
+  return records;
+}
+
+const StepState* last_success(const RunState& state, const StepState& step) {
+  const StepState* last = nullptr;
+  for (const StepState* record : records_of(state, step)) {
+    last = record->state == State::ok ? record : last;
+  }
+  return last;
+}
+
+std::string result_text(const StepState& record) {
+  const Json result = record.value.empty() ? Json() : record.value.parse();
+  return result.is_null() ? "nil" : one_line(value_text(result));
+}
 
 void keep_former_record(RunState& state, const StepState& step) {
   if (step.state != State::pending && (has_result(step.state) || !only_waits(step.kind))) {

@@ -1,12 +1,20 @@
 #pragma once
 // What a rewind and a new name do to the state of a run, and which functions served which steps.
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "engine/journal/run_state.h"
 
 namespace runbook {
 
+/// Returns the step's former records, oldest first, and then its present one unless it is pending.
+std::vector<const StepState*> records_of(const RunState& state, const StepState& step);
+/// Returns the latest of the step's records that has the state `ok`; null if there is none.
+const StepState* last_success(const RunState& state, const StepState& step);
+/// Returns the record's result on one line, for a message: "nil" if it has none.
+std::string result_text(const StepState& record);
 /// Adds the step's record to RunState::former_records, if it has one. Call it before replacing it.
 void keep_former_record(RunState& state, const StepState& step);
 /// The same before a mark, which may correct the record: `done` replaces a result, and `not-done`

@@ -15,6 +15,7 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/side_effects.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
 
@@ -28,6 +29,9 @@ bool has_work_left(const RunState& state, const StepState& step) {
 
 std::string partly_done_text(const CallState& call, bool runs_again, const StepTitles& titles) {
   const std::string command = fmt::format("{} in {}", call_command(call), titles.shown(call.step));
+  if (call.is_abandoned) {
+    return command + " was interrupted, and may have taken effect";
+  }
   std::string progress = one_line(string_field(call.error.at("detail"), "progress"), 600);
   if (progress.empty()) {
     progress = "any changes that it has already made remain";
@@ -38,16 +42,13 @@ std::string partly_done_text(const CallState& call, bool runs_again, const StepT
   return fmt::format("{} did not finish; {}", command, progress);
 }
 
-std::vector<std::string> partly_done_texts(const RunState& state, bool runs_again,
-                                           const StepTitles& titles) {
+std::vector<std::string> partly_done_texts(const std::vector<const CallState*>& calls,
+                                           bool runs_again, const StepTitles& titles) {
   constexpr std::size_t kListedCalls = 5;
   std::vector<std::string> texts;
-  std::size_t count = 0;
-  for (const StepState& step : state.steps) {
-    const CallState* call = has_work_left(state, step) ? partly_done_call(state, step) : nullptr;
-    if (call != nullptr && ++count <= kListedCalls) {
-      texts.push_back(partly_done_text(*call, runs_again, titles));
-    }
+  const std::size_t count = calls.size();
+  for (std::size_t i = 0; i < std::min(count, kListedCalls); ++i) {
+    texts.push_back(partly_done_text(*calls[i], runs_again, titles));
   }
   if (count > kListedCalls) {
     texts.push_back(fmt::format("{} steps in total have such a call", count));
@@ -86,9 +87,13 @@ NextSession next_session(const RunState& state, const StepTitles& titles) {
   if (state.finished || state.cancel || undo_has_begun(state)) {
     return next;
   }
+  std::vector<const CallState*> partly_done;
   for (const StepState& step : state.steps) {
     if (has_work_left(state, step)) {
       next.unfinished.push_back(&step);
+      if (const CallState* call = partly_done_call(state, step)) {
+        partly_done.push_back(call);
+      }
     } else if (!step.is_moved && !is_under(step.path, "on_fail")) {
       next.kept.push_back(&step);
       const StepState* outer = next.unfinished.empty() ? nullptr : enclosing_step(state, step);
@@ -97,7 +102,7 @@ NextSession next_session(const RunState& state, const StepTitles& titles) {
       }
     }
   }
-  next.notes = partly_done_texts(state, true, titles);
+  next.notes = partly_done_texts(partly_done, true, titles);
   for (const Rollback& rollback : open_rollbacks(state)) {
     next.notes.push_back(rollback.text());
   }
@@ -126,19 +131,26 @@ const StepState* enclosing_step(const RunState& state, const StepState& step) {
 
 const CallState* partly_done_call(const RunState& state, const StepState& step) {
   const std::vector<const CallState*> calls = state.calls_of(step);
-  if (calls.empty() || calls.back()->end != CallState::End::failed) {
-    return nullptr;
-  }
-  const Json detail = Error::from_json(calls.back()->error).detail;
-  const bool has_run = detail.contains("exit") && !detail.contains("not_done");
-  return has_run || detail.contains("progress") ? calls.back() : nullptr;
+  return !calls.empty() && may_be_partly_done(*calls.back()) ? calls.back() : nullptr;
 }
 
 std::vector<std::string> abandoned_work(const RunState& state, const StepTitles& titles) {
   if (state.phase != RunPhase::cancelled) {
     return {};
   }
-  return partly_done_texts(state, false, titles);
+  std::vector<const CallState*> calls;
+  for (const StepState& step : state.steps) {
+    if (step.state == State::ok || is_under(step.path, "on_fail")) {
+      continue;
+    }
+    for (const SideEffect& effect : once_effects(state, step)) {
+      if (effect.source == EffectSource::failed_command ||
+          effect.source == EffectSource::abandoned_call) {
+        calls.push_back(effect.call);
+      }
+    }
+  }
+  return partly_done_texts(calls, false, titles);
 }
 
 std::string finished_call_names(const std::vector<const CallState*>& calls) {

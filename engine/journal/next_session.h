@@ -34,7 +34,8 @@ const StepState* enclosing_step(const RunState& state, const StepState& step);
 
 /// Returns the step's last once call if it failed or was interrupted, and may have left changes.
 const CallState* partly_done_call(const RunState& state, const StepState& step);
-/// Returns a sentence for each such call of an unfinished step, if the run was cancelled.
+/// If the run was cancelled, returns a sentence for each failed or abandoned call that may have
+/// left changes, unless its step has succeeded.
 std::vector<std::string> abandoned_work(const RunState& state, const StepTitles& titles = {});
 /// Returns the commands of the finished calls among these, abbreviated; empty if there are none.
 std::string finished_call_names(const std::vector<const CallState*>& calls);

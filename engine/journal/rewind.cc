@@ -7,12 +7,18 @@
 
 #include <algorithm>
 #include <limits>
+#include <optional>
+#include <set>
+#include <utility>
 
+#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/loops/loop_records.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -127,16 +133,18 @@ class Followers {
   Sequence settled_ = 0;
 };
 
-/// The steps that `is_forgotten` holds for and those above `path`.
-template <typename IsForgotten>
-std::vector<std::string> collect(const RunState& state, std::string_view path,
-                                 const IsForgotten& is_forgotten) {
+/// Returns the paths of the steps at, below and above `path`, and with `rewinds` of the later ones.
+std::vector<std::string> paths_in_reach(const RunState& state, std::string_view path,
+                                        bool rewinds) {
+  const std::optional<Followers> followers =
+      rewinds ? std::optional<Followers>(std::in_place, state, path) : std::nullopt;
   std::vector<std::string> forgotten;
   bool found = false;
   for (std::uint32_t i = 0; i < state.steps.size(); ++i) {
     const std::string& candidate = state.steps[i].path;
     found |= is_under(candidate, path);
-    if (is_under(path, candidate) || is_forgotten(i)) {
+    if (is_under(path, candidate) ||
+        (followers ? followers->holds(i) : is_under(candidate, path))) {
       forgotten.push_back(candidate);
     }
   }
@@ -147,6 +155,21 @@ std::vector<std::string> collect(const RunState& state, std::string_view path,
     forgotten.emplace_back(path);  // a prefix: what was recorded in its own scope
   }
   return forgotten;
+}
+
+bool is_decision(const StepState& step) {
+  const bool is_question =
+      step.kind == Kind::gate || step.kind == Kind::ask || step.kind == Kind::manual;
+  return has_operator_decision(step) && !is_question;
+}
+
+std::vector<std::string> forgotten_paths(const RunState& state, std::string_view path,
+                                         bool rewinds) {
+  std::vector<std::string> paths = paths_in_reach(state, path, rewinds);
+  const std::set<std::string_view> named{path};
+  std::erase_if(paths,
+                [&](const std::string& step) { return is_kept_by_decision(state, step, named); });
+  return paths;
 }
 
 }  // namespace
@@ -169,36 +192,67 @@ void refuse_step(const RunState& state, std::string_view path) {
 }
 
 std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_view path) {
-  return collect(state, path,
-                 [&](std::uint32_t index) { return is_under(state.steps[index].path, path); });
+  return forgotten_paths(state, path, false);
 }
 
 std::vector<std::string> forgotten_by_rewind(const RunState& state, std::string_view path) {
-  const Followers followers(state, path);
-  return collect(state, path, [&](std::uint32_t index) { return followers.holds(index); });
+  return forgotten_paths(state, path, true);
 }
 
-std::vector<const CallState*> calls_made_again(const RunState& state, std::string_view path,
-                                               const std::vector<std::string>& forgotten) {
-  std::vector<const CallState*> calls;
-  for (const std::string& step : forgotten) {
-    const StepState* known = state.find_step(step);
-    if (known == nullptr || (step != path && is_under(path, step))) {
-      continue;  // above it: its calls are kept
-    }
-    for (const std::uint32_t index : known->calls) {
-      const CallState& call = state.calls[index];
-      if (call.end == CallState::End::open || (call.end == CallState::End::ok && !call.forgotten)) {
-        calls.push_back(&call);
-      }
+bool is_kept_by_decision(const RunState& state, std::string_view path,
+                         const std::set<std::string_view>& named) {
+  if (!has_strict_repairs(state)) {
+    return false;
+  }
+  for (; !path.empty(); path = parent_path(path)) {
+    const auto is_inside = [path](std::string_view name) { return is_under(name, path); };
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && is_decision(*step) && std::ranges::none_of(named, is_inside)) {
+      return true;
     }
   }
-  return calls;
+  return false;
 }
 
-const CallState* call_blocking_rewind(const std::vector<const CallState*>& calls) {
-  const auto open = std::ranges::find(calls, CallState::End::open, &CallState::end);
-  return open == calls.end() ? nullptr : *open;
+std::vector<const StepState*> decisions_in_reach(const RunState& state, std::string_view path,
+                                                 bool rewinds) {
+  std::vector<const StepState*> steps;
+  for (const std::string& reached : paths_in_reach(state, path, rewinds)) {
+    if (const StepState* step = state.find_step(reached); step != nullptr && is_decision(*step)) {
+      steps.push_back(step);
+    }
+  }
+  return steps;
+}
+
+void reject_steps_below_decision(const RunState& state, const std::string& run,
+                                 const std::vector<std::string>& paths) {
+  if (!has_strict_repairs(state)) {
+    return;
+  }
+  for (const std::string& path : paths) {
+    for (auto above = parent_path(path); !above.empty(); above = parent_path(above)) {
+      const StepState* step = state.find_step(above);
+      if (step == nullptr || !is_decision(*step) || std::ranges::count(paths, above) > 0) {
+        continue;
+      }
+      const std::string outer = shown_step(state, above);
+      throw Error(Code::record_protected,
+                  fmt::format(R"("{}" cannot run, because "{}" is {}. Nothing was changed)",
+                              shown_step(state, path), outer, decision_text(*step)),
+                  state.finished
+                      ? "to run all of it again: " +
+                            command_text("resume", {run}, "--rerun " + shell_word(outer))
+                      : "to withdraw that decision first: " +
+                            command_text("mark", {run, outer, "not-done"}, "--reason '...'"));
+    }
+  }
+}
+
+std::string_view decision_text(const StepState& step) {
+  return step.state == State::skipped ? "skipped"
+         : step.state == State::ok    ? "marked done"
+                                      : "marked failed";
 }
 
 }  // namespace runbook

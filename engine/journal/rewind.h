@@ -1,6 +1,7 @@
 #pragma once
 // What is forgotten when a person wants a step done again.
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,7 +16,8 @@ std::string near_step(const RunState& state, std::string_view path);
 [[noreturn]] void refuse_step(const RunState& state, std::string_view path);
 
 /// Returns the paths that `--rerun PATH` forgets: that of the step (or group), those below it, and
-/// those above it, of which only the results go. Throws Error(step_not_found).
+/// those above it, of which only the results go. See also is_kept_by_decision(). Throws
+/// Error(step_not_found).
 std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_view path);
 
 /// Returns the paths that `rewind --to PATH` forgets: those of a rerun, and every step that first
@@ -23,11 +25,20 @@ std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_v
 /// `on_fail` steps, and the undo steps of what is kept. Throws Error(step_not_found).
 std::vector<std::string> forgotten_by_rewind(const RunState& state, std::string_view path);
 
-/// Returns the once calls that are made again when `forgotten` is forgotten for the sake of `path`:
-/// those that are done, and those of which nobody knows whether they are. `state` owns them.
-std::vector<const CallState*> calls_made_again(const RunState& state, std::string_view path,
-                                               const std::vector<std::string>& forgotten);
-/// Returns the first of those calls whose outcome is unknown, which prevents a rewind; else null.
-const CallState* call_blocking_rewind(const std::vector<const CallState*>& calls);
+/// From edition 4, a rerun or rewind keeps a skipped or marked step, with the steps below it,
+/// unless it is `named`. A skip or mark of a question is an answer, and is discarded like any
+/// other.
+bool is_kept_by_decision(const RunState& state, std::string_view path,
+                         const std::set<std::string_view>& named);
+/// Returns the skipped or marked steps, other than questions, that the rerun or (with `rewinds`)
+/// the rewind would discard or keep. Throws Error(step_not_found).
+std::vector<const StepState*> decisions_in_reach(const RunState& state, std::string_view path,
+                                                 bool rewinds);
+/// From edition 4, throws Error(record_protected) if one of these steps is inside a skipped or
+/// marked step that is not among them: running it would end that decision.
+void reject_steps_below_decision(const RunState& state, const std::string& run,
+                                 const std::vector<std::string>& paths);
+/// Returns "skipped", "marked done" or "marked failed". REQUIRES: has_operator_decision(step).
+std::string_view decision_text(const StepState& step);
 
 }  // namespace runbook

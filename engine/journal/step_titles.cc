@@ -10,6 +10,8 @@
 namespace runbook {
 namespace {
 
+constexpr std::string_view kNestedUndo = "undo/undo/";  // see undo_path()
+
 /// Returns PATH for finally/PATH, on_fail/SESSION/PATH and undo/undo/PATH.
 std::string_view path_inside_ending(std::string_view path) {
   const auto drop_segment = [&path] {
@@ -27,9 +29,11 @@ std::string_view path_inside_ending(std::string_view path) {
 
 }  // namespace
 
-StepTitles::StepTitles(const RunState& state) {
+StepTitles::StepTitles(const RunState& state) : is_undo_(state.session.options.contains("undo")) {
   if (kTitlesRecord.exists(state, state.created.recipe)) {
     tables_ = kTitlesRecord.all(state);
+  }
+  if (!empty()) {
     add_paths(state);
   }
 }
@@ -73,7 +77,30 @@ void StepTitles::add_path(std::string_view path, bool is_item) {
 }
 
 std::string StepTitles::shown(std::string_view path) const {
-  if (empty() || path.empty()) {
+  std::string_view shorter = path;
+  bool is_unique = is_undo_;
+  while (is_unique && shorter.starts_with(kNestedUndo)) {
+    shorter.remove_prefix(kNestedUndo.size() / 2);
+    is_unique = !has_path(shorter);
+  }
+  return titled(path).substr(is_unique ? path.size() - shorter.size() : 0);
+}
+
+std::string StepTitles::recorded_undo_path(std::string path) const {
+  if (is_under(path, "undo")) {
+    std::string longer = path;
+    for (std::size_t depth = path_segments(path).size(); depth > 0; --depth) {
+      if (has_path(longer)) {
+        return longer;
+      }
+      longer = join_path("undo", longer);
+    }
+  }
+  return path;
+}
+
+std::string StepTitles::titled(std::string_view path) const {
+  if (tables_.empty() || path.empty()) {
     return std::string(path);
   }
   const std::string_view parent = parent_path(path);
@@ -83,7 +110,7 @@ std::string StepTitles::shown(std::string_view path) const {
   if (title != table.end() && !is_loop(parent) && !has_path(join_path(parent, title->second))) {
     segment = title->second;
   }
-  return join_path(shown(parent), segment);
+  return join_path(titled(parent), segment);
 }
 
 std::vector<std::string_view> StepTitles::titled_paths_in(std::string_view text) const {
@@ -93,7 +120,8 @@ std::vector<std::string_view> StepTitles::titled_paths_in(std::string_view text)
     });
   };
   std::vector<std::string_view> found;
-  if (std::ranges::none_of(tables_, has_name_in_text)) {
+  if (std::ranges::none_of(tables_, has_name_in_text) &&
+      text.find(kNestedUndo) == std::string_view::npos) {
     return found;
   }
   for (const std::string& path : paths_) {

@@ -21,7 +21,7 @@ using TitleTable = std::map<std::string, std::string>;
 inline constexpr records::RunRecord<TitleTable> kTitlesRecord{"later sources", "titles "};
 
 /// The recorded titles of a run, and the paths that decide where they apply. It does not refer to
-/// the run's state, and is empty if the run has no titles.
+/// the run's state, and is empty if it shows every path as it is.
 class StepTitles {
  public:
   StepTitles() = default;
@@ -32,10 +32,13 @@ class StepTitles {
   /// Learns the paths of the run, even if it has no titles.
   void add_paths(const RunState& state);
 
-  bool empty() const { return tables_.empty(); }
+  bool empty() const { return tables_.empty() && !is_undo_; }
   /// Returns the path with the title of each segment. Items of loops keep their names, and so does
-  /// a step whose title is the name of a sibling.
+  /// a step whose title is the name of a sibling. An undo step has only one "undo/", unless that
+  /// would name another step.
   std::string shown(std::string_view path) const;
+  /// Restores the "undo/" that shown() omits. Returns any other path as it is.
+  std::string recorded_undo_path(std::string path) const;
   /// Returns the run's paths that occur in the text and have a title, the longest first.
   std::vector<std::string_view> titled_paths_in(std::string_view text) const;
 
@@ -49,6 +52,9 @@ class StepTitles {
  private:
   void add_path(std::string_view path, bool is_item);
 
+  std::string titled(std::string_view path) const;
+
+  bool is_undo_ = false;  ///< the latest session is that of an undo
   std::string recipe_;
   std::map<std::string, TitleTable> tables_;                  ///< by recipe
   std::map<std::string, std::string, std::less<>> children_;  ///< called recipes, by their paths

@@ -1,61 +1,99 @@
 #include "engine/journal/undo_order.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include "engine/base/path.h"
+#include "engine/journal/history.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
 
-/// Undone, or marked or skipped by somebody who did it by hand.
-bool is_undone(const RunState& state, const StepState& step) {
-  const StepState* undo = state.find_step(undo_path(state, step.path));
-  return undo != nullptr && has_result(undo->state);
+bool has_skipped_itself(const StepState& record) {
+  return record.state == State::skipped && !has_operator_decision(record);
 }
 
-bool started_without_result(const StepState& step) {
-  return step.attempts > 0 && step.state != State::pending && !has_result(step.state) &&
-         !step.is_moved && !is_ending(step.path);
+/// Before edition 4, only the present state of a step counts.
+void add_present_target(std::vector<UndoTarget>& targets, const RunState& state,
+                        const StepState& step) {
+  const bool is_ok = step.state == State::ok;
+  if (is_ok || (step.state != State::pending && step.state != State::skipped)) {
+    targets.push_back({&step, is_ok ? &step : nullptr, undo_path(state, step.path), !is_ok});
+  }
+}
+
+/// An execution that repeats an earlier result has created nothing new, so the two are undone once,
+/// in the place of the first. A later result never changes the path of an earlier one.
+void add_target_of_each_result(std::vector<UndoTarget>& targets, const RunState& state,
+                               const StepState& step) {
+  const std::vector<const StepState*> records = records_of(state, step);
+  const std::string path = undo_path(state, step.path);
+  const bool may_be_reverted = step.state != State::ok && !has_skipped_itself(step);
+  std::set<std::string_view> results;
+  for (const StepState* record : records) {
+    if (record->state == State::ok && results.insert(record->value.text()).second) {
+      targets.push_back(
+          {&step, record,
+           results.size() == 1 ? path : fmt::format("{} (result {})", path, results.size()),
+           may_be_reverted});
+    }
+  }
+  const auto may_have_acted = [](const StepState* record) { return !has_skipped_itself(*record); };
+  if (results.empty() && std::ranges::any_of(records, may_have_acted)) {
+    targets.push_back({&step, nullptr, path, true});
+  }
 }
 
 }  // namespace
 
-std::vector<const StepState*> steps_to_undo(const RunState& state, bool include_failed) {
-  include_failed = include_failed || undo_includes_failed(state);
-  std::vector<const StepState*> steps;
+std::vector<UndoTarget> undo_targets(const RunState& state) {
+  const auto add = has_strict_repairs(state) ? add_target_of_each_result : add_present_target;
+  std::vector<UndoTarget> targets;
   for (const StepState& step : state.steps) {
-    const bool qualifies =
-        step.state == State::ok || (include_failed && started_without_result(step));
-    if (step.has_undo && qualifies && !is_ending(step.path) && !is_undone(state, step)) {
-      steps.push_back(&step);
+    if (step.has_undo && !step.is_moved && !is_ending(step.path)) {
+      add(targets, state, step);
     }
   }
   // Steps without a recorded end come first. As always, a parent precedes its nested steps.
-  std::ranges::stable_sort(steps, std::ranges::greater(), [](const StepState* step) {
-    return step->finished == 0 ? std::numeric_limits<Sequence>::max() : step->finished;
+  std::ranges::stable_sort(targets, std::ranges::greater(), [](const UndoTarget& target) {
+    const Sequence end = (target.record != nullptr ? target.record : target.step)->finished;
+    return end == 0 ? std::numeric_limits<Sequence>::max() : end;
   });
+  return targets;
+}
+
+bool is_undone(const RunState& state, const UndoTarget& target) {
+  const StepState* undo = state.find_step(target.path);
+  return undo != nullptr && has_result(undo->state);
+}
+
+std::vector<UndoTarget> pending_undos(const RunState& state, bool include_failed) {
+  include_failed = include_failed || undo_includes_failed(state);
+  std::vector<UndoTarget> targets = undo_targets(state);
+  std::erase_if(targets, [&](const UndoTarget& target) {
+    return (target.needs_include_failed && !include_failed) || is_undone(state, target);
+  });
+  return targets;
+}
+
+std::vector<const StepState*> steps_to_undo(const RunState& state, bool include_failed) {
+  std::vector<const StepState*> steps;
+  std::unordered_set<const StepState*> listed;
+  for (const UndoTarget& target : pending_undos(state, include_failed)) {
+    if (listed.insert(target.step).second) {
+      steps.push_back(target.step);
+    }
+  }
   return steps;
 }
 
 bool undo_includes_failed(const RunState& state) {
   return records::kUndoIncludesFailed.find(state).value_or(false) && undo_has_begun(state);
-}
-
-std::vector<const StepState*> partly_done_steps(const RunState& state) {
-  std::vector<const StepState*> steps;
-  for (const StepState& step : state.steps) {
-    if (started_without_result(step)) {
-      steps.push_back(&step);
-    }
-  }
-  const std::unordered_set<std::string> parents = enclosing_paths(steps);
-  std::erase_if(steps, [&](const StepState* step) {
-    const bool can_act = step->kind == Kind::step || step->kind == Kind::item;
-    return step->has_undo ? is_undone(state, *step) : !can_act || parents.contains(step->path);
-  });
-  return steps;
 }
 
 std::unordered_set<std::string> enclosing_paths(const std::vector<const StepState*>& steps) {

@@ -1,5 +1,5 @@
 #pragma once
-// Which steps `runbook undo` takes back, and how their undo steps are called.
+// The undo functions that `runbook undo` calls, their order, and the paths of their steps.
 
 #include <string>
 #include <string_view>
@@ -10,17 +10,27 @@
 
 namespace runbook {
 
-/// Returns the steps that are ok, have an undo function and are not undone yet; the one that ended
-/// last comes first. `state` owns them. With `include_failed`, or if undo_includes_failed(), also
-/// the steps with an undo function that started and have no result.
+/// One call of a step's undo function. The run's state owns what it points to.
+struct UndoTarget {
+  const StepState* step;
+  const StepState* record;    ///< has the result that the function receives; null for nil
+  std::string path;           ///< of the step that calls the function
+  bool needs_include_failed;  ///< the step has failed, or was interrupted, rewound or skipped
+};
+
+/// Returns all calls of undo functions, finished or not; the work that ended last comes first.
+/// From edition 4, a step has one for each distinct result of its executions.
+std::vector<UndoTarget> undo_targets(const RunState& state);
+/// Returns whether its undo step has finished, or an operator has marked or skipped that step.
+bool is_undone(const RunState& state, const UndoTarget& target);
+/// Returns the calls that an undo still has to make. Those that need --include-failed are among
+/// them with `include_failed`, or if undo_includes_failed().
+std::vector<UndoTarget> pending_undos(const RunState& state, bool include_failed = false);
+/// Returns their steps, each once.
 std::vector<const StepState*> steps_to_undo(const RunState& state, bool include_failed = false);
 
 /// Returns whether an undo has begun with --include-failed, which applies until it has finished.
 bool undo_includes_failed(const RunState& state);
-
-/// Returns the steps that started, have no result and are not undone. Leaves out a step without an
-/// undo function that only encloses another unfinished step.
-std::vector<const StepState*> partly_done_steps(const RunState& state);
 
 /// Returns the paths that a replay must enter to reach these steps.
 std::unordered_set<std::string> enclosing_paths(const std::vector<const StepState*>& steps);

@@ -9,6 +9,8 @@
 #include "engine/base/path.h"
 #include "engine/journal/child_records.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/step/examination.h"
 
@@ -45,16 +47,15 @@ void record_cancel(EngineParts& parts, const std::string& reason) {
   }
 }
 
-std::vector<std::string> reruns_of_cancel(const RunState& state,
-                                          const std::vector<std::string>& reruns) {
-  for (const std::string& step : reruns) {
-    if (!is_under(step, "finally")) {
-      throw Error(Code::run_finished, fmt::format("the run was cancelled by {}: only its finally "
-                                                  "steps can run, and {} is not a finally step",
-                                                  state.cancel->actor, step));
-    }
+void record_cancel_exit(EngineParts& parts, int exit) {
+  const RunState& state = parts.journal.state();
+  if (has_strict_repairs(state) && records::kCancelExit.find(state) != exit) {
+    parts.journal.append(records::kCancelExit.event(exit));
   }
-  return reruns;
+}
+
+int resumed_cancel_exit(const RunState& state) {
+  return state.finished ? 0 : records::kCancelExit.find(state).value_or(kExitOfCancelledSession);
 }
 
 Task<void> settle_payments(EngineParts& parts, bool force) {

@@ -4,11 +4,13 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "engine/session/prepared_run.h"
 
 namespace runbook {
+
+/// The exit code of a command that was executing the run when an operator cancelled it.
+inline constexpr int kExitOfCancelledSession = 143;
 
 /// Stops the session, and its children like the second Ctrl-C, so that drive() goes on with a
 /// session of Purpose::cancel; does nothing in such a one. REQUIRES: cancel.requested is recorded,
@@ -18,10 +20,10 @@ void request_cancel(EngineParts& parts);
 /// Records cancel.requested, unless it is there.
 void record_cancel(EngineParts& parts, const std::string& reason);
 
-/// Returns `reruns`, the steps of --rerun. Throws Error(run_finished) if one of them is no
-/// `finally`: a cancelled run does nothing else. REQUIRES: it was cancelled.
-std::vector<std::string> reruns_of_cancel(const RunState& state,
-                                          const std::vector<std::string>& reruns);
+/// From edition 4, records the exit code with which this session of a cancel ends if it succeeds.
+void record_cancel_exit(EngineParts& parts, int exit);
+/// Returns the exit code of a resume that finishes the run's cancel, or repeats its `finally`.
+int resumed_cancel_exit(const RunState& state);
 
 /// Makes sure that no payment which the run has signed can still happen. Throws SessionStop if that
 /// cannot be done, and Cancelled. With `force` it only tells the operator which may still happen.

@@ -13,6 +13,7 @@
 #include "engine/base/text/value_outline.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/earlier_decisions.h"
@@ -163,8 +164,9 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
   }
   prompt.lines.push_back("  evidence  " +
                          titled_message(StepTitles(state), one_line(evidence, 2000), step.path));
-  const std::string repeated =
-      finished_call_names(calls_made_again(state, step.path, forgotten_by_rerun(state, step.path)));
+  const std::string repeated = finished_call_names(
+      calls_among(repeated_by_rewind(state, step.path, forgotten_by_rerun(state, step.path)),
+                  EffectSource::finished_call));
   const std::string settled =
       has_open_resource(state, step.path) ? "; open calls are resolved first" : "";
   if (!state.open_calls_of(step.path).empty()) {

@@ -14,12 +14,15 @@
 #include "engine/base/text/valid_text.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/permitted_commands.h"
 #include "engine/journal/rewind.h"
 #include "engine/operator/permitted_actors.h"
+#include "engine/operator/replaced_results.h"
 #include "engine/operator/settled_call.h"
 #include "engine/operator/stale_instruction.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/operator/typed_secrets.h"
+#include "engine/operator/unstarted_step.h"
 #include "engine/session/location/moved_project.h"
 #include "engine/step/examination.h"
 
@@ -34,10 +37,9 @@ class Steering {
 
   SteeringResult run() {
     recognise_secrets(vault_, state_, {said_.reason, said_.answers, said_.result});
-    if (state_.finished) {
-      throw Error(Code::run_finished,
-                  fmt::format("run {} has already ended: {}", said_.run, phase_name(state_.phase)));
-    }
+    require_permitted(
+        state_, said_.run,
+        said_.kind == Instruction::Kind::cancel ? RunCommand::cancel : RunCommand::decide);
     reject_stale(state_, said_, driven_);
     switch (said_.kind) {
       case Instruction::Kind::approve:
@@ -161,7 +163,11 @@ class Steering {
     refuse_stranger();
     refuse_acting(step);
     const bool done = said_.kind == Instruction::Kind::mark_done;
-    const Json value = result();
+    if (!done) {
+      reject_succeeded_step(state_, said_.run, step);
+    }
+    const bool keeps_result = done && said_.result.is_null() && has_own_result(step);
+    const Json value = keeps_result ? step.value.parse() : result();
     const Error failure(Code::step_marked_failed, reason());
     event::StepMarked marked;
     marked.state = done ? State::ok : State::failed;
@@ -169,7 +175,8 @@ class Steering {
     marked.reason = reason();
     marked.actor = said_.actor;
     add(std::move(marked));
-    steered_.sentence = fmt::format("Marked {} as {}.{}", said_.step, done ? "done" : "failed",
+    steered_.sentence = fmt::format("Marked {} as {}.{}{}", said_.step, done ? "done" : "failed",
+                                    result_note(state_, step, done ? &value : nullptr, driven_),
                                     done ? left_out_by_hand(state_, said_.run, step) : "");
     settle_calls("mark", done ? Json() : failure.to_json());
   }
@@ -190,20 +197,22 @@ class Steering {
   void skip() {
     const StepState* step = state_.find_step(said_.step);
     if (step == nullptr) {
-      check_new_name();
+      check_unstarted_name(state_, said_.run, said_.step);
     } else {
       refuse_stranger();
       refuse_acting(*step);
+      reject_succeeded_step(state_, said_.run, *step);
     }
     const Json value = result();
     add(event::StepSkipped{.reason = reason(), .actor = said_.actor, .value = RawJson::of(value)});
     steered_.sentence = "Skipped " + said_.step;
     if (step == nullptr) {
-      const std::string near = near_step(state_, said_.step);
+      const std::string near = similar_started_step(state_, said_.step);
       steered_.sentence += ", which has not started: the run has no step with this name yet";
       steered_.sentence += near.empty() ? "." : near;
     } else {
-      steered_.sentence += "." + left_out_by_hand(state_, said_.run, *step);
+      steered_.sentence += "." + result_note(state_, *step, nullptr, driven_) +
+                           left_out_by_hand(state_, said_.run, *step);
     }
     settle_calls("skip", Error(Code::step_marked_failed, reason()).to_json());
   }
@@ -252,50 +261,6 @@ class Steering {
     const TypedAnswer typed = read_result(*question, typed_result, said_.step, path_root(state_));
     keep(typed.secrets);
     return recordable_typed(vault_, typed.values);
-  }
-
-  void check_new_name() const {
-    for (const std::string_view segment : path_segments(said_.step)) {
-      name_segment(segment);
-    }
-    name_segment(last_segment(said_.step));  // "a/" has an empty one at its end
-    refuse_prefix();
-  }
-
-  /// What is no step and has steps in it that began is a group, an each or a parallel.
-  void refuse_prefix() const {
-    bool has_steps = false;
-    std::vector<std::string> open;  // without a result
-    for (const StepState& step : state_.steps) {
-      if (step.attempts == 0 || !is_under(step.path, said_.step)) {
-        continue;
-      }
-      has_steps = true;
-      if (!has_result(step.state) && !is_in_step(step)) {
-        open.push_back(step.path);
-      }
-    }
-    if (!has_steps) {
-      return;
-    }
-    if (open.empty()) {
-      throw Error(
-          Code::step_not_found,
-          fmt::format("{} is a group of steps, all of which already have a result", said_.step));
-    }
-    throw Error(Code::step_not_found,
-                fmt::format("{} is a group of steps; these steps have no result yet: {}",
-                            said_.step, fmt::join(open, ", ")),
-                command_text("skip", {said_.run, open.front()}, "--reason '...'"));
-  }
-
-  /// Whether it lies in a step that lies in the prefix.
-  bool is_in_step(const StepState& step) const {
-    std::string_view above = parent_path(step.path);
-    while (above.size() > said_.step.size() && state_.find_step(above) == nullptr) {
-      above = parent_path(above);
-    }
-    return above.size() > said_.step.size();
   }
 
   void refuse_acting(const StepState& step) const {

@@ -72,24 +72,25 @@ Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options) {
   Session& session = run.parts.session;
   const std::vector<std::string>& except = options.except;
   const RunState state = without(session.state(), options.rerun);
-  const std::vector<const StepState*> steps =
-      steps_to_undo(state, options.include_failed || undo_includes_failed(session.state()));
+  const bool include_failed = options.include_failed || undo_includes_failed(session.state());
+  const std::vector<const StepState*> steps = steps_to_undo(state, include_failed);
   check_exceptions(steps, except);
   session.above_undos.merge(enclosing_paths(steps));
   const std::optional<Error> failure = co_await replay_stored_recipe(run);
   std::vector<Undo> undos;
   std::vector<std::string> missing;
-  for (const StepState* step : steps) {
-    if (std::ranges::find(except, step->path) != except.end()) {
+  for (const UndoTarget& target : pending_undos(state, include_failed)) {
+    const std::string& step = target.step->path;
+    if (std::ranges::count(except, step) > 0 || std::ranges::count(missing, step) > 0) {
       continue;
     }
-    const auto function = session.undos.find(step->path);
+    const auto function = session.undos.find(step);
     if (function == session.undos.end()) {
-      missing.push_back(step->path);
+      missing.push_back(step);
     } else {
       RawJson result =
-          step->state == State::ok ? session.locations.result_of(*step) : RawJson("null");
-      undos.push_back({step->path, std::move(result), function->second});
+          target.record != nullptr ? session.locations.result_of(*target.record) : RawJson("null");
+      undos.push_back({target.path, std::move(result), function->second});
     }
   }
   if (!missing.empty()) {
@@ -113,21 +114,23 @@ void record_undo_options(PreparedRun& run, const RunOptions& options) {
   }
   record_reruns(parts, options.rerun);
   const std::string& reason = options.reason;
-  for (const std::string& step : options.except) {
+  for (const UndoTarget& target : pending_undos(state, include_failed)) {
+    if (std::ranges::count(options.except, target.step->path) == 0) {
+      continue;
+    }
     event::StepSkipped skipped{.reason = reason.empty() ? "--except" : parts.vault.conceal(reason),
                                .actor = actor_name(),
                                .value = RawJson("null")};
-    parts.journal.append(std::move(skipped), undo_path(parts.journal.state(), step));
+    parts.journal.append(std::move(skipped), target.path);
   }
 }
 
 Task<void> undo_steps(EngineParts& parts, std::vector<Undo> undos) {
   for (const Undo& undo : undos) {
-    const std::string path = undo_path(parts.journal.state(), undo.step);
     Scope scope = parts.session.root;
-    scope.path = parent_path(path);
+    scope.path = parent_path(undo.path);
     StepSpec spec;
-    spec.segment = last_segment(path);
+    spec.segment = last_segment(undo.path);
     spec.kind = Kind::undo;
     Body body = [&undo](Scope& inner) { return undo.function(inner, undo.result); };
     co_await run_step(parts.session, scope, std::move(spec), std::move(body));

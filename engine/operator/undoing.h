@@ -10,8 +10,8 @@
 namespace runbook {
 
 struct Undo {
-  std::string step;
-  RawJson result;  ///< what the function is given
+  std::string path;  ///< of the undo step
+  RawJson result;    ///< what the function is given
   StepUndo function;
 };
 

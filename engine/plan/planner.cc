@@ -13,8 +13,6 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/shared_rows.h"
-#include "engine/journal/undo_order.h"
-#include "engine/operator/cancelling.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/plan/command_input.h"
 #include "engine/plan/plan_session.h"
@@ -70,14 +68,13 @@ void require_resumable(Store& store, const RunOptions& options) {
     return;
   }
   const RunState state = read_run_state(store, run);
-  if (is_cancelled(state)) {
+  check_reruns(state, run, options.rerun);
+  if (state.cancel) {
     refuse(Code::run_finished,
-           fmt::format("run {} is being cancelled, and runs no more steps", run),
-           "finish the cancel: " + command_text("cancel", {run}));
-  }
-  if (undo_has_begun(state)) {
-    refuse(Code::undo_begun, fmt::format("run {} is being undone", run),
-           "continue the undo: " + command_text("undo", {run}));
+           fmt::format("run {} is {}cancelled, and a dry run does not plan finally steps", run,
+                       state.finished ? "" : "being "),
+           state.finished ? "to repeat them, remove --dry-run"
+                          : "finish the cancel: " + command_text("cancel", {run}));
   }
 }
 

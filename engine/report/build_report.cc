@@ -26,6 +26,7 @@
 #include "engine/view/errors/offered_commands.h"
 #include "engine/view/errors/stop_reason.h"
 #include "engine/view/job_status.h"
+#include "engine/view/remaining_changes.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -123,6 +124,10 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   }
   if (!state.finished && !source.driven) {
     rows.emplace_back("cleanup", "pending, if the recipe has finally handlers");
+  }
+  if (const std::vector<std::string> steps = remaining_steps(state); !steps.empty()) {
+    rows.emplace_back("not undone", fmt::format("{}: {}", report_count(steps.size(), "step"),
+                                                fmt::join(steps, ", ")));
   }
   if (!state.created.mocked.is_null()) {
     rows.emplace_back("mocked", "mocks responded to the calls of this run");

@@ -10,7 +10,6 @@
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
-#include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/permitted_actors.h"
 #include "engine/runner/running_session.h"
@@ -124,12 +123,12 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     };
   }
   const RunState& state = parts.journal.state();
-  if (options.purpose == Purpose::run && is_cancelled(state)) {
-    return {.next = Next::cancel, .rerun = options.rerun, .lock = std::move(run->opened.lock)};
+  const bool is_cancel_with_reruns = options.purpose == Purpose::cancel && !options.rerun.empty();
+  if (options.purpose == Purpose::run || is_cancel_with_reruns) {
+    check_reruns(state, parts.run_id, options.rerun);
   }
-  if (options.purpose == Purpose::run && undo_has_begun(state)) {
-    throw Error(Code::undo_begun, fmt::format("run {} is being undone", parts.run_id),
-                fmt::format("continue the undo: runbook undo {}", parts.run_id));
+  if (options.purpose == Purpose::run && state.cancel) {
+    return {.next = Next::cancel, .rerun = options.rerun, .lock = std::move(run->opened.lock)};
   }
   if (is_first && options.submission == 0) {  // a job ignores those flags
     reject_self_approval_flags(state, options);
@@ -252,6 +251,15 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
   return result;
 }
 
+/// Returns the exit code of a command whose session has found or made the run cancelled.
+int exit_of_cancel(Store& store, const std::string& run, const SessionResult& session) {
+  if (session.report.phase == RunPhase::failed) {
+    return session.report.exit;
+  }
+  return session.has_begun ? kExitOfCancelledSession
+                           : resumed_cancel_exit(read_run_state(store, run));
+}
+
 }  // namespace
 
 RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOptions options,
@@ -271,7 +279,7 @@ RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOption
     if (session.next == Next::cancel) {
       options.purpose = Purpose::cancel;
       cause = session.report.error;
-      exit = session.report.phase == RunPhase::failed ? session.report.exit : 143;
+      exit = exit_of_cancel(store, options.run, session);
     }
     session = run_session(
         context, options,

@@ -78,7 +78,6 @@ SessionResult RunningSession::run(std::vector<ContextDifference> differences) {
   parts_.journal.close();
   if (result_.next == SessionResult::Next::nothing && must_cancel) {
     result_.next = SessionResult::Next::cancel;
-    result_.rerun = options_.rerun;
   }
   result_.lock = std::move(run_->opened.lock);
   return std::move(result_);
@@ -220,7 +219,7 @@ Task<std::vector<std::string>> RunningSession::replace_others() {
 
 Task<void> RunningSession::cancel_run() {
   const RunState& state = parts_.journal.state();
-  const bool has_run_on_fail = state.phase == RunPhase::failed;
+  const bool has_run_on_fail = state.phase == RunPhase::failed || state.finished;
   const std::optional<Error> last_error = last_recipe_error(state);
   // Only a replay shows whether there is a handler, and a rejected cancel must begin no session.
   const bool replays_first = !targets_->changed_variables(differences_, options_).empty();
@@ -233,6 +232,7 @@ Task<void> RunningSession::cancel_run() {
   begin();
   listen();
   record_cancel(parts_, options_.reason);
+  record_cancel_exit(parts_, exit_);
   co_await parts_.journal.durable();
   co_await wait_for_dead_session();
   if (!replays_first) {
@@ -244,7 +244,7 @@ Task<void> RunningSession::cancel_run() {
   if (!options_.force) {
     co_await wait_for_open_calls(parts_.session);
   }
-  record_reruns(parts_, reruns_of_cancel(parts_.journal.state(), options_.rerun));
+  record_reruns(parts_, options_.rerun);
   result_.report = {.phase = RunPhase::cancelled, .exit = exit_, .error = std::nullopt};
   co_await run_endings(parts_, run_->globals, result_.report);
   co_await settle_payments(parts_, options_.force);

@@ -10,9 +10,10 @@
 #include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/journal/load.h"
+#include "engine/journal/permitted_commands.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/undo_order.h"
 #include "engine/session/admission.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/prepared_run.h"
@@ -31,7 +32,7 @@ class RewindCheckObserver final : public RunObserver {
 };
 
 /// The outcome of a call must be known before the call may be repeated.
-void reject_open_call_in_rewind(const RunState& state, const std::vector<const CallState*>& calls,
+void reject_open_call_in_rewind(const RunState& state, const Repetitions& calls,
                                 const std::string& run) {
   if (const CallState* call = call_blocking_rewind(calls)) {
     const std::string step = shown_step(state, call->step);
@@ -49,32 +50,23 @@ void reject_open_call_in_rewind(const RunState& state, const std::vector<const C
 
 }  // namespace
 
-void require_rewindable(const RunState& state, const std::string& run) {
-  if (state.finished) {
-    throw Error(Code::run_finished,
-                fmt::format("run {} has already ended: {}", run, phase_name(state.phase)));
-  }
-  if (state.cancel) {
-    throw Error(Code::run_finished,
-                fmt::format("run {} was cancelled by {}", run, state.cancel->actor),
-                fmt::format("finish cancelling it: runbook resume {}", run));
-  }
-  if (undo_has_begun(state)) {
-    throw Error(Code::undo_begun, fmt::format("run {} is being undone", run),
-                fmt::format("continue the undo: runbook undo {}", run));
-  }
-}
-
 event::RunRewound rewind_event(const RunState& state, const std::string& run, const std::string& to,
                                std::string reason) {
-  require_rewindable(state, run);
+  require_permitted(state, run, RunCommand::rewind);
   std::vector<std::string> forgotten = forgotten_by_rewind(state, to);
-  reject_open_call_in_rewind(state, calls_made_again(state, to, forgotten), run);
+  reject_steps_below_decision(state, run, {to});
+  reject_open_call_in_rewind(state, repeated_by_rewind(state, to, forgotten), run);
   return {.kind = "rewind",
           .to = to,
           .reason = std::move(reason),
           .actor = actor_name(),
           .forgotten = std::move(forgotten)};
+}
+
+void check_reruns(const RunState& state, const std::string& run,
+                  const std::vector<std::string>& reruns) {
+  require_permitted(state, run, resume_command_for(reruns));
+  reject_steps_below_decision(state, run, reruns);
 }
 
 std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOptions options,

@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
@@ -10,13 +11,14 @@
 
 namespace runbook {
 
-/// Throws Error(run_finished | undo_begun) if the run executes no more steps.
-void require_rewindable(const RunState& state, const std::string& run);
-
-/// Returns the event that rewinds the run to the step `to`. Throws as require_rewindable() does,
-/// and Error(step_not_found | outcome_unknown).
+/// Returns the event that rewinds the run to the step `to`. Throws as require_permitted() does,
+/// and Error(step_not_found | record_protected | outcome_unknown).
 event::RunRewound rewind_event(const RunState& state, const std::string& run, const std::string& to,
                                std::string reason = "--from");
+
+/// Throws Error unless the run permits a resume with these values of --rerun.
+void check_reruns(const RunState& state, const std::string& run,
+                  const std::vector<std::string>& reruns);
 
 /// Checks the checkout, the parameters and the recipe's lock, and then records the rewind of
 /// `options.from`. Returns the run's lock, so that the session can open the rewound run.

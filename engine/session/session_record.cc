@@ -23,6 +23,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/records/start_arguments.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
@@ -333,8 +334,9 @@ std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<st
       former.push_back({step, known->value});
     }
     std::vector<std::string> forgotten = forgotten_by_rerun(state, step);
-    for (const CallState* call : calls_made_again(state, step, forgotten)) {
-      if (call->end == CallState::End::open && call->resource.empty()) {
+    for (const CallState* call :
+         calls_among(repeated_by_rewind(state, step, forgotten), EffectSource::open_call)) {
+      if (call->resource.empty()) {
         event::CallEnded ended{.call = call->begun, .result = {}, .error = {}, .settled = "rerun"};
         ended.error = Error(Code::outcome_unknown, "abandoned by --rerun")
                           .with_effect(EffectDone::none)

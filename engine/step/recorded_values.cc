@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/edition.h"
+#include "engine/step/unwind.h"
 
 namespace runbook {
 
@@ -18,6 +20,11 @@ Json recorded_value(Session& session, const Scope& scope, const std::string& fun
   if (const Json* known = results.find(session.state(), scope.path, key)) {
     scope.attempt->has_recorded_values = true;
     return *known;
+  }
+  // A rewind has discarded the value, and an undo function must not act on a new one.
+  if (session.settings.collect_undos && !scope.path.empty() && function != "env" &&
+      has_strict_repairs(session.state())) {
+    throw RecordEnds();
   }
   Json value = produce();
   if (!session.settings.replay_only) {

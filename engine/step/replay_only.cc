@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "engine/journal/history.h"
+#include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/waits/question_history.h"
 #include "engine/step/once_matching.h"
 #include "engine/step/recorded_ends.h"
@@ -34,6 +37,41 @@ Task<void> look_for_undos(Session& session, const Scope& outer, std::string path
   }
 }
 
+/// From edition 4, the replay follows the run as far as it ever got, because the later steps may
+/// have undo functions or be followed by a `finally`. Returns the record with which the recipe once
+/// continued after this step, if its present one would end the replay; else null.
+const StepState* record_to_continue_with(const RunState& state, const std::string& path) {
+  const StepState* step = state.find_step(path);
+  const auto has_continued = [](const StepState& record) {
+    return has_result(record.state) || record.handled;
+  };
+  if (step == nullptr || has_continued(*step) || is_tolerated(state, *step) ||
+      !has_strict_repairs(state)) {
+    return nullptr;
+  }
+  const StepState* latest = nullptr;
+  for (const StepState* record : records_of(state, *step)) {
+    latest = has_continued(*record) ? record : latest;
+  }
+  return latest;
+}
+
+/// Returns the latest equal call that had finished before a rewind discarded it; else null.
+const CallState* discarded_call(const RunState& state, const CallRequest& request) {
+  const StepState* step = state.find_step(request.step);
+  const CallState* latest = nullptr;
+  if (step != nullptr && has_strict_repairs(state)) {
+    for (const std::uint32_t index : step->calls) {
+      const CallState& call = state.calls[index];
+      if (call.forgotten && call.end == CallState::End::ok && call.primitive == request.primitive &&
+          call.fingerprint == request.fingerprint && call.occurrence == request.occurrence) {
+        latest = &call;
+      }
+    }
+  }
+  return latest;
+}
+
 }  // namespace
 
 Task<RawJson> replay_without_running(Session& session, Scope& outer, const std::string& path,
@@ -47,11 +85,18 @@ Task<RawJson> replay_without_running(Session& session, Scope& outer, const std::
       co_await look_for_undos(session, outer, path, spec.options.reads, std::move(body));
     }
   }
-  if (const auto* replay = std::get_if<Replay>(&action)) {
-    co_return recorded_end(session, *replay->step, spec);
-  }
   if (std::holds_alternative<Withhold>(action)) {
     withhold(session, path, spec.kind);
+  }
+  if (const StepState* former = record_to_continue_with(session.state(), path)) {
+    session.view.requested.insert(session.state().find_step(path), path);
+    if (!has_result(former->state)) {
+      throw recorded_error(session, *former);
+    }
+    co_return session.locations.result_of(*former);
+  }
+  if (const auto* replay = std::get_if<Replay>(&action)) {
+    co_return recorded_end(session, *replay->step, spec);
   }
   // Steps to undo and cleanup functions may follow a gate that asks again.
   if (const Question* question = latest_question(session.state(), path);
@@ -66,13 +111,14 @@ Task<Json> replay_call(Session& session, Scope& scope, const CallSpec& spec) {
   if (spec.effect != Effect::once) {
     throw RecordEnds();
   }
-  const CallAction action =
-      next_call_action(session.state(), next_call_request(scope, spec), scope.attempt->claimed);
+  const CallRequest request = next_call_request(scope, spec);
+  const CallAction action = next_call_action(session.state(), request, scope.attempt->claimed);
   const auto* claim = std::get_if<Claim>(&action);
-  if (claim == nullptr) {
+  const CallState* call = claim != nullptr ? claim->call : discarded_call(session.state(), request);
+  if (call == nullptr) {
     throw RecordEnds();
   }
-  co_return co_await recorded_result(session, scope, *claim->call);
+  co_return co_await recorded_result(session, scope, *call);
 }
 
 }  // namespace runbook

@@ -14,7 +14,7 @@
 #include "engine/view/errors/decision_cards.h"
 #include "engine/view/errors/failure_card.h"
 #include "engine/view/errors/stop_card.h"
-#include "engine/view/undo_remainder.h"
+#include "engine/view/remaining_changes.h"
 
 namespace runbook {
 
@@ -72,18 +72,21 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     const bool is_forced = state.session.options.contains("force");
     const bool is_replaced = state.cancel->reason == kReplacedByNewRun && !is_for_scripts;
     const std::vector<std::string> abandoned = abandoned_work(state, titles);
+    const std::string remainder = is_replaced ? "" : cancel_remainder_text(state, run_);
     const std::string sentence = fmt::format(
         "Cancelled permanently by {}{}.{}{}", state.cancel->actor, reason_of(*state.cancel),
         is_forced ? " --force skipped any remaining finally handlers." : "",
-        remaining_text(state, is_forced || is_replaced || !abandoned.empty()));
+        remaining_text(state,
+                       is_forced || is_replaced || !abandoned.empty() || !remainder.empty()));
     for (const std::string& line : wrapped(sentence, style().width)) {
       failure_ += line + "\n";
     }
     for (const std::string& text : abandoned) {
       failure_ += plain_text(text) + ".\n";
     }
+    failure_ += output_.state_option.put_into(plain_text(remainder));
   } else if (ended->state == RunPhase::undone) {
-    const std::string remainder = undo_remainder_text(state, run_, false);
+    const std::string remainder = undo_remainder_text(state, run_);
     failure_ = fmt::format("Undone.{}\n{}", remaining_text(state, !remainder.empty()),
                            output_.state_option.put_into(remainder));
   }

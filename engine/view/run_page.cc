@@ -30,6 +30,7 @@
 #include "engine/view/errors/decision_cards.h"
 #include "engine/view/errors/offered_commands.h"
 #include "engine/view/errors/stop_reason.h"
+#include "engine/view/remaining_changes.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/schedule_table.h"
 #include "engine/view/transitions.h"
@@ -271,6 +272,10 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
   return aligned(rows, "  ");
 }
 
+std::string indented(const std::vector<std::string>& lines) {
+  return lines.empty() ? "" : fmt::format("  {}\n", fmt::join(lines, "\n  "));
+}
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> run_option_rows(const RunState& state,
@@ -360,11 +365,8 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
   if (phase != RunPhase::running) {
     add_section(page, "On resume", aligned(next_session_rows(state, facts.now), "  "));
   }
-  std::string abandoned;
-  for (const std::string& text : abandoned_work(state, titles)) {
-    abandoned += "  " + text + "\n";
-  }
-  add_section(page, "Partly done", abandoned);
+  add_section(page, "Partly done", indented(abandoned_work(state, titles)));
+  add_section(page, "Changes that are not undone", indented(remaining_steps(state)));
   std::string services;
   for (const ServiceLine& service : facts.services) {
     services += fmt::format("  {}  {}\n", service.name, service.status);

@@ -32,6 +32,7 @@
 #include "engine/cli/start/outdated_run.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
+#include "engine/journal/permitted_commands.h"
 #include "engine/journal/stops/repeat_from.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/parameters.h"
@@ -185,8 +186,7 @@ int say_finished(Context& context, const Project& project, Store& store, const R
 
 int plan_resume(Context& context, const Project& project, Store& store, const RunRow& row,
                 RunOptions options) {
-  const bool is_rerun = !options.rerun.empty() && static_cast<RunPhase>(row.state) == RunPhase::ok;
-  if (!is_unfinished(row) && !is_rerun) {
+  if (!is_unfinished(row) && options.rerun.empty()) {
     const auto phase = static_cast<RunPhase>(row.state);
     std::string hint = "plan a new run: " + command_text("plan", {row.recipe});
     if (phase == RunPhase::ok) {
@@ -219,8 +219,12 @@ int resume_notifying(Context& context, Notifier& notifier) {
   options.seen = if_head_argument(context.arguments);
   require_head(*store, row.id, options.seen);  // checked again under the lock
   resolve_step_titles(options, context, *store, &row);
-  if (!options.from.empty() && !is_unfinished(row)) {
-    reject_ended_run(context, project, *store, row, options.from);
+  if (!is_unfinished(row) && !(options.from.empty() && options.rerun.empty())) {
+    const RunCommand command =
+        options.from.empty() ? resume_command_for(options.rerun) : RunCommand::rewind;
+    if (!is_permitted(read_run_state(*store, row.id), command)) {
+      reject_ended_run(context, project, *store, row, options.from);
+    }
   }
   if (is_dry_run) {
     return plan_resume(context, project, *store, row, std::move(options));
@@ -245,7 +249,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   if (!options.rerun.empty()) {
     const RunState state = read_run_state(*store, row.id);
     show_secret_names(context, project, row.id, state);
-    if (!confirm_reruns(context, state, options.rerun)) {
+    if (!confirm_reruns(context, state, row.id, options.rerun)) {
       return kNotConfirmed;
     }
   }

@@ -19,6 +19,7 @@
 #include "engine/cli/shared/steering_command.h"
 #include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/load.h"
+#include "engine/journal/permitted_commands.h"
 #include "engine/journal/step_titles.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/mocked_run.h"
@@ -50,7 +51,7 @@ int rewind(Context& context) {
   const std::unique_ptr<RunLock> lock =
       store->lock_run(row.id, fmt::format("{}, pid {}, runbook rewind", actor_name(), ::getpid()));
   const RunState state = read_run_state(*store, row.id);
-  require_rewindable(state, row.id);
+  require_permitted(state, row.id, RunCommand::rewind);
   check_mocks(*store, row.id, arguments.has("mocks"), "rewind",
               "--to " + shell_word(arguments.text("to")));
   event::RunRewound rewound = rewind_event(state, row.id, step_path_of(arguments.text("to"), state),

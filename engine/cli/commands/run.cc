@@ -142,8 +142,9 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
       options.may_change.push_back(name.get<std::string>());
     }
   }
-  const bool is_wanted = ask_about_old_commit(context, store, options) &&
-                         (options.rerun.empty() || confirm_reruns(context, state, options.rerun));
+  const bool is_wanted =
+      ask_about_old_commit(context, store, options) &&
+      (options.rerun.empty() || confirm_reruns(context, state, unfinished.id, options.rerun));
   return is_wanted ? Choice::resume : Choice::nothing;
 }
 

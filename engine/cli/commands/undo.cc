@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/confirmation.h"
@@ -17,14 +16,16 @@
 #include "engine/cli/shared/steering_command.h"
 #include "engine/cli/shared/typed_titles.h"
 #include "engine/cli/start/other_checkout.h"
+#include "engine/journal/history.h"
 #include "engine/journal/load.h"
+#include "engine/journal/side_effects.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
 #include "engine/session/stored_recipe.h"
-#include "engine/view/undo_remainder.h"
+#include "engine/view/remaining_changes.h"
 
 namespace runbook {
 
@@ -34,14 +35,14 @@ std::string plan_text(const RunState& state, const RunOptions& options) {
   const std::vector<std::string>& except = options.except;
   const StepTitles titles(state);
   std::string text = "Steps to undo, in this order:\n";
-  for (const StepState* step : steps_to_undo(state, options.include_failed)) {
-    const bool left = std::ranges::find(except, step->path) != except.end();
-    const Json result = step->state == State::ok
-                            ? step->value.parse()
-                            : Json("did not finish: its undo function receives nil");
-    text +=
-        fmt::format("  {}{}{}\n", titles.shown(step->path), left ? "  (excluded by --except)" : "",
-                    result.is_null() ? "" : "\n      " + one_line(value_text(result)));
+  for (const UndoTarget& target : pending_undos(state, options.include_failed)) {
+    const bool left = std::ranges::find(except, target.step->path) != except.end();
+    const std::string result = target.record == nullptr
+                                   ? "did not finish: its undo function receives nil"
+                                   : result_text(*target.record);
+    text += fmt::format("  {}{}{}\n", titles.shown(target.step->path),
+                        left ? "  (excluded by --except)" : "",
+                        result == "nil" ? "" : "\n      " + result);
   }
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
@@ -60,7 +61,7 @@ std::string why_nothing_to_undo(const RunRow& row, const RunState& state,
   const bool has_steps = !steps_to_undo(state, options.include_failed).empty();
   if (static_cast<RunPhase>(row.state) == RunPhase::undone && !has_steps) {
     return fmt::format("{} {} is already undone.\n",
-                       partly_done_steps(state).empty() ? "Nothing left to do: run" : "Run",
+                       remaining_effects(state).empty() ? "Nothing left to do: run" : "Run",
                        row.id);
   }
   if (!has_steps && !undo_has_begun(state)) {
@@ -99,11 +100,11 @@ int undo_notifying(Context& context, Notifier& notifier) {
   const RunState state = read_run_state(*store, row.id);
   show_secret_names(context, project, row.id, state);
   const std::string remainder = context.state_option.put_into(
-      undo_remainder_text(state, row.id, options.include_failed || undo_includes_failed(state)));
+      undo_remainder_text(state, row.id, pending_undos(state, options.include_failed)));
   const std::string nothing = why_nothing_to_undo(row, state, options);
   context.err.write((nothing.empty() ? plan_text(state, options) : nothing) + remainder +
                     (options.rerun.empty() ? open_request_lines(state, row.id)
-                                           : repeated_by_reruns(state, options.rerun)));
+                                           : repeated_by_reruns(context, state, options.rerun)));
   if (!nothing.empty() && !is_dry_run) {
     return 0;
   }
@@ -138,7 +139,9 @@ Command undo_command() {
        {"--except", "STEP",
         "do not undo this step, for example because you rolled it back manually", many},
        {"--include-failed", "",
-        "also undo failed and interrupted steps; their undo functions receive nil", optional},
+        "also undo failed and interrupted steps, and in edition 4 rewound and skipped ones; their "
+        "undo functions receive their last result, or nil",
+        optional},
        {"--accept-changes", "",
         "use the current recipe and libraries instead of the copy that is stored with the run",
         optional},

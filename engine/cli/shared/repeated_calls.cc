@@ -2,28 +2,39 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
+#include <set>
 
 #include "engine/advice/titled_text.h"
+#include "engine/base/path.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/omitted_work.h"
+#include "engine/session/run_rewind.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
 
 namespace {
 
-std::string lines_of(std::string_view title, const std::vector<const CallState*>& calls,
-                     const StepTitles& titles) {
-  std::string text = calls.empty() ? "" : std::string(title) + "\n";
-  for (const CallState* call : calls) {
-    text += fmt::format("  {}  {}  {}\n      {}\n", titles.shown(call->step), call->primitive,
-                        date_and_time(call->begun_time), call_description(*call));
+std::string lines_of(std::string_view title, const SideEffects& effects, const StepTitles& titles) {
+  std::string text = effects.empty() ? "" : std::string(title) + "\n";
+  for (const SideEffect& effect : effects) {
+    const std::string step = titles.shown(effect.step->path);
+    if (const CallState* call = effect.call) {
+      text += fmt::format("  {}  {}  {}\n      {}\n", step, call->primitive,
+                          date_and_time(call->begun_time), call_description(*call));
+    } else {
+      text +=
+          fmt::format("  {}  marked done  {}\n", step, date_and_time(effect.record->finished_time));
+    }
   }
   return text;
 }
@@ -44,46 +55,105 @@ std::string what_is_there(const RunState& state, const CallState& call) {
   return shown.empty() || *shown.begin() == ".." ? path.string() : shown.string();
 }
 
+Repetitions repeated_by_all(const RunState& state, const std::vector<std::string>& reruns) {
+  std::set<std::string> seen;
+  Repetitions all;
+  for (const std::string& step : reruns) {
+    std::vector<std::string> paths = forgotten_by_rerun(state, step);
+    std::erase_if(paths, [&](const std::string& path) {
+      return !is_under(path, step) || !seen.insert(path).second;
+    });
+    std::ranges::copy(repeated_in_steps(state, paths), std::back_inserter(all));
+  }
+  return all;
+}
+
 }  // namespace
 
-std::string repeated_calls(const RunState& state, const std::vector<const CallState*>& calls) {
-  std::vector<const CallState*> finished;
-  std::vector<const CallState*> open;
+bool omits_notes(const Context& context, const RunState& state) {
+  return !has_strict_repairs(state) &&
+         output_format(context.arguments, true) == OutputFormat::quiet;
+}
+
+std::string repeated_calls(const RunState& state, const Repetitions& repetitions, bool is_quiet) {
+  SideEffects certain;
+  SideEffects uncertain;
   const StepTitles titles(state);
   std::string skipped;
-  for (const CallState* call : calls) {
-    if (const std::string made = what_is_there(state, *call); !made.empty()) {
-      skipped += fmt::format("{} in step {} will be skipped as long as {} exists.\n",
-                             call->primitive, titles.shown(call->step), made);
+  for (const auto& [effect, is_confirmed] : repetitions) {
+    if (is_quiet && !is_confirmed) {
+      continue;
+    }
+    const std::string made = effect.call == nullptr ? "" : what_is_there(state, *effect.call);
+    if (made.empty()) {
+      (effect.is_certain() ? certain : uncertain).push_back(effect);
     } else {
-      (call->end == CallState::End::open ? open : finished).push_back(call);
+      skipped += fmt::format("{} in step {} will be skipped as long as {} exists.\n",
+                             effect.call->primitive, titles.shown(effect.step->path), made);
     }
   }
-  return lines_of("These calls already took effect and will be repeated:", finished, titles) +
-         lines_of("These calls may have taken effect and will be repeated:", open, titles) +
-         (finished.empty() ? "" : "Their earlier effects are not undone first.\n") + skipped;
+  return lines_of("These calls already took effect and will be repeated:", certain, titles) +
+         lines_of("These calls may have taken effect and will be repeated:", uncertain, titles) +
+         (certain.empty() ? "" : "Their earlier effects are not undone first.\n") + skipped;
 }
 
-std::string repeated_by_reruns(const RunState& state, const std::vector<std::string>& steps) {
-  std::vector<const CallState*> calls;
-  for (const std::string& step : steps) {
-    const auto again = calls_made_again(state, step, forgotten_by_rerun(state, step));
-    calls.insert(calls.end(), again.begin(), again.end());
+std::string decision_lines(const RunState& state, const std::vector<std::string>& steps,
+                           bool rewinds) {
+  const std::set<std::string_view> named(steps.begin(), steps.end());
+  const StepTitles titles(state);
+  std::set<const StepState*> listed;
+  std::string discarded;
+  std::string kept;
+  for (const std::string& path : steps) {
+    for (const StepState* step : decisions_in_reach(state, path, rewinds)) {
+      if (listed.insert(step).second) {
+        (is_kept_by_decision(state, step->path, named) ? kept : discarded) +=
+            fmt::format("  {}  ({})\n", titles.shown(step->path), decision_text(*step));
+      }
+    }
   }
-  return repeated_calls(state, calls) + (steps.empty() ? "" : open_request_lines(state, ""));
+  return (discarded.empty() ? ""
+                            : "These skips and marks are discarded, so the steps will run:\n") +
+         discarded +
+         (kept.empty() ? "" : "These skips and marks are kept, so the steps will not run:\n") +
+         kept;
 }
 
-bool confirm_reruns(Context& context, const RunState& state,
+std::string repeated_by_reruns(const Context& context, const RunState& state,
+                               const std::vector<std::string>& steps) {
+  if (steps.empty()) {
+    return {};
+  }
+  Repetitions repetitions = repeated_by_all(state, steps);
+  SideEffects payments;
+  std::erase_if(repetitions, [&payments](const Repetition& repetition) {
+    const SideEffect& effect = repetition.effect;
+    const bool is_open_payment =
+        effect.source == EffectSource::open_call && !effect.call->resource.empty();
+    if (is_open_payment) {
+      payments.push_back(effect);
+    }
+    return is_open_payment;
+  });
+  const bool is_quiet = omits_notes(context, state);
+  return repeated_calls(state, repetitions, is_quiet) +
+         lines_of("These transactions are unresolved. Each is adopted or replaced, not repeated:",
+                  payments, StepTitles(state)) +
+         (is_quiet ? "" : decision_lines(state, steps, false)) + open_request_lines(state, "");
+}
+
+bool confirm_reruns(Context& context, const RunState& state, const std::string& run,
                     const std::vector<std::string>& steps) {
-  const std::string text = repeated_by_reruns(state, steps);
+  check_reruns(state, run, steps);
+  const std::string text = repeated_by_reruns(context, state, steps);
   if (const std::string warning = kept_finally_warning(state, steps); !warning.empty()) {
     context.err.write(titled_message(StepTitles(state), warning) + "\n");
   }
   context.err.write(text);
-  if (text.empty() || !can_ask(context.arguments)) {
-    return true;
-  }
-  if (ask_yes(context, open_requests(state).empty() ? "Repeat these calls?" : "Rerun?")) {
+  const bool has_requests = !open_requests(state).empty();
+  if (!(has_requests || needs_confirmation(repeated_by_all(state, steps))) ||
+      !can_ask(context.arguments) ||
+      ask_yes(context, has_requests ? "Rerun?" : "Repeat these calls?")) {
     return true;
   }
   context.err.write("Nothing was changed.\n");

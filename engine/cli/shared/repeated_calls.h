@@ -1,24 +1,36 @@
 #pragma once
-// What a rewind and --rerun do a second time: told before it happens, and on a terminal asked.
+// Lists the work that a rewind, --rerun or --restart repeats, and asks for the confirmation of
+// --rerun.
 
 #include <string>
 #include <vector>
 
 #include "engine/cli/shared/command.h"
-#include "engine/journal/run_state.h"
+#include "engine/journal/repeated_work.h"
 
 namespace runbook {
 
-/// Returns a list of the calls that will be made again, with their arguments, and of those that
-/// will be skipped because what they create is there. Empty if there are none.
-std::string repeated_calls(const RunState& state, const std::vector<const CallState*>& calls);
+/// Returns whether the output is quiet, and the run's edition is older than the notes on
+/// repetitions that need no confirmation. A silent job must stay silent.
+bool omits_notes(const Context& context, const RunState& state);
 
-/// Returns the same for a --rerun of these steps, and warns of open requests. Throws
+/// Returns a list of the work that will be repeated, and of the calls that will be skipped because
+/// what they create exists. With `is_quiet`, lists only what needs a confirmation.
+std::string repeated_calls(const RunState& state, const Repetitions& repetitions, bool is_quiet);
+
+/// Returns a list of the skips and marks that a rerun of these steps, or with `rewinds` a rewind,
+/// discards or keeps.
+std::string decision_lines(const RunState& state, const std::vector<std::string>& steps,
+                           bool rewinds);
+
+/// Returns both lists for a --rerun of these steps, and warns of open requests. Throws
 /// Error(step_not_found).
-std::string repeated_by_reruns(const RunState& state, const std::vector<std::string>& steps);
+std::string repeated_by_reruns(const Context& context, const RunState& state,
+                               const std::vector<std::string>& steps);
 
-/// Prints that list on stderr, and asks whether it is wanted. Returns false for a no; true for a
-/// yes, or if the list is empty or nobody can be asked. Throws Error(step_not_found).
-bool confirm_reruns(Context& context, const RunState& state, const std::vector<std::string>& steps);
+/// Prints that text on stderr, and asks if something in it needs a confirmation. Returns false for
+/// a no. Throws as check_reruns() does, and Error(step_not_found).
+bool confirm_reruns(Context& context, const RunState& state, const std::string& run,
+                    const std::vector<std::string>& steps);
 
 }  // namespace runbook

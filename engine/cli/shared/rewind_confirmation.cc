@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <vector>
@@ -20,6 +21,7 @@
 #include "engine/journal/load.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/next_session.h"
+#include "engine/journal/permitted_commands.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/open_requests.h"
@@ -48,7 +50,7 @@ bool has_reached_step(const RunState& state, const std::string& path) {
 }  // namespace
 
 std::string rewind_plan_text(const RunState& state, const std::string& run,
-                             const event::RunRewound& rewound) {
+                             const event::RunRewound& rewound, bool is_quiet) {
   const std::string& to = rewound.to;
   const std::vector<std::string>& forgotten = rewound.forgotten;
   std::string text;
@@ -69,14 +71,21 @@ std::string rewind_plan_text(const RunState& state, const std::string& run,
   if (const std::string files = rewritten_files(state, forgotten, kMostFiles); !files.empty()) {
     text += "These files will be overwritten, so copy any backup first: " + files + "\n";
   }
-  const auto calls = calls_made_again(state, to, forgotten);
-  text += calls.empty() ? "No finished non-idempotent calls will be repeated.\n"
-                        : repeated_calls(state, calls);
+  const Repetitions repetitions = repeated_by_rewind(state, to, forgotten);
+  const auto is_failed_command = [](const Repetition& repetition) {
+    return repetition.effect.source == EffectSource::failed_command &&
+           !repetition.needs_confirmation;
+  };
+  if (std::ranges::all_of(repetitions, is_failed_command)) {
+    text += "No finished non-idempotent calls will be repeated.\n";
+  }
+  text += repeated_calls(state, repetitions, is_quiet);
+  text += is_quiet ? "" : decision_lines(state, {to}, true);
   return text + open_request_lines(state, run);
 }
 
 void check_from_step(const RunState& state, const RunOptions& options) {
-  require_rewindable(state, options.run);
+  require_permitted(state, options.run, RunCommand::rewind);
   if (has_reached_step(state, options.from)) {
     return;
   }
@@ -104,10 +113,10 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options, From
   check_from_step(state, options);
   const event::RunRewound rewound = rewind_event(state, run, options.from);
   options.seen = state.last;
-  context.err.write(rewind_plan_text(state, run, rewound));
-  const bool is_harmless = calls_made_again(state, rewound.to, rewound.forgotten).empty() &&
-                           rewritten_files(state, rewound.forgotten).empty() &&
-                           open_requests(state).empty();
+  context.err.write(rewind_plan_text(state, run, rewound, omits_notes(context, state)));
+  const bool is_harmless =
+      !needs_confirmation(repeated_by_rewind(state, rewound.to, rewound.forgotten)) &&
+      rewritten_files(state, rewound.forgotten).empty() && open_requests(state).empty();
   const bool is_typed = source == FromSource::flag;
   if ((is_typed && context.arguments.has("yes")) ||
       (is_harmless && !(is_typed && can_ask(context.arguments)))) {

@@ -154,7 +154,7 @@ std::string step_path_of(const std::string& typed, const RunState& state,
     }
     path = join_path(path, names.empty() ? segment : std::string_view(*names.begin()));
   }
-  return path;
+  return run.recorded_undo_path(std::move(path));
 }
 
 std::string step_path_of(const std::string& typed, const Context& context, const Project& project,

@@ -13,6 +13,7 @@
 #include "engine/cli/start/continued_run.h"
 #include "engine/cli/start/restart.h"
 #include "engine/journal/load.h"
+#include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/recipe/header_reader.h"
@@ -95,7 +96,7 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
   const RunState state = read_run_state(store, row.id);
   const bool was_accepted = state.session_started_time > newer->updated &&
                             must_stop(StopKind::newer_run, {.edition = recorded_edition(state)});
-  if (options.accept_changes || was_accepted || state.cancel ||
+  if (options.accept_changes || was_accepted || run_stage(state) == RunStage::being_cancelled ||
       !must_stop(StopKind::newer_run, command_stop_context(context, options, state)) ||
       (can_ask(context.arguments) && ask_yes(context, "Resume the older run?"))) {
     return;

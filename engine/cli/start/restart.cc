@@ -64,16 +64,6 @@ constexpr std::array<ExcludedOption, 6> kExcludedOptions{{
     {"dry-run", "remove --restart; a dry run plans a new run, and cancels nothing"},
 }};
 
-std::vector<const CallState*> calls_to_repeat(const RunState& state) {
-  std::vector<const CallState*> calls;
-  for (const CallState& call : state.calls) {
-    if (call.end != CallState::End::failed && !is_ending(call.step)) {
-      calls.push_back(&call);
-    }
-  }
-  return calls;
-}
-
 /// The command's parameters are meant for the new run and the current recipe. The earlier run only
 /// needs its secrets, which are not recorded.
 RunOptions options_for_cancel(RunOptions options, const RunRow& row, const RunState& state) {
@@ -288,10 +278,13 @@ class RecipeRestart {
     std::vector<std::string> repeated;
     for (const RunRow& row : runs) {
       const RunState state = read_run_state(store_, row.id);
-      const std::string calls = repeated_calls(state, calls_to_repeat(state));
+      const Repetitions repetitions = repeated_by_new_run(state);
+      const std::string calls = repeated_calls(state, repetitions, omits_notes(context_, state));
       all.push_back(row.id);
-      if (!calls.empty()) {
+      if (needs_confirmation(repetitions)) {
         repeated.push_back(row.id);
+      }
+      if (!calls.empty()) {
         show_secret_names(context_, project_, row.id, state);
         context_.err.write(fmt::format("Run {} has made non-idempotent calls.\n{}{}", row.id, calls,
                                        open_request_lines(state, row.id)));

@@ -125,7 +125,7 @@ std::optional<int> RunStart::use_existing_run() {
       context_.err.write(fmt::format("Resuming run {} of {} for {}.\n", run_with_starter(*row),
                                      row->recipe, one_line(row->once_for)));
     }
-    context_.err.write(repeated_by_reruns(state, options_.rerun));
+    context_.err.write(repeated_by_reruns(context_, state, options_.rerun));
     report_withheld(context_, withhold_denied_answers(state, options));
     prepare_to_continue(store_, context_.clock, options, find_other_commit(store_, state, options),
                         context_.arguments.has("continue"));
@@ -250,7 +250,7 @@ std::optional<int> RunStart::finish_requested(const RunRow& row, const RunState&
   } else {
     report_withheld(context_, withhold_denied_answers(state, options));
   }
-  context_.err.write(repeated_by_reruns(state, options.rerun));
+  context_.err.write(repeated_by_reruns(context_, state, options.rerun));
   prepare_to_continue(store_, context_.clock, options, commits);
   // The note precedes the report, whose warnings are the last lines.
   const auto before_report = [&](const RunReport& ended) {

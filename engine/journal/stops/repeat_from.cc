@@ -7,11 +7,11 @@
 
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/repeated_steps.h"
-#include "engine/journal/undo_order.h"
 
 namespace runbook {
 namespace {
@@ -44,12 +44,11 @@ std::string rerun_options_from(const RunState& state, const std::string& first,
 std::string options_to_repeat_from(const RunState& state, const std::string& step) {
   const bool has_succeeded = state.phase == RunPhase::ok;
   const auto is_inside = [&step](const StepState& other) { return is_under(other.path, step); };
-  if ((state.finished && !has_succeeded) || state.cancel || undo_has_begun(state) ||
-      std::ranges::none_of(state.steps, is_inside)) {
+  if (!is_permitted(state, RunCommand::rerun) || std::ranges::none_of(state.steps, is_inside)) {
     return {};
   }
   const std::vector<std::string> paths = forgotten_by_rewind(state, step);
-  const std::string names = once_steps_text(state, calls_made_again(state, step, paths));
+  const std::string names = once_steps_text(state, repeated_by_rewind(state, step, paths));
   return (has_succeeded ? rerun_options_from(state, step, paths)
                         : " --from " + shell_word(shown_step(state, step)) + " --yes") +
          (names.empty() ? "" : "  # repeats " + names);
@@ -74,7 +73,7 @@ std::string options_to_repeat_kept_steps(const RunState& state,
            std::ranges::none_of(reruns, [&](const auto& rerun) { return is_under(rerun, path); });
   };
   paths.erase(paths.begin(), std::ranges::find_if(paths, is_kept));
-  const std::string names = once_steps_text(state, calls_made_again(state, first->path, paths));
+  const std::string names = once_steps_text(state, repeated_by_rewind(state, first->path, paths));
   return rerun_options_from(state, first->path, paths) +
          (names.empty() ? "" : "  # repeats " + names);
 }

@@ -127,24 +127,14 @@ std::string repeated_steps_text(const RunState& state, const std::vector<std::st
                            : text + ", with the idempotent calls of " + folded_names(enclosing, 30);
 }
 
-std::string once_steps_text(const RunState& state, const std::vector<const CallState*>& calls) {
+std::string once_steps_text(const RunState& state, const Repetitions& repetitions) {
   std::set<std::string_view> paths;
-  for (const CallState* call : calls) {
-    if (call->end == CallState::End::ok) {
-      paths.insert(call->step);
+  for (const auto& [effect, is_confirmed] : repetitions) {
+    if (is_confirmed && effect.source != EffectSource::open_call) {
+      paths.insert(effect.step->path);
     }
   }
   return paths.empty() ? "" : folded_once_names(repeated_names(state, paths));
-}
-
-std::vector<const CallState*> calls_outside_handlers(const RunState& state) {
-  std::vector<const CallState*> calls;
-  for (const CallState& call : state.calls) {
-    if (!is_ending(call.step)) {
-      calls.push_back(&call);
-    }
-  }
-  return calls;
 }
 
 std::string rewind_target(const RunState& state, const std::vector<const StepState*>& steps) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/journal/records/input_changes.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -14,10 +15,9 @@ std::vector<std::string> with_finished_work(const RunState& state, std::vector<s
 /// Returns `"render", "migrate" (not idempotent)` for those steps; nothing if there are none. A
 /// loop stands for all its finished items. A long list becomes counts, the idempotent steps first.
 std::string repeated_steps_text(const RunState& state, const std::vector<std::string>& paths);
-/// Returns `"pay", "migrate" (not idempotent)` for the steps of the finished calls among these.
-std::string once_steps_text(const RunState& state, const std::vector<const CallState*>& calls);
-/// Returns the once calls that a new run would make again, including the failed ones.
-std::vector<const CallState*> calls_outside_handlers(const RunState& state);
+/// Returns `"pay", "migrate" (not idempotent)` for the steps of the repetitions that need a
+/// confirmation. Omits open calls, which a session examines first.
+std::string once_steps_text(const RunState& state, const Repetitions& repetitions);
 /// Returns the first of these steps, or the loop around it if a rewind would keep another of them.
 /// A step whose result names an old commit counts as one of them.
 std::string rewind_target(const RunState& state, const std::vector<const StepState*>& steps);

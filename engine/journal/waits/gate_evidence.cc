@@ -160,13 +160,13 @@ StaleEvidence stale_evidence(const RunState& state, const std::string& run, cons
     command += " --rerun " + shell_word(name);
   }
   const std::set<std::string_view> paths(names.begin(), names.end());
-  std::vector<const CallState*> calls;
+  std::vector<std::string> steps;
   for (const StepState& step : state.steps) {
     if (is_under_any(step.path, paths)) {
-      std::ranges::copy(state.calls_of(step), std::back_inserter(calls));
+      steps.push_back(step.path);
     }
   }
-  const std::string once = once_steps_text(state, calls);
+  const std::string once = once_steps_text(state, repeated_in_steps(state, steps));
   return {.warning = fmt::format(
               R"(The output of "{}"{} is from before "{}" ran again, so it may be outdated.)",
               one_line(titles.shown(names.front())),

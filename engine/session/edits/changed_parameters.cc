@@ -77,7 +77,7 @@ void complete_start_over(const Session& session, Error& error) {
   error.hint.insert(error.hint.find(kStartOver) + kStartOver.size(),
                     titled_message(StepTitles(state), new_run_repeats(state)));
   if (error.hint.ends_with(" --restart") && !session.settings.has_terminal() &&
-      !once_steps_text(state, calls_outside_handlers(state)).empty()) {
+      !once_steps_text(state, repeated_by_new_run(state)).empty()) {
     error.hint += " --yes";
   }
 }

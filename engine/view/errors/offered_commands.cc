@@ -47,7 +47,7 @@ void add_restart(Suggestions& steps, const RunState& state, const std::string& r
        .run = is_keyed ? run : "",
        .meaning = "cancels this run and starts over" + new_run_repeats(state, "; repeats "),
        .options = {{arguments}, {is_keyed ? "--fresh" : "--restart"}},
-       .repeats_calls = !once_steps_text(state, calls_outside_handlers(state)).empty()});
+       .repeats_calls = !once_steps_text(state, repeated_by_new_run(state)).empty()});
 }
 
 /// If a resume has failed between steps, the cause may be a result whose input runbook cannot

@@ -2,6 +2,7 @@
 
 #include "engine/journal/rewind.h"
 
+#include "engine/journal/repeated_work.h"
 #include "tests/engine/journal/history.h"
 #include "tests/support/expect_error.h"
 
@@ -148,22 +149,24 @@ TEST_CASE("Finished and open once calls of forgotten steps are made again, no ot
   const Sequence finished = h.call("p/b", "eth.send");
   h.end_call(finished).fail_call(h.call("p/b", "http.post"));
   const Sequence open = h.call("p/b", "helm.upgrade");
-  const auto again = calls_made_again(h.state, "p/b", forgotten_by_rewind(h.state, "p/b"));
+  const auto again = repeated_by_rewind(h.state, "p/b", forgotten_by_rewind(h.state, "p/b"));
   REQUIRE(again.size() == 2);
-  CHECK(again[0]->begun == finished);
-  CHECK(again[1]->begun == open);
+  CHECK(again[0].effect.call->begun == finished);
+  CHECK(again[1].effect.call->begun == open);
 }
 
-TEST_CASE("An open call that was forgotten before still counts, a finished one does not",
+TEST_CASE("A discarded open call needs a confirmation, and a finished one is only named",
           "[rewind]") {
   History h;
   h.session().start("a");
   h.end_call(h.call("a"));
   const Sequence open = h.call("a", "eth.send");
   h.rewind("a", {"a"});
-  const auto again = calls_made_again(h.state, "a", forgotten_by_rewind(h.state, "a"));
-  REQUIRE(again.size() == 1);
-  CHECK(again[0]->begun == open);
+  const auto again = repeated_by_rewind(h.state, "a", forgotten_by_rewind(h.state, "a"));
+  REQUIRE(again.size() == 2);
+  CHECK_FALSE(again[0].needs_confirmation);
+  CHECK(again[1].needs_confirmation);
+  CHECK(again[1].effect.call->begun == open);
 }
 
 TEST_CASE("Option --rerun forgets the step, what lies under it and the results above it",

@@ -1,0 +1,72 @@
+#include "engine/journal/repeated_work.h"
+
+#include <algorithm>
+
+#include "engine/base/path.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/stops/edition.h"
+
+namespace runbook {
+namespace {
+
+/// `asks_again`: a finished call needs a confirmation even if an earlier rewind has announced it.
+void add_repetitions(Repetitions& repetitions, const RunState& state, const StepState& step,
+                     bool asks_again) {
+  for (const SideEffect& effect : once_effects(state, step)) {
+    const bool is_finished =
+        effect.source == EffectSource::finished_call && (asks_again || !effect.is_earlier());
+    repetitions.push_back(
+        {effect, is_finished || effect.source == EffectSource::open_call ||
+                     (has_strict_repairs(state) && is_kept_on_resume(state, step.path))});
+  }
+}
+
+}  // namespace
+
+Repetitions repeated_in_steps(const RunState& state, const std::vector<std::string>& steps) {
+  Repetitions repetitions;
+  for (const std::string& path : steps) {
+    if (const StepState* step = state.find_step(path)) {
+      add_repetitions(repetitions, state, *step, false);
+    }
+  }
+  return repetitions;
+}
+
+Repetitions repeated_by_rewind(const RunState& state, std::string_view path,
+                               std::vector<std::string> forgotten) {
+  std::erase_if(forgotten,
+                [path](const std::string& step) { return step != path && is_under(path, step); });
+  return repeated_in_steps(state, forgotten);
+}
+
+Repetitions repeated_by_new_run(const RunState& state) {
+  Repetitions repetitions;
+  for (const StepState& step : state.steps) {
+    if (!is_ending(step.path)) {
+      add_repetitions(repetitions, state, step, true);
+    }
+  }
+  return repetitions;
+}
+
+bool needs_confirmation(const Repetitions& repetitions) {
+  return std::ranges::any_of(repetitions, &Repetition::needs_confirmation);
+}
+
+std::vector<const CallState*> calls_among(const Repetitions& repetitions, EffectSource source) {
+  std::vector<const CallState*> calls;
+  for (const Repetition& repetition : repetitions) {
+    if (repetition.effect.source == source) {
+      calls.push_back(repetition.effect.call);
+    }
+  }
+  return calls;
+}
+
+const CallState* call_blocking_rewind(const Repetitions& repetitions) {
+  const std::vector<const CallState*> open = calls_among(repetitions, EffectSource::open_call);
+  return open.empty() ? nullptr : open.front();
+}
+
+}  // namespace runbook

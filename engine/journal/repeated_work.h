@@ -1,0 +1,36 @@
+#pragma once
+// The side effects that a rewind, --rerun or a new run would repeat. Every confirmation and every
+// suggestion of such a command takes them from here.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/journal/side_effects.h"
+
+namespace runbook {
+
+struct Repetition {
+  SideEffect effect;
+  /// If false, the repetition is only named: a plain resume would make it too, or the run's edition
+  /// does not ask about it.
+  bool needs_confirmation = false;
+};
+using Repetitions = std::vector<Repetition>;
+
+/// Returns what is repeated when these steps start over. Ignores paths that are not steps.
+Repetitions repeated_in_steps(const RunState& state, const std::vector<std::string>& steps);
+/// The same when `forgotten` is discarded for the sake of `path`. The steps around `path` keep
+/// their calls.
+Repetitions repeated_by_rewind(const RunState& state, std::string_view path,
+                               std::vector<std::string> forgotten);
+/// Returns what a new run of the recipe would repeat, without the handlers.
+Repetitions repeated_by_new_run(const RunState& state);
+
+bool needs_confirmation(const Repetitions& repetitions);
+/// Returns the calls among these that have this source.
+std::vector<const CallState*> calls_among(const Repetitions& repetitions, EffectSource source);
+/// Returns the first call whose outcome is still open, which prevents a rewind; else null.
+const CallState* call_blocking_rewind(const Repetitions& repetitions);
+
+}  // namespace runbook

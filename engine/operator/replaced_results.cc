@@ -1,0 +1,55 @@
+#include "engine/operator/replaced_results.h"
+
+#include <fmt/core.h>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/journal/history.h"
+#include "engine/journal/step_titles.h"
+#include "engine/journal/stops/edition.h"
+
+namespace runbook {
+
+bool has_own_result(const StepState& step) {
+  return has_result(step.state) && !step.value.empty() &&
+         (step.state == State::ok || !step.value.parse().is_null());
+}
+
+void reject_succeeded_step(const RunState& state, const std::string& run, const StepState& step) {
+  if (step.state != State::ok || !has_strict_repairs(state)) {
+    return;
+  }
+  const std::string name = shown_step(state, step.path);
+  throw Error(Code::record_protected,
+              fmt::format("\"{}\" {}. Nothing was changed", name,
+                          step.marked ? "is marked done" : "has already succeeded"),
+              step.marked ? "to withdraw that mark first: " +
+                                command_text("mark", {run, name, "not-done"}, "--reason '...'")
+                          : "check the step's name: " + command_text("status", {run}));
+}
+
+std::string result_note(const RunState& state, const StepState& step, const Json* marked,
+                        bool driven) {
+  const StepState* success = last_success(state, step);
+  if (success == nullptr) {
+    return {};
+  }
+  const std::string result = result_text(*success);
+  const std::string value = driven ? "" : " (" + result + ")";
+  if (success != &step) {
+    const bool is_lost = marked != nullptr && marked->is_null() && result != "nil";
+    return is_lost ? fmt::format(
+                         "\nIts result is now nil. To restore its earlier result{}, repeat "
+                         "this command with --result.",
+                         value)
+                   : "";
+  }
+  const bool is_kept = marked != nullptr && !step.value.empty() && *marked == step.value.parse();
+  return fmt::format("\nThe step had already finished, and its result{} is {}", value,
+                     is_kept             ? "kept."
+                     : marked != nullptr ? "replaced."
+                                         : "discarded. Its changes remain.");
+}
+
+}  // namespace runbook

@@ -1,0 +1,208 @@
+#include "engine/view/remaining_changes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <set>
+#include <string_view>
+
+#include "engine/advice/next_commands.h"
+#include "engine/base/command_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/journal/history.h"
+#include "engine/journal/rewind.h"
+#include "engine/journal/side_effects.h"
+#include "engine/journal/step_titles.h"
+
+namespace runbook {
+namespace {
+
+std::string kept_state_text(const RunState& state) {
+  std::vector<std::string> keys;
+  for (const auto& [key, value] : state.state_puts) {
+    if (!value.is_null()) {
+      keys.push_back(one_line(key));
+    }
+  }
+  if (keys.empty()) {
+    return {};
+  }
+  return fmt::format(
+      "Project state is not reverted automatically. This run wrote: {}\nTo remove a key: {}\n",
+      fmt::join(keys, ", "), command_text("state", {"remove", "KEY"}));
+}
+
+/// The remaining side effects of one step.
+struct RemainingStep {
+  const StepState* step;
+  SideEffects effects;
+
+  bool is_certain() const { return std::ranges::any_of(effects, &SideEffect::is_certain); }
+  /// Returns whether its present result is undone, but an earlier execution is not.
+  bool is_only_earlier() const {
+    return step->state == State::ok && std::ranges::all_of(effects, &SideEffect::is_earlier);
+  }
+};
+
+std::vector<RemainingStep> by_step(const SideEffects& effects) {
+  std::vector<RemainingStep> steps;
+  for (const SideEffect& effect : effects) {
+    if (steps.empty() || steps.back().step != effect.step) {
+      steps.push_back({effect.step, {}});
+    }
+    steps.back().effects.push_back(effect);
+  }
+  return steps;
+}
+
+/// Returns "; earlier result: 41" for the results of the step's replaced executions.
+std::string earlier_results_text(const RemainingStep& remaining) {
+  std::string text;
+  for (const SideEffect& effect : remaining.effects) {
+    if (effect.source == EffectSource::execution && effect.is_earlier() &&
+        result_text(*effect.record) != "nil") {
+      text += "; earlier result: " + result_text(*effect.record);
+    }
+  }
+  return text;
+}
+
+/// Returns "deploy  (rewound, no undo function)". A step that has simply finished needs no remark.
+std::string step_line(const RemainingStep& remaining, const StepTitles& titles) {
+  const StepState& step = *remaining.step;
+  std::string remark;
+  if (has_operator_decision(step)) {
+    remark = decision_text(step);
+  } else if (step.state == State::pending) {
+    remark = "rewound";
+  } else if (step.state != State::ok) {
+    remark = state_name(step_state_now(step, false));
+  } else if (std::ranges::any_of(remaining.effects, &SideEffect::is_earlier)) {
+    remark = "ran more than once";
+  }
+  remark += step.state == State::ok || step.has_undo ? "" : ", no undo function";
+  remark += earlier_results_text(remaining);
+  return titles.shown(step.path) + (remark.empty() ? "" : "  (" + remark + ")");
+}
+
+std::string list_text(std::string_view heading, const std::vector<std::string>& lines) {
+  return lines.empty() ? "" : fmt::format("{}\n  {}\n", heading, fmt::join(lines, "\n  "));
+}
+
+/// An undo function may use the result of an earlier step, such as a backup, but a replay gives it
+/// only the latest one. Returns a line for each such step that has had another result.
+std::vector<std::string> replaced_inputs(const RunState& state, const StepTitles& titles) {
+  std::vector<std::string> lines;
+  Sequence last_start = 0;
+  for (const UndoTarget& target : undo_targets(state)) {
+    last_start = std::max(last_start, target.step->first_started);
+  }
+  for (const auto& [path, records] : state.former_records) {
+    const StepState* step = state.find_step(path);
+    const StepState* latest = step == nullptr ? nullptr : last_success(state, *step);
+    if (latest == nullptr || step->has_undo || only_waits(step->kind) || is_ending(path)) {
+      continue;
+    }
+    const auto replaced = std::ranges::find_if(records, [&](const StepState& record) {
+      return record.state == State::ok && record.finished < last_start &&
+             record.value != latest->value;
+    });
+    if (replaced != records.end()) {
+      lines.push_back(fmt::format("{}  (was: {}; now: {})", titles.shown(path),
+                                  result_text(*replaced), result_text(*latest)));
+    }
+  }
+  return lines;
+}
+
+/// Returns "a, b and 3 more", with the command that lists them all.
+std::string folded_steps(std::vector<std::string> names, const std::string& run) {
+  constexpr std::size_t kListed = 20;
+  const std::size_t omitted = names.size() > kListed ? names.size() - kListed : 0;
+  names.resize(names.size() - omitted);
+  return fmt::format("{}{}", fmt::join(names, ", "),
+                     omitted == 0 ? ""
+                                  : fmt::format(" and {} more. To list them: {}", omitted,
+                                                command_text("status", {run})));
+}
+
+}  // namespace
+
+std::string undo_remainder_text(const RunState& state, const std::string& run,
+                                const std::vector<UndoTarget>& planned) {
+  const StepTitles titles(state);
+  std::set<const StepState*> includable;
+  for (const UndoTarget& target : pending_undos(state, true)) {
+    includable.insert(target.step);
+  }
+  std::vector<std::string> finished;
+  std::vector<std::string> repeated;
+  std::vector<std::string> unfinished;
+  bool can_include = false;
+  for (const RemainingStep& remaining : by_step(remaining_effects(state, planned))) {
+    const StepState& step = *remaining.step;
+    if (step.state != State::ok) {
+      unfinished.push_back(step_line(remaining, titles));
+      can_include = can_include || includable.contains(&step);
+    } else {
+      const bool is_repeated = step.has_undo || remaining.is_only_earlier();
+      (is_repeated ? repeated : finished).push_back(step_line(remaining, titles));
+    }
+  }
+  return list_text("These finished steps have no undo function, and their changes remain:",
+                   finished) +
+         list_text("An earlier execution of these steps is not undone. Its changes may remain:",
+                   repeated) +
+         list_text("These steps have run again, and undo functions see only their new results:",
+                   replaced_inputs(state, titles)) +
+         list_text("These unfinished or skipped steps are not undone. They may have made changes:",
+                   unfinished) +
+         (can_include ? fmt::format("To call their undo functions too: {}\n",
+                                    command_text("undo", {run}, "--include-failed"))
+                      : "") +
+         kept_state_text(state);
+}
+
+std::string cancel_remainder_text(const RunState& state, const std::string& run) {
+  const StepTitles titles(state);
+  // The cancel's other lines name its first open call, and the calls of abandoned_work().
+  const auto is_named = [&state](const SideEffect& effect) {
+    return effect.source == EffectSource::open_call
+               ? effect.call == &state.calls[state.open_calls.front()]
+               : effect.call != nullptr && effect.step->state != State::ok;
+  };
+  std::vector<std::string> certain;
+  std::vector<std::string> uncertain;
+  for (const RemainingStep& remaining : by_step(remaining_effects(state))) {
+    if (remaining.is_certain()) {
+      certain.push_back(titles.shown(remaining.step->path));
+    } else if (!std::ranges::any_of(remaining.effects, is_named)) {
+      uncertain.push_back(titles.shown(remaining.step->path));
+    }
+  }
+  std::string text;
+  if (!certain.empty()) {
+    text += "A cancel does not revert the changes of: " + folded_steps(certain, run) + "\n";
+  }
+  if (!uncertain.empty()) {
+    text += "These steps may have made changes: " + folded_steps(uncertain, run) + "\n";
+  }
+  if (!pending_undos(state).empty()) {
+    text += "To call the undo functions: " + command_text("undo", {run}) + "\n";
+  }
+  return text;
+}
+
+std::vector<std::string> remaining_steps(const RunState& state) {
+  std::vector<std::string> lines;
+  if (state.finished && state.phase != RunPhase::ok) {
+    const StepTitles titles(state);
+    for (const RemainingStep& remaining : by_step(remaining_effects(state))) {
+      lines.push_back(step_line(remaining, titles));
+    }
+  }
+  return lines;
+}
+
+}  // namespace runbook

@@ -1,0 +1,23 @@
+#pragma once
+// Describes the side effects that an undo or a cancel leaves in place.
+
+#include <string>
+#include <vector>
+
+#include "engine/journal/undo_order.h"
+
+namespace runbook {
+
+/// Returns lines about the changes that remain once the `planned` undo steps have finished, and
+/// about the project state that the run wrote; empty if there are none.
+std::string undo_remainder_text(const RunState& state, const std::string& run,
+                                const std::vector<UndoTarget>& planned = {});
+
+/// Returns lines that name the steps whose changes a cancel leaves; empty if there are none. Omits
+/// the calls of abandoned_work().
+std::string cancel_remainder_text(const RunState& state, const std::string& run);
+
+/// Returns a line for each step whose changes remain, if the run is cancelled or undone.
+std::vector<std::string> remaining_steps(const RunState& state);
+
+}  // namespace runbook

@@ -1,0 +1,134 @@
+// Skips, marks and results end only by a command that names them, and repetitions are announced.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { RepairProject } from './repair_project.mjs';
+
+const FAILING = `step('pay', function() sh 'echo paid >>ledger; test -e ok' end) gate 'go'`;
+const KILLED = `step('pay', function() sh 'echo paid >>ledger; test -e ok || kill -9 $PPID' end) gate 'go'`;
+const DECISIONS = [
+  ['mark @last pay done', FAILING, 1, /already took effect and will be repeated: pay marked done/],
+  ['mark @last pay failed', KILLED, 137, /may have taken effect and will be repeated: pay process\.sh/],
+  ['skip @last pay', KILLED, 137, /may have taken effect and will be repeated: pay process\.sh/],
+];
+
+for (const [decision, body, exit, listed] of DECISIONS) {
+  test(`edition 4: after ${decision}, a repetition is listed and needs --yes`, async (t) => {
+    const project = new RepairProject(t, 4, body);
+    await project.run(exit);
+    await project.exits(0, `runbook ${decision} --reason x; touch ok`);
+    const output = await project.refuses(2, 'runbook resume --from pay');
+    assert.match(output, listed);
+    assert.doesNotMatch(output, /No finished non-idempotent/);
+    assert.match(await project.refuses(12, 'runbook run r.lua --restart'), listed);
+    await project.exits(10, 'runbook resume --from pay --yes');
+    assert.equal(project.ledger(), 'paid paid');
+  });
+}
+
+test('edition 3 lists that repetition without asking, except in quiet output', async (t) => {
+  for (const flags of ['', '--output quiet']) {
+    const project = new RepairProject(t, 3, FAILING);
+    await project.run(1);
+    await project.exits(0, 'runbook mark @last pay done --reason x; touch ok');
+    const output = await project.exits(10, `runbook resume --from pay ${flags}`);
+    assert.equal(/will be repeated: pay marked done/.test(output), flags === '');
+  }
+});
+
+test('edition 4 repeats a failed command without --yes, as a resume would', async (t) => {
+  const project = new RepairProject(t, 4, FAILING);
+  await project.run(1);
+  await project.exits(10, 'touch ok; runbook resume --from pay');
+});
+
+const HOSTS = `each('hosts', { 'web1', 'web2', 'web3' }, function(h) sh('test ' .. h .. ' != web2 -o -e ok; echo ' .. h .. ' >>ledger') end)`;
+for (const [edition, verb, ledger] of [[3, 'discarded', 'web1 web1 web2 web3'], [4, 'kept', 'web1 web1 web2']]) {
+  test(`edition ${edition}: --rerun of a loop says that the skip of an item is ${verb}`, async (t) => {
+    const project = new RepairProject(t, edition, HOSTS);
+    await project.run(1);
+    assert.doesNotMatch(await project.exits(0, 'runbook skip @last hosts/web3 --reason x; touch ok'), /did you mean/);
+    assert.match(await project.exits(0, 'runbook resume --rerun hosts'), new RegExp(`are ${verb}, [a-z ]+: hosts/web3 \\(skipped\\)`));
+    assert.equal(project.ledger(), ledger);
+  });
+}
+
+const NESTED = `step('first', does 'first')
+  step('outer', function()
+    step('inner', function() sh 'test -e ok; echo inner >>ledger' end)
+  end)
+  gate 'go'`;
+
+test('edition 4 keeps a mark through --from, and refuses a step inside it', async (t) => {
+  const project = new RepairProject(t, 4, NESTED);
+  await project.run(1);
+  await project.exits(0, 'runbook mark @last outer done --reason x; touch ok');
+  assert.match(await project.exits(10, 'runbook resume --from first --yes'), /are kept.*: outer \(marked done\)/);
+  for (const command of ['resume --rerun outer/inner', 'resume --from outer/inner --yes', 'rewind @last --to outer/inner --yes']) {
+    assert.match(await project.refuses(2, `runbook ${command}`), /RB0126: .*mark \S+ outer not-done/);
+  }
+  assert.equal(project.ledger(), 'first first');
+  await project.exits(10, 'runbook resume --rerun outer');
+  assert.equal(project.ledger(), 'first first inner');
+});
+
+test('edition 4 asks a skipped gate again after --from, and reruns a step that skipped itself', async (t) => {
+  const project = new RepairProject(t, 4, `step('first', does 'first')
+    step('maybe', function() if not fs.exists 'ok' then skip 'not needed' end; does 'maybe'() end)
+    gate 'go'
+    step('last', function() fail 'stop' end)`);
+  await project.run(10);
+  await project.exits(1, 'runbook skip @last go --reason x; runbook resume');
+  await project.exits(10, 'touch ok; runbook resume --from first --yes');
+  assert.equal(project.ledger(), 'first first maybe');
+});
+
+const CREATE = `local id = step('create', { undo = function(id) does('delete-' .. tostring(id))() end }, function() return 42 end)
+  gate 'go'
+  step('use', function() does('use-' .. tostring(id))() end)`;
+
+for (const edition of [1, 4]) {
+  for (const [flags, id] of [['', 42], ['--result 43', 43]]) {
+    test(`edition ${edition}: mark done ${flags} of a finished step gives the result ${id}`, async (t) => {
+      const project = new RepairProject(t, edition, CREATE);
+      await project.run(10);
+      assert.match(await project.exits(0, `runbook mark @last create done --reason x ${flags}`), /its result \(42\) is (kept|replaced)/);
+      await project.exits(0, 'runbook resume --approve go; runbook undo @last --yes');
+      assert.equal(project.ledger(), `use-${id} delete-${id}`);
+    });
+  }
+}
+
+for (const command of ['skip @last create', 'mark @last create failed']) {
+  test(`${command} names the result that it discards, and edition 4 refuses it`, async (t) => {
+    const earlier = new RepairProject(t, 3, CREATE);
+    await earlier.run(10);
+    assert.match(await earlier.exits(0, `runbook ${command} --reason x`), /its result \(42\) is discarded/);
+    const project = new RepairProject(t, 4, CREATE);
+    await project.run(10);
+    assert.match(await project.refuses(2, `runbook ${command} --reason x`), /RB0126: .*has already succeeded/);
+  });
+}
+
+test('the report of a marked failure has a command for that step', async (t) => {
+  const project = new RepairProject(t, 4, NESTED);
+  await project.run(1);
+  await project.exits(0, 'runbook mark @last outer/inner failed --reason x; touch ok');
+  assert.doesNotMatch(await project.exits(1, 'runbook resume'), /--rerun STEP/);
+  assert.ok(project.suggestions().some((command) => command.includes('outer/inner call-done')), project.output);
+  assert.match(project.suggestions()[0], /outer\/inner not-done/);
+  await project.follow(0);
+  await project.exits(10, 'runbook resume');
+  assert.equal(project.ledger(), 'first inner');
+});
+
+test('the report of a marked failure in an undo continues the undo', async (t) => {
+  const project = new RepairProject(t, 4, `step('a', { undo = function() sh 'test -e ok; echo undo-a >>ledger' end }, does 'a')`);
+  await project.run(0);
+  await project.exits(1, 'runbook undo @last --yes');
+  await project.exits(0, 'runbook mark @last undo/a failed --reason x; touch ok');
+  assert.doesNotMatch(await project.exits(1, 'runbook undo @last'), /runbook resume/);
+  await project.follow(0, 'undo/a');
+  await project.exits(0, 'runbook undo @last');
+  assert.equal(project.ledger(), 'a undo-a');
+});

@@ -1,0 +1,162 @@
+// Undo and cancel account for every side effect, whatever has happened to its step since.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { RepairProject } from './repair_project.mjs';
+
+const UNDO = `local function undoes(name) return function(result) does('undo-' .. name .. '-' .. tostring(result))() end end
+  local function counts(name) return function() does(name)(); return sh { 'grep -cx ' .. name .. ' ledger', reads = true }.text end end`;
+const TWO_STEPS = `${UNDO}
+  step('a', { undo = undoes 'a' }, counts 'a')
+  step('b', { undo = undoes 'b' }, counts 'b')
+  gate 'go'`;
+const KILLED = `${UNDO} step('b', { undo = undoes 'b' }, function() sh 'echo b >>ledger; kill -9 $$' end)`;
+
+test('edition 3 names a rewound step, and does not undo it', async (t) => {
+  const project = new RepairProject(t, 3, TWO_STEPS);
+  await project.run(10);
+  await project.exits(0, 'runbook rewind @last --to b --yes');
+  const output = await project.exits(0, 'runbook undo @last --yes --include-failed');
+  assert.match(output, /Undone\. .*not undone.* b \(rewound; earlier result: 1\)/);
+  assert.doesNotMatch(output, /Nothing is left/);
+  assert.equal(project.ledger(), 'a b undo-a-1');
+});
+
+test('edition 4 undoes rewound steps with their last results, but only with --include-failed', async (t) => {
+  const project = new RepairProject(t, 4, TWO_STEPS);
+  await project.run(10);
+  await project.exits(0, 'runbook rewind @last --to a --yes');
+  assert.match(await project.exits(0, 'runbook undo @last --yes'), / a \(rewound.* b \(rewound.*--include-failed/);
+  assert.equal(project.ledger(), 'a b');
+  assert.match(await project.exits(0, 'runbook undo @last --yes --include-failed'), /Nothing is left to do/);
+  assert.equal(project.ledger(), 'a b undo-b-1 undo-a-1');
+});
+
+test('edition 4 reaches the nested steps of a rewound step, but not past a discarded uuid', async (t) => {
+  const nested = (first) => `${UNDO}
+    step('outer', function()
+      local id = ${first}
+      step('inner', { undo = function() does('undo-' .. id)() end }, does 'inner')
+    end)
+    gate 'go'`;
+  const project = new RepairProject(t, 4, nested("sh 'echo 7'.text"));
+  await project.run(10);
+  await project.exits(0, 'runbook rewind @last --to outer --yes; runbook undo @last --yes --include-failed');
+  assert.equal(project.ledger(), 'inner undo-7');
+
+  const random = new RepairProject(t, 4, nested('uuid()'));
+  await random.run(10);
+  await random.exits(0, 'runbook rewind @last --to outer --yes');
+  assert.match(await random.refuses(12, 'runbook undo @last --yes --include-failed'), /RB1221/);
+});
+
+test('edition 4 undoes a skipped step that had started, and no step that was skipped in advance', async (t) => {
+  const project = new RepairProject(t, 4, `${KILLED} step('c', { undo = undoes 'c' }, does 'c')`);
+  await project.run(11);
+  await project.exits(0, 'runbook skip @last b --reason x; runbook skip @last c --reason x; runbook resume');
+  assert.match(await project.exits(0, 'runbook undo @last --yes'), / b \(skipped\) To call/);
+  await project.exits(0, 'runbook undo @last --yes --include-failed');
+  assert.equal(project.ledger(), 'b undo-b-nil');
+});
+
+test('edition 4 undoes each execution with a different result, the latest first', async (t) => {
+  const project = new RepairProject(t, 4, TWO_STEPS);
+  await project.run(10);
+  await project.exits(10, 'runbook resume --from a --yes');
+  assert.match(await project.exits(0, 'runbook undo @last --yes'), /Nothing is left to do/);
+  assert.equal(project.ledger(), 'a b a b undo-b-2 undo-a-2 undo-b-1 undo-a-1');
+});
+
+test('--except leaves out every execution of its step', async (t) => {
+  const project = new RepairProject(t, 4, TWO_STEPS);
+  await project.run(10);
+  await project.exits(10, 'runbook resume --rerun b');
+  await project.exits(0, 'runbook undo @last --yes --except b');
+  assert.equal(project.ledger(), 'a b b undo-a-1');
+});
+
+const DEPLOY = `step('deploy', { undo = function(before) fs.write('live', before) end }, function()
+    local before = fs.read 'live'
+    fs.write('live', 'v2')
+    return before
+  end)
+  gate 'go'`;
+for (const [edition, live, ending] of [[3, 'v2', /Undone\. An earlier.* deploy .*earlier result: v1/], [4, 'v1', /Nothing is left/]]) {
+  test(`edition ${edition}: an undo after --rerun leaves ${live}, and says so`, async (t) => {
+    const project = new RepairProject(t, edition, DEPLOY);
+    project.write('live', 'v1');
+    await project.run(10);
+    await project.exits(10, 'runbook resume --rerun deploy');
+    assert.match(await project.exits(0, 'runbook undo @last --yes'), ending);
+    assert.equal(project.read('live'), live);
+  });
+}
+
+test('equal results are undone once, and a repeated non-idempotent call is named', async (t) => {
+  const project = new RepairProject(t, 4, `step('file', { undo = does 'undo-file' }, function() fs.write('file', 'x') end)
+    step('pay', { undo = does 'refund' }, does 'pay')`);
+  await project.run(0);
+  await project.exits(0, 'runbook resume @last --rerun file --rerun pay');
+  const output = await project.exits(0, 'runbook undo @last --yes');
+  assert.match(output, /Undone\. An earlier execution .*: pay \(ran more than once\) $/);
+  assert.equal(project.ledger(), 'pay pay refund undo-file');
+});
+
+test('an undo names a backup that was read again', async (t) => {
+  const project = new RepairProject(t, 4, `local before = step('read', function() return fs.read 'live' end)
+    step('deploy', { undo = function() fs.write('live', before) end }, function() fs.write('live', 'v2') end)
+    gate 'go'`);
+  project.write('live', 'v1');
+  await project.run(10);
+  await project.exits(10, 'runbook resume --from read --yes');
+  assert.match(await project.exits(2, 'runbook undo @last'), /only their new results: read \(was: v1; now: v2\)/);
+});
+
+test('undo, status and the report name the finished steps that have no undo function', async (t) => {
+  const project = new RepairProject(t, 1, `step('look', function() return fs.exists 'tag' end)
+    step('tag', { undo = does 'untag' }, function() step('sign', does 'sign') end)
+    step('push', does 'push')
+    step('write', function() fs.write('file', 'x') end)
+    manual 'announce'`);
+  await project.run(0, '--approve announce');
+  const output = await project.exits(0, 'runbook undo @last --yes');
+  assert.equal(output.match(/their changes remain: push write announce /g).length, 2);
+  assert.doesNotMatch(output, /Nothing is left/);
+  assert.match(await project.exits(0, 'runbook status @last || true'), /not undone push write announce/);
+  await project.exits(0, 'runbook report @last --format markdown');
+  assert.match(project.output, /not undone.*3 steps: push, write, announce/);
+});
+
+for (const repair of ['mark @last b failed --reason x', 'skip @last b --reason x']) {
+  test(`a cancel names an interrupted call after ${repair.split(' --')[0]}`, async (t) => {
+    const project = new RepairProject(t, 3, KILLED);
+    await project.run(11);
+    await project.exits(0, `runbook ${repair}`);
+    const output = await project.exits(0, 'runbook cancel @last');
+    assert.match(output, / in b was interrupted, and may have taken effect/);
+    assert.doesNotMatch(output, /Nothing is left/);
+  });
+}
+
+test('a cancel names rewound work, and has nothing left after not-done and reads', async (t) => {
+  const project = new RepairProject(t, 3, TWO_STEPS);
+  await project.run(10);
+  await project.exits(0, 'runbook rewind @last --to b --yes');
+  assert.match(await project.exits(0, 'runbook cancel @last'), /does not revert the changes of: a, b .*runbook undo /);
+
+  const harmless = new RepairProject(t, 3, `step('look', function() return fs.exists 'x' end) ${KILLED}`);
+  await harmless.run(11);
+  await harmless.exits(0, 'runbook mark @last b not-done --reason x');
+  assert.match(await harmless.exits(0, 'runbook cancel @last'), /Nothing is left to do/);
+});
+
+test('the undo step of a nested step is shown and typed with one "undo/"', async (t) => {
+  const project = new RepairProject(t, 3, `step('outer', { undo = does 'undo-outer' }, function()
+    step('inner', { undo = function() sh 'exit 1' end }, does 'inner')
+  end)`);
+  await project.run(0);
+  assert.doesNotMatch(await project.exits(1, 'runbook undo @last --yes'), /undo\/undo/);
+  await project.follow(0, 'mark');
+  await project.exits(0, 'runbook undo @last');
+  assert.equal(await project.state(), 'undone');
+});
