@@ -69,9 +69,9 @@ for (const [edition, exit] of [[3, 143], [4, 0]]) {
 
 test('a resume that finishes the cancel of a final failure exits with the code of that failure', async (t) => {
   const project = new RepairProject(t, 4, `finally(function() sh { 'test -e ok', reads = true } end)
-    step('check', function() fail { 'rolled back', final = true, exit = 7 } end)`);
+    step('check', function() fail { 'rolled back', final = true, exit = 40 } end)`);
   await project.run(1);
-  await project.exits(7, 'touch ok; runbook resume');
+  await project.exits(40, 'touch ok; runbook resume');
 });
 
 test('a cancel after a rewind runs the finally handlers that the run had reached', async (t) => {
