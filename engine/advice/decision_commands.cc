@@ -45,11 +45,17 @@ bool can_look_again(const StepState* step) {
   return is_inconclusive(error_of_step(*step));
 }
 
+/// Returns whether the session stopped because a changed call replaces a payment that was mined.
+bool replaces_payment(const RunState& state) {
+  return state.error.is_object() &&
+         Error::from_json(state.error).detail.contains("replaces_payment");
+}
+
 /// Adds the commands that decide the outcome of this step.
 void add_words(Suggestions& steps, const RunState& state, const std::string& run,
                const StepState& step) {
   const std::string& path = step.path;
-  if (const auto open = state.open_calls_of(path); !open.empty()) {
+  if (const auto open = state.open_calls_of(path); !open.empty() && !replaces_payment(state)) {
     const std::string& primitive = open.front()->primitive;
     if (!has_unfinished_call(step)) {
       steps.push_back(mark_suggestion(
@@ -110,7 +116,10 @@ Suggestions steps_for_unknown(const RunState& state, const std::string& run) {
   bool can_check = unknown.empty() || std::ranges::any_of(unknown, can_look_again);
   const std::string& path = string_field(state.error, "path");
   const auto open = state.open_calls_of(path);
-  if (unknown.empty() && is_still_done(state, path) && !open.empty()) {
+  if (unknown.empty() && is_still_done(state, path) && replaces_payment(state)) {
+    unknown.push_back(state.find_step(path));
+    can_check = false;
+  } else if (unknown.empty() && is_still_done(state, path) && !open.empty()) {
     unknown.push_back(state.find_step(path));  // the recipe no longer reaches this step
     can_check = is_inconclusive(Error::from_json(state.error)) || !open.front()->resource.empty();
   }

@@ -201,6 +201,7 @@ class Fold {
       contradicts(fmt::format("call {} already has a recorded outcome", marked.call));
     }
     call.said_done = marked.done;
+    call.forgotten &= !marked.done;  // the step continues after a discarded payment, too
     call.is_abandoned = false;
     call.result = std::move(marked.result);
     if (call.resource.empty()) {

@@ -75,7 +75,13 @@ bool is_left_behind(const RunState& state, const SessionView& view, const StepSt
     const std::string_view around = path.substr(0, end);
     if (view.has_requested(state, around) && !is_under(asked.path, around)) {
       const StepState* step = state.find_step(around);
-      if (step == nullptr || !has_result(step->state) || !view.changed.contains(around)) {
+      if (step == nullptr || !has_result(step->state)) {
+        return false;
+      }
+      // --same has transferred all nested steps, even those that an edit has moved elsewhere.
+      const bool has_inherited = is_named(state.said_same, around) &&
+                                 was_edited_between(state, old.started, step->started);
+      if (!view.changed.contains(around) && !has_inherited) {
         return false;
       }
     } else if (!view.has_requested(state, around) && !view.scopes.contains(around)) {

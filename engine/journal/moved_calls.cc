@@ -10,6 +10,8 @@
 #include "engine/journal/former_steps.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/replaced_calls.h"
+#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 namespace {
@@ -40,6 +42,11 @@ bool are_in_sibling_items(const RunState& state, std::string_view one, std::stri
          second->kind == Kind::item && first->body == second->body;
 }
 
+/// No mark, skip or rewind of its step keeps such a payment from being mined.
+bool is_open_payment(const RunState& state, const CallState& call) {
+  return call.end == CallState::End::open && is_payment(call) && !is_taken_over(state, call);
+}
+
 /// Returns whether the call may have left its own step for `step`.
 bool may_have_moved(const RunState& state, const SessionView& view, const CallState& call,
                     const StepState& step) {
@@ -47,6 +54,9 @@ bool may_have_moved(const RunState& state, const SessionView& view, const CallSt
   if (old == nullptr || old == &step || !was_edited_between(state, call.begun, step.started) ||
       are_in_sibling_items(state, old->path, step.path)) {
     return false;
+  }
+  if (is_open_payment(state, call)) {
+    return true;
   }
   if (has_result(old->state)) {
     return was_dropped(state, call) || (is_under(old->path, step.path) &&
@@ -86,6 +96,9 @@ const CallState* MovedCalls::find(const RunState& state, const SessionView& view
   }
   std::erase_if(equal->second, [&](std::uint32_t i) {
     const CallState& call = state.calls[i];
+    if (is_open_payment(state, call)) {
+      return false;
+    }
     const StepState* old = state.find_step(call.step);
     const bool is_kept = old != nullptr && has_result(old->state) &&
                          view.has_requested(state, old->path) && !was_dropped(state, call);
@@ -117,9 +130,9 @@ Error looks_moved(std::string_view step, const CallState& call) {
   Error error(
       Code::step_renamed,
       fmt::format("step \"{}\" is about to repeat a call that step \"{}\" {} before the recipe was "
-                  "edited: {} {}",
+                  "edited: {}",
                   step, call.step, call.end == CallState::End::ok ? "made" : "may have made",
-                  call.primitive, call_description(call)),
+                  described_call(call)),
       fmt::format("if the call was moved:      runbook resume --same {0}\nif it is a different "
                   "call:  runbook resume --new {0}",
                   shell_word(step)),

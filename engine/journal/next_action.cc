@@ -10,6 +10,7 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/replaced_calls.h"
 
 namespace runbook {
 namespace {
@@ -167,13 +168,6 @@ std::optional<Sequence> first_start_under(const RunState& state, std::string_vie
     }
   }
   return first;
-}
-
-/// A person said for this session that what the step calls now is another call (--new).
-bool is_new_call(const RunState& state, std::string_view path) {
-  const Json& options = state.session.options;
-  return options.is_object() && options.contains("new") &&
-         is_named(options["new"].get<std::vector<std::string>>(), path);
 }
 
 }  // namespace

@@ -77,6 +77,11 @@ std::string call_description(const CallState& call) {
   return call.arguments.empty() ? "" : arguments_text(call);
 }
 
+std::string described_call(const CallState& call) {
+  const std::string text = call_description(call);
+  return text.starts_with(call.primitive) ? text : fmt::format("{} {}", call.primitive, text);
+}
+
 std::string call_command(const CallState& call) {
   if (const std::string text = intent_text(call); !text.empty() && call.description.empty()) {
     return fmt::format("{} ({})", call.primitive, one_line(text, kLongestArguments));

@@ -23,6 +23,8 @@ std::string open_payments_text(const RunState& state);
 std::string arguments_text(const CallState& call);
 /// Returns the call as a plan shows it, or else the closest text that was recorded. May be empty.
 std::string call_description(const CallState& call);
+/// Returns call_description(), after the call's primitive unless it already starts with that.
+std::string described_call(const CallState& call);
 /// Returns a short form for a sentence: the command in backquotes, or else its primitive and the
 /// text of its intent.
 std::string call_command(const CallState& call);

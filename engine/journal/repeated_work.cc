@@ -4,6 +4,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
+#include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/edition.h"
 
 namespace runbook {
@@ -66,7 +67,9 @@ std::vector<const CallState*> calls_among(const Repetitions& repetitions, Effect
 
 const CallState* call_blocking_rewind(const Repetitions& repetitions) {
   const std::vector<const CallState*> open = calls_among(repetitions, EffectSource::open_call);
-  return open.empty() ? nullptr : open.front();
+  const auto blocking =
+      std::ranges::find_if(open, [](const CallState* call) { return !is_payment(*call); });
+  return blocking == open.end() ? nullptr : *blocking;
 }
 
 }  // namespace runbook

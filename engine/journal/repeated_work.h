@@ -31,6 +31,7 @@ bool needs_confirmation(const Repetitions& repetitions);
 /// Returns the calls among these that have this source.
 std::vector<const CallState*> calls_among(const Repetitions& repetitions, EffectSource source);
 /// Returns the first call whose outcome is still open, which prevents a rewind; else null.
+/// A payment does not, because the call that replaces it cannot pay twice.
 const CallState* call_blocking_rewind(const Repetitions& repetitions);
 
 }  // namespace runbook

@@ -1,5 +1,7 @@
 #include "engine/journal/signed_nonce.h"
 
+#include <algorithm>
+
 namespace runbook {
 
 bool is_payment(const CallState& call) {
@@ -23,6 +25,15 @@ std::optional<SignedNonce> signed_nonce(const std::string& run, const CallState&
                      .call = call.begun,
                      .step = call.step,
                      .intent = dump_json(intent)};
+}
+
+bool includes_transactions(const Json& intent, const Json& other) {
+  const Json all = intent.value("alternatives", Json::array());
+  return std::ranges::all_of(other.at("alternatives"), [&all](const Json& wanted) {
+    return std::ranges::any_of(all, [&wanted](const Json& one) {
+      return string_field(one, "hash") == string_field(wanted, "hash");
+    });
+  });
 }
 
 std::optional<SignedNonce> made_again(const std::string& run, const CallState& call) {

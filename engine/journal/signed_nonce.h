@@ -17,6 +17,10 @@ std::optional<SignedNonce> signed_nonce(const std::string& run, const CallState&
 /// Returns whether the call has signed a transaction.
 bool is_payment(const CallState& call);
 
+/// Returns whether the intent of a payment has all transactions of another one, as after an
+/// adoption.
+bool includes_transactions(const Json& intent, const Json& other);
+
 /// Returns the nonce of a call that is done and is made again, as State::paid, and without its
 /// transactions: nobody sends them any more. Nothing if signed_nonce() finds none.
 std::optional<SignedNonce> made_again(const std::string& run, const CallState& call);

@@ -18,6 +18,7 @@ runbook_library(runbook_lua HOT
     globals/step_globals.cc calls/stale_files.cc calls/file_recorder_checkout.cc
   COLD_SOURCES calls/secrets/plain_fields.cc calls/secrets/plain_hint.cc calls/secrets/secret_fields.cc calls/secrets/secret_numbers.cc calls/unusable.cc
     session_end.cc calls/secrets/kept_fingerprints.cc calls/secrets/kept_secrets.cc calls/recorded_intents.cc
+    calls/live_call_payments.cc
     calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/secrets/resumed_secrets.cc
     calls/planned_calls.cc calls/setup_inputs.cc
     globals/question_globals.cc globals/run_globals.cc globals/note_options.cc globals/setup.cc

@@ -24,10 +24,21 @@ const CallState* markable_failure(const RunState& state, const StepState& step) 
   return failed != nullptr && failed->resource.empty() ? failed : nullptr;
 }
 
+/// Returns whether the step has begun another payment since this discarded one.
+bool is_replaced(const RunState& state, const StepState& step, const CallState& discarded) {
+  return std::ranges::any_of(step.calls, [&](std::uint32_t index) {
+    const CallState& call = state.calls[index];
+    return call.begun > discarded.begun && call.end != CallState::End::failed && is_payment(call);
+  });
+}
+
 const CallState* call_meant(const RunState& state, const StepState& step, bool is_done) {
   const std::vector<const CallState*> open = state.open_calls_of(step.path);
-  if (!open.empty()) {
-    return open.front();
+  const auto meant = std::ranges::find_if(open, [&](const CallState* call) {
+    return !call->forgotten || !is_replaced(state, step, *call);
+  });
+  if (meant != open.end()) {
+    return *meant;
   }
   const CallState* failed = markable_failure(state, step);
   if (failed != nullptr && (step.marked ? is_done : !has_result(step.state))) {

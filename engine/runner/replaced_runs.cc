@@ -13,6 +13,7 @@
 #include "engine/base/text/normal_form.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/replaced_calls.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
@@ -56,42 +57,117 @@ bool shut_out_owner(Store& store, const RunRow& row) {
   }
 }
 
+/// A run whose unfinished payments the new run replaces.
+struct EarlierRun {
+  std::string id;
+  std::vector<CallState> payments{};
+};
+
+/// Returns the open payments, except for discarded ones whose step has paid since.
+std::vector<CallState> unfinished_payments(const RunState& state) {
+  std::vector<CallState> payments;
+  for (const std::uint32_t index : state.open_calls) {
+    const CallState& call = state.calls[index];
+    if (is_payment(call) && !is_taken_over(state, call)) {
+      payments.push_back(call);
+    }
+  }
+  return payments;
+}
+
+bool has_same_starter(Store& store, const RunRow& row, const Replacement& by) {
+  return starter_of(row) == starter_of(store.find_run(by.run).value_or(RunRow()));
+}
+
+/// A payment that an operator has marked or skipped is not among the open intents.
+std::set<std::string> runs_with_payments(Store& store, const Project& project,
+                                         const Replacement& by) {
+  std::set<std::string> ids;
+  for (const OpenIntent& intent : store.open_intents("")) {
+    ids.insert(intent.run);
+  }
+  if (by.is_fresh) {
+    RecipeRuns recipe(project, store, by.recipe);
+    RunCursor runs(store, recipe.narrowed({.states = unfinished_states()}));
+    for (std::size_t count = 0; count < kMostExaminedRuns; ++count) {
+      const RunRow* row = runs.next();
+      if (row == nullptr) {
+        break;
+      }
+      ids.insert(row->id);
+    }
+  }
+  ids.erase(by.run);
+  return ids;
+}
+
+std::vector<EarlierRun> unfinished_runs(Store& store, const Project& project,
+                                        const Replacement& by) {
+  std::vector<EarlierRun> runs;
+  for (const std::string& id : runs_with_payments(store, project, by)) {
+    const std::optional<RunRow> row = store.find_run(id);
+    if (!row || !has_same_starter(store, *row, by) || is_submitted(*row) ||
+        store.driver_of(id).pid != 0) {
+      continue;
+    }
+    const std::optional<RunState> other = read_intact_run_state(store, id);
+    if (!other || other->finished || !is_run_of(project, store, *row, by.recipe) ||
+        !has_same_parameters(other->created, by)) {
+      continue;
+    }
+    EarlierRun run{.id = id, .payments = unfinished_payments(*other)};
+    if (run.payments.empty() || shut_out_owner(store, *row)) {
+      runs.push_back(std::move(run));
+    }
+  }
+  return runs;
+}
+
+/// Returns whether another run has replaced the payment, and has paid or may still do so.
+bool has_successor(Store& store, const SignedNonce& payment, const std::vector<EarlierRun>& earlier,
+                   const Replacement& by) {
+  std::vector<SignedNonce> rows = store.signed_nonces(payment.account, payment.nonce);
+  std::erase_if(rows, [&](const SignedNonce& row) { return row.nonce != payment.nonce; });
+  const auto intent_of = [](const SignedNonce& row) {
+    return parse_json(row.intent, "a signed transaction");
+  };
+  std::string successor;
+  for (const SignedNonce& row : rows) {
+    if (row.run == payment.run && row.call == payment.call) {
+      successor = intent_of(row).value("replaced_by", "");
+    }
+  }
+  if (std::ranges::any_of(rows, [&](const SignedNonce& row) {
+        return row.state == SignedNonce::State::paid && row.run != payment.run &&
+               (row.run == successor || includes_transactions(intent_of(row), intent_of(payment)));
+      })) {
+    return true;
+  }
+  if (successor.empty() || successor == by.run ||
+      std::ranges::count(earlier, successor, &EarlierRun::id) > 0) {
+    return false;
+  }
+  return store.find_run(successor).value_or(RunRow()).state !=
+         static_cast<int>(RunPhase::cancelled);
+}
+
 }  // namespace
 
-std::vector<std::string> replace_runs(Store& store, const Project& project, const Replacement& by) {
-  std::set<std::string> others;
-  for (const OpenIntent& intent : store.open_intents("")) {
-    others.insert(intent.run);
-  }
-  others.erase(by.run);
-  std::vector<std::string> replaced;
-  for (const std::string& id : others) {
-    const std::optional<RunRow> row = store.find_run(id);
-    if (!row || starter_of(*row) != starter_of(store.find_run(by.run).value_or(RunRow())) ||
-        is_submitted(*row) || store.driver_of(id).pid != 0) {
-      continue;
-    }
-    const std::optional<RunState> readable = read_intact_run_state(store, id);
-    if (!readable) {
-      continue;
-    }
-    const RunState& other = *readable;
-    if (other.finished || !is_run_of(project, store, *row, by.recipe) ||
-        !has_same_parameters(other.created, by)) {
-      continue;
-    }
-    if (!shut_out_owner(store, *row)) {
-      continue;
-    }
-    for (const std::uint32_t index : other.open_calls) {
-      const CallState& call = other.calls[index];
-      if (auto nonce = signed_nonce(id, call, SignedNonce::State::replaced)) {
-        Json intent = call.intents.back();
-        intent["replaced_by"] = by.run;
-        nonce->intent = dump_json(intent);
-        store.keep_nonce(*nonce);
-        replaced.push_back(fmt::format("run {}: {}", id, open_call_text(call)));
+std::vector<ReplacedCall> replace_runs(Store& store, const Project& project,
+                                       const Replacement& by) {
+  const std::vector<EarlierRun> earlier = unfinished_runs(store, project, by);
+  std::vector<ReplacedCall> replaced;
+  for (const EarlierRun& run : earlier) {
+    for (const CallState& call : run.payments) {
+      std::optional<SignedNonce> nonce = signed_nonce(run.id, call, SignedNonce::State::replaced);
+      if (!nonce || has_successor(store, *nonce, earlier, by)) {
+        continue;
       }
+      Json intent = call.intents.back();
+      intent["replaced_by"] = by.run;
+      nonce->intent = dump_json(intent);
+      store.keep_nonce(*nonce);
+      replaced.push_back({.run = run.id, .call = call.begun, .text = open_call_text(call)});
     }
   }
   return replaced;
@@ -125,6 +201,20 @@ std::vector<std::string> open_call_warnings(Store& store, const Project& project
     }
   }
   return warnings;
+}
+
+std::vector<std::string> replacement_notices(Store& store, const Project& project,
+                                             const Replacement& by,
+                                             const std::vector<ReplacedCall>& replaced) {
+  std::vector<std::string> notices;
+  notices.reserve(replaced.size());
+  for (const ReplacedCall& call : replaced) {
+    notices.push_back(fmt::format("this run replaces run {}: {}", call.run, call.text));
+  }
+  if (by.is_fresh) {
+    std::ranges::move(open_call_warnings(store, project, by), std::back_inserter(notices));
+  }
+  return notices;
 }
 
 }  // namespace runbook

@@ -198,18 +198,14 @@ Task<std::vector<std::string>> RunningSession::replace_others() {
   }
   Replacement by{.run = parts_.run_id,
                  .recipe = options_.recorded_recipe(),
-                 .parameters = parts_.vault.to_references(run_->inputs.values)};
+                 .parameters = parts_.vault.to_references(run_->inputs.values),
+                 .is_fresh = options_.beside_others};
   if (run_->opened.resumed) {  // other submitted runs have the submitter's paths, too
     by.parameters.update(parts_.journal.state().created.parameters);
   }
   std::function<void(Store&)> replace = [&](Store& store) {
-    for (const std::string& call : replace_runs(store, options_.project(), by)) {
-      replaced.push_back("this run replaces " + call);
-    }
-    if (options_.beside_others) {
-      std::ranges::move(open_call_warnings(store, options_.project(), by),
-                        std::back_inserter(replaced));
-    }
+    replaced_calls_ = replace_runs(store, options_.project(), by);
+    replaced = replacement_notices(store, options_.project(), by, replaced_calls_);
   };
   co_await parts_.journal.on_store(std::move(replace));
   co_return replaced;
@@ -268,6 +264,9 @@ Task<void> RunningSession::undo_run() {
 void RunningSession::begin() {
   record_start(parts_, run_->opened, options_, run_->inputs, run_->session_context);
   change_.record();
+  for (const ReplacedCall& call : replaced_calls_) {
+    parts_.journal.append(replaced_call_event(call));
+  }
   close_calls_of_probed_steps(parts_.session);
   result_.has_begun = true;
 }

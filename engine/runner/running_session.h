@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/journal/replaced_calls.h"
 #include "engine/operator/inbox.h"
 #include "engine/operator/pending_questions.h"
 #include "engine/operator/session_stopper.h"
@@ -77,6 +78,7 @@ class RunningSession {
   std::optional<Stops> stops_;
   CancelPtr inbox_over_ = Cancel::root();
   std::vector<FormerResult> former_results_;  ///< of the steps of --rerun
+  std::vector<ReplacedCall> replaced_calls_;
   std::vector<ContextDifference> differences_;
   SessionResult result_;
 };

@@ -191,11 +191,18 @@ struct StepExaminer {
   const std::uint32_t number = session.state().find_step(path)->attempts;
   const std::chrono::milliseconds limit = spec.options.timeout.value_or(kSettleLimit);
 
-  std::vector<const CallState*> open() const { return session.state().open_calls_of(path); }
+  std::vector<const CallState*> open() const;
   void close_plain(const Outcome& outcome, std::string_view settled) const;
   [[noreturn]] void fail(Error error) const;
   void settle_unknown(const CallState& call, const Outcome& outcome) const;
 };
+
+/// A discarded payment stays open, so that the call that replaces it can adopt it.
+std::vector<const CallState*> StepExaminer::open() const {
+  std::vector<const CallState*> calls = session.state().open_calls_of(path);
+  std::erase_if(calls, [](const CallState* call) { return call->forgotten && is_payment(*call); });
+  return calls;
+}
 
 /// Ends the open calls that use nothing up. What uses up a resource may still happen, and is
 /// settled by its primitive alone.

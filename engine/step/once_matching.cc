@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/path.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
+#include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/conflict_details.h"
@@ -25,7 +28,8 @@ struct OnceMatcher {
   CallAction decide(const CallRequest& request) const;
   bool is_said_to_be_new(const CallRequest& request) const;
   const CallState* find_former(const CallRequest& request) const;
-  void adopt(const StepState& former, const CallRequest& request) const;
+  void adopt(const StepState& former, const CallRequest& request, const Error& question) const;
+  void check_inherited(const CallRequest& request) const;
   CallAction take_moved(const CallRequest& request) const;
   [[noreturn]] void examine_inherited(const CallRequest& request) const;
 };
@@ -69,6 +73,9 @@ const CallState* recorded_before_it_was_secret(const Session& session, const Sco
 /// Asks the record, and stops the session if the call may be a former step's under another name.
 CallAction OnceMatcher::decide(const CallRequest& request) const {
   const RunState& state = session.state();
+  if (!state.said_same.empty()) {
+    check_inherited(request);
+  }
   CallAction action = indexed_call_action(state, *scope.attempt, request);
   if (std::holds_alternative<Stuck>(action)) {
     if (const CallState* same = recorded_before_it_was_secret(session, scope, request)) {
@@ -82,35 +89,62 @@ CallAction OnceMatcher::decide(const CallRequest& request) const {
   if (former == nullptr) {
     return take_moved(request);
   }
+  const Error question = looks_former(
+      request.step, former->step,
+      fmt::format(
+          "the new step \"{}\" is about to repeat a call that the removed step \"{}\" {}: {}",
+          request.step, former->step, former->end == CallState::End::ok ? "made" : "may have made",
+          described_call(*former)));
   if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step,
-            looks_former(request.step, former->step,
-                         fmt::format("the new step \"{}\" is about to repeat a call that the "
-                                     "removed step \"{}\" {}: {} {}",
-                                     request.step, former->step,
-                                     former->end == CallState::End::ok ? "made" : "may have made",
-                                     former->primitive, call_description(*former))));
+    stop_at(request.step, question);
   }
-  adopt(*state.find_step(former->step), request);
+  adopt(*state.find_step(former->step), request, question);
+  check_inherited(request);
   return indexed_call_action(state, *scope.attempt, request);
 }
 
-/// Transfers the former step's record. Throws CutShort if the body cannot continue with it.
-void OnceMatcher::adopt(const StepState& former, const CallRequest& request) const {
-  const std::string old_path = former.path;
-  if (former.marked || former.state == State::skipped) {
-    const Error why(Code::cancelled, "the step was marked or skipped under its former name");
-    // A running step would receive only the calls, and not the decision.
-    record_error(session, request.step, scope.attempt->number, State::interrupted, why);
-    record_rename(session, request.step, old_path);
-    throw CutShort(why);
+/// Transfers the records under the prefix that `question` names. If the recipe still has the old
+/// prefix, transfers only the record of the former step.
+void OnceMatcher::adopt(const StepState& former, const CallRequest& request,
+                        const Error& question) const {
+  const RunState& state = session.state();
+  std::string to = string_field(question.detail, "step");
+  StepState from;
+  from.path = string_field(question.detail, "renamed_from");
+  const bool is_prefix_meant =
+      is_named(state.said_same, to) || decided_ancestor(state, former.path) != nullptr;
+  if (!is_prefix_meant || session.view.scopes.contains(from.path) ||
+      !is_left_behind(state, session.view, from, {request.step})) {
+    to = request.step;
+    from.path = former.path;
   }
-  const bool has_open_call =
-      std::ranges::any_of(session.state().calls_of(former),
-                          [](const CallState* call) { return call->end == CallState::End::open; });
-  record_rename(session, request.step, old_path);
+  // A running step would receive only the calls, and not the decision.
+  const Error why(Code::cancelled, "the step was marked or skipped under its former name");
+  for (const StepState& step : state.steps) {
+    if (step.state != State::running || !is_under(step.path, to)) {
+      continue;
+    }
+    const StepState* old = state.find_step(from.path + step.path.substr(to.size()));
+    if (old != nullptr && (old->marked || old->state == State::skipped)) {
+      record_error(session, step.path, step.attempts, State::interrupted, why);
+    }
+  }
+  record_rename(session, to, from.path);
+}
+
+/// A rename can give a running step more calls, or a decision. Throws Cancelled, which ends at the
+/// step with that decision, or CutShort if the step now has an open call.
+void OnceMatcher::check_inherited(const CallRequest& request) const {
+  const RunState& state = session.state();
+  for (const Attempt* attempt = scope.attempt; attempt != nullptr; attempt = attempt->parent) {
+    if (is_ended_by_hand(state, attempt->path)) {
+      throw Cancelled(CancelReason::stop);
+    }
+  }
   scope.attempt->once_index = {};
-  if (has_open_call) {
+  if (std::ranges::any_of(state.open_calls_of(request.step), [this](const CallState* call) {
+        return !call->forgotten && !scope.attempt->claimed.contains(call->begun);
+      })) {
     examine_inherited(request);
   }
 }
@@ -151,6 +185,9 @@ CallAction OnceMatcher::take_moved(const CallRequest& request) const {
       records::kMovedCall.event(request.occurrence, std::to_string(moved->begun)), request.step,
       scope.attempt->number);
   scope.attempt->once_index = {};
+  if (moved->forgotten) {
+    return Act{};  // the new call replaces the discarded payment
+  }
   if (moved->end == CallState::End::open) {
     examine_inherited(request);
   }

@@ -47,7 +47,7 @@ Json with_short_command(Json error) {
 }
 
 /// Returns what became of an interrupted call, as the end of a sentence.
-std::string recovery_text(const event::CallEnded& call) {
+std::string recovery_text(const RunState& state, const event::CallEnded& call) {
   if (call.settled == "idempotent") {
     return "is safe to repeat";
   }
@@ -58,7 +58,10 @@ std::string recovery_text(const event::CallEnded& call) {
     return fmt::format("is resolved by the operator's {}", call.settled);
   }
   if (call.error.is_null()) {
-    return "took effect, and is not repeated";
+    const auto index = state.call_index.find(call.call);
+    const bool is_discarded =
+        index != state.call_index.end() && state.calls[index->second].forgotten;
+    return is_discarded ? "took effect" : "took effect, and is not repeated";
   }
   if (const std::string& message = string_field(call.error, "message");
       message.starts_with("the call did not finish")) {  // of not_done_error(), with its progress
@@ -187,7 +190,7 @@ class Wording {
            title(event) + ": the call failed or timed out, but there is nothing left for it to do");
     } else if (!call.settled.empty()) {
       line("recovered",
-           fmt::format("{}: the interrupted call {}", title(event), recovery_text(call)));
+           fmt::format("{}: the interrupted call {}", title(event), recovery_text(state_, call)));
     }
   }
   void show(const Event& event, const event::ValueRecorded& value) {

@@ -14,7 +14,7 @@ runbook_library(module_eth
           transactions/account.cc transactions/fees.cc transactions/functions.cc transactions/intent.cc transactions/nonce_use.cc transactions/send_newest.cc transactions/settlement.cc transactions/transaction.cc
           nonces/account_nonces.cc nonces/gap.cc nonces/pace.cc nonces/sender_queue.cc nonces/take_nonce.cc
           sending/anchors.cc sending/call.cc sending/called_contract.cc sending/connect_functions.cc sending/deploy_functions.cc sending/gas.cc sending/options.cc sending/replaced_payments.cc sending/result.cc sending/send_functions.cc sending/top_up_functions.cc sending/view.cc sending/watch.cc
-          nonces/chain_instance.cc nonces/other_urls.cc nonces/empty_transfers.cc sending/final_check.cc sending/description.cc sending/preview.cc sending/probe.cc
+          nonces/chain_instance.cc nonces/other_urls.cc nonces/empty_transfers.cc sending/final_check.cc sending/description.cc sending/preview.cc sending/probe.cc sending/payment_fate.cc
           transactions/cast.cc transactions/signer.cc transactions/signer_option.cc sending/fee_bumps.cc sending/signature_functions.cc
           nonces/nonce_user.cc transactions/handle_fees.cc
           chain/current_state.cc chain/development_node.cc chain/newest_receipt.cc

@@ -10,12 +10,13 @@
 #include "engine/lua/calls/leases.h"
 #include "engine/lua/calls/output_feed.h"
 #include "engine/module/module.h"
+#include "engine/module/payment_history.h"
 #include "engine/step/calls.h"
 #include "engine/step/session.h"
 
 namespace runbook::lua {
 
-class LiveCall final : public Call {
+class LiveCall final : public Call, public PaymentHistory {
  public:
   /// Logs into the step of `scope`, where the call is made. Null: a probe asks what became of a
   /// call, and nothing is logged.
@@ -83,6 +84,12 @@ class LiveCall final : public Call {
   Task<std::vector<StateEntry>> state_list(std::string prefix) override;
   void state_put(std::string key, Json value) override;
   DeploymentLog* deployments() override;
+
+  std::string step_path() const override;
+  std::vector<AbandonedPayment> abandoned_payments() const override;
+  bool has_replaced_call(const std::string& run, std::uint64_t call) const override;
+  bool is_declared_new() const override;
+  [[noreturn]] void stop_session(Error error) const override;
 
  private:
   Task<void> record_written(std::filesystem::path path, bool is_state);

@@ -211,6 +211,13 @@ std::optional<UnwantedNonce> AccountNonces::first_unwanted() const {
   return std::nullopt;
 }
 
+std::optional<UnwantedNonce> AccountNonces::unwanted(std::uint64_t nonce) const {
+  if (!is_free_of_owner(nonce)) {
+    return std::nullopt;
+  }
+  return UnwantedNonce{nonce, most_offered(nonce)};
+}
+
 State AccountNonces::state_of_call(const TransactionIntent& intent) const {
   const auto entries = by_nonce_.find(intent.nonce);
   if (entries == by_nonce_.end()) {

@@ -70,6 +70,8 @@ class AccountNonces {
   /// Throws as wait_until_node_knows() if incoming() would count a transaction to `to` that may
   /// have been signed for a fork.
   Task<void> check_incoming(std::string to);
+  /// Returns the nonce if it is abandoned and unused, and no call has taken it; otherwise nullopt.
+  std::optional<UnwantedNonce> unwanted(std::uint64_t nonce) const;
   /// Returns the state of this run's latest call with the transaction, which an abandoned call may
   /// share with its replacement. Returns `open` if there is none. REQUIRES: it is signed.
   SignedTransactions::State state_of_call(const TransactionIntent& intent) const;

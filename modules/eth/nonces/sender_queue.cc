@@ -30,7 +30,7 @@ SenderQueue::Ticket::~Ticket() {
 }
 
 bool SenderQueue::Ticket::may_lead() const {
-  return queue_->leader_ == nullptr && !queue_->waiting_.empty() &&
+  return (queue_->leader_ == nullptr || queue_->leader_ == this) && !queue_->waiting_.empty() &&
          queue_->waiting_.front() == this;
 }
 

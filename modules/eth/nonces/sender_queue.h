@@ -29,8 +29,8 @@ class SenderQueue {
     const std::optional<std::uint64_t>& nonce() const { return nonce_; }
     /// Returns what others have offered with the nonce, which the call has to outbid; or nullopt.
     const std::optional<Fees>& offered() const { return offered_; }
-    /// Returns whether the call is the first in the queue, and nobody leads. Then it has to lead():
-    /// it takes nonces for all that are ready. The ticket's end ends that.
+    /// Returns whether the call is the first in the queue, and no other leads. Then it has to
+    /// lead(): it takes nonces for all that are ready. The ticket's end ends that.
     bool may_lead() const;
     void lead() { queue_->leader_ = this; }
     /// Waits, if this call leads, until all to whom it gave nonces have returned their intents.
@@ -100,8 +100,8 @@ class SenderQueue {
   /// The signer did not sign a probe's zero-value transfer, so later probes do not ask it again.
   bool cannot_void = false;
 
-  /// What take_replaced() has to look for before the run pays. nullopt until it is read.
-  std::optional<std::vector<TransactionIntent>> replaced;
+  /// retake_nonce() has voided the other abandoned nonces, which later calls need not repeat.
+  bool has_voided = false;
 
   /// Nonces that nobody has, and since when that is known.
   std::map<std::uint64_t, std::chrono::steady_clock::time_point> gaps;

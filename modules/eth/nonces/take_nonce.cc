@@ -157,6 +157,34 @@ Task<std::uint64_t> take_nonce(Call& call, KnownChain chain, SenderQueue::Ticket
   co_return *ticket.nonce();
 }
 
+// The ticket is not ready, so no other leader gives it a nonce.
+Task<bool> retake_nonce(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
+                        std::string sender, std::uint64_t nonce) {
+  const std::shared_ptr<SenderQueue> queue = ticket.queue();
+  while (!ticket.may_lead()) {
+    co_await ticket.wait(call.cancel());
+  }
+  ticket.lead();
+  const std::string resource = account_resource(chain.identity, sender);
+  co_await lease_sender(call, chain.client, resource, sender);
+  const Account account = co_await account_of(call);
+  AccountNonces nonces(call, chain, sender, account);
+  co_await nonces.read();
+  queue->used_up(nonces.latest());
+  const std::optional<UnwantedNonce> unwanted = nonces.unwanted(nonce);
+  if (!unwanted || nonce < queue->floor || queue->given().contains(nonce)) {
+    call.give_back_leases();
+    co_return false;
+  }
+  if (!queue->has_voided) {
+    co_await nonces.void_unwanted(nonce);
+    queue->has_voided = true;
+  }
+  co_await nonces.send_again(*queue, nonce);
+  queue->give(nonce, unwanted->offered);
+  co_return true;
+}
+
 Task<void> void_unwanted(Call& call, KnownChain chain) {
   const Account account = co_await account_of(call);
   std::string lease = account_resource(chain.identity, account.address);

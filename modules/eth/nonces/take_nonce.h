@@ -31,6 +31,12 @@ std::uint64_t next_nonce(std::uint64_t counted, const std::set<std::uint64_t>& t
 Task<std::uint64_t> take_nonce(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
                                std::string sender);
 
+/// Gives the ticket an abandoned nonce, which take_nonce() then returns. Returns false if the nonce
+/// is used or belongs to another call; the ticket then keeps its turn, and the call has no leases.
+/// Throws as take_nonce().
+Task<bool> retake_nonce(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
+                        std::string sender, std::uint64_t nonce);
+
 /// Voids the abandoned transactions of the call's sender, and resends its open ones. Releases all
 /// leases of the call.
 Task<void> void_unwanted(Call& call, KnownChain chain);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/store/shared_store.h"
 #include "modules/eth/nonces/chain_instance.h"
 #include "modules/eth/nonces/other_urls.h"
@@ -17,6 +19,8 @@
 namespace runbook::eth {
 
 namespace {
+
+constexpr std::chrono::milliseconds kReplacedPoll{1'000};
 
 Error not_sent(const TransactionIntent& intent, const std::string& why) {
   Error error(Code::transaction_refused,
@@ -65,16 +69,68 @@ Task<TransactionIntent> signed_intent(Call& call, KnownChain chain, SenderQueue:
   co_return intent;
 }
 
+/// Returns whether one transaction of the sender can displace all of `pending`.
+bool share_one_nonce(const std::vector<TransactionIntent>& pending, const std::string& sender) {
+  return std::ranges::all_of(pending, [&](const TransactionIntent& one) {
+    return one.sender == sender && one.nonce == pending.front().nonce;
+  });
+}
+
+/// Every payment gets its nonce here. One that replaces an abandoned payment adopts that if it was
+/// mined, and is otherwise signed with the same nonce, or after that nonce is used.
+Task<TransactionIntent> signed_or_adopted(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
+                                          Account account, TransactionIntent intent,
+                                          const TransactionRequest& request) {
+  Clock& clock = call.host().loop.clock();
+  const auto deadline = clock.steady() + transaction_timeout(call);
+  for (bool has_waited = false;; has_waited = true) {
+    ReplacedPayments replaced = co_await take_replaced(call, chain, intent, request.is_remainder);
+    if (has_waited && (replaced.adopted || replaced.pending.empty())) {
+      call.waits({}, 0);
+    }
+    if (replaced.adopted) {
+      co_return std::move(*replaced.adopted);
+    }
+    if (intent.gas == 0) {
+      intent.gas = co_await gas_for(call, chain.client, intent, request);
+      if (account.key == nullptr) {
+        const Head head = co_await chain.client.recent_head(call.cancel());
+        intent.gas = own_gas(intent, head.gas_limit);
+      }
+    }
+    if (replaced.pending.empty()) {
+      break;
+    }
+    const TransactionIntent& old = replaced.pending.front();
+    if (share_one_nonce(replaced.pending, intent.sender)) {
+      const bool has_nonce = co_await retake_nonce(call, chain, ticket, intent.sender, old.nonce);
+      if (has_nonce) {
+        break;
+      }
+    }
+    if (has_waited && clock.steady() >= deadline) {
+      stop_for_pending(call, old);
+    }
+    call.waits(fmt::format("nonce {} of an abandoned transaction must be used first", old.nonce),
+               0);
+    co_await void_unwanted(call, chain);
+    co_await chain.client.tick(kReplacedPoll, call.cancel());
+  }
+  co_return co_await signed_intent(call, chain, ticket, std::move(account), std::move(intent));
+}
+
 /// Somebody else used up the nonce, and nothing of ours happened: the same for another nonce.
 Task<TransactionIntent> signed_anew(Call& call, KnownChain chain, Account account,
-                                    TransactionIntent intent, std::string reason) {
+                                    TransactionIntent intent, const TransactionRequest& request,
+                                    std::string reason) {
   SenderQueue::Ticket ticket(queue_of(call, intent.sender));  // until the new intent is durable
-  intent.reason = std::move(reason);
-  intent = co_await signed_intent(call, chain, ticket, std::move(account), std::move(intent));
+  intent.reason = reason;
+  intent = co_await signed_or_adopted(call, chain, ticket, std::move(account), std::move(intent),
+                                      request);
   Json amended = intent_json(intent);
   co_await call.amend(std::move(amended));
   call.log(Stream::err,
-           fmt::format("{}; signed a new transaction: {}", intent.reason, intent_text(intent)));
+           fmt::format("{}; signed a new transaction: {}", reason, intent_text(intent)));
   co_return intent;
 }
 
@@ -142,22 +198,7 @@ Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Tick
   co_await bind_to_url(call, chain.client, intent);
   intent.own = call.own_bytes();
   intent.fees_from = fee_source(call);
-  std::optional<TransactionIntent> made = co_await take_replaced(call, chain, intent);
-  if (!made) {
-    intent.gas = co_await gas_for(call, chain.client, intent, request);
-    if (account.key == nullptr) {
-      const Head head = co_await chain.client.recent_head(call.cancel());
-      intent.gas = own_gas(intent, head.gas_limit);
-    }
-    intent = co_await signed_intent(call, chain, ticket, account, std::move(intent));
-    made = co_await take_replaced(call, chain, intent);  // it may have been mined meanwhile
-    if (made) {
-      ticket.queue()->release(intent.nonce);
-    }
-  }
-  if (made) {
-    intent = std::move(*made);
-  }
+  intent = co_await signed_or_adopted(call, chain, ticket, account, std::move(intent), request);
   Intent prepared{.data = intent_json(intent),
                   .resource = account_resource(intent.chain, intent.sender)};
   co_return prepared;
@@ -187,7 +228,7 @@ Task<Json> run_transaction(Call& call, TransactionRequest request) {
         throw refused_error(request.subject, verdict.text);
       case Verdict::Kind::taken:
         place.queue->release(intent.nonce);
-        intent = co_await signed_anew(call, chain, account, intent, verdict.text);
+        intent = co_await signed_anew(call, chain, account, intent, request, verdict.text);
         if (account.key == nullptr) {  // the signature may have taken minutes
           deadline = call.host().loop.clock().steady() + transaction_timeout(call);
         }

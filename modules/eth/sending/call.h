@@ -19,9 +19,10 @@ Error refused_error(const std::string& subject, const std::string& why);
 /// is the name of the handle. Throws as sender_of().
 Json transaction_identity(Call& call, const TransactionRequest& request);
 
-/// Signs the transaction, does not send it, and returns its intent; or that of a payment that a
-/// replaced run has made (replaced_payments.h). `ticket` is the call's place in the sender's queue
-/// since its first line. Throws as account_of(), gas_for(), first_fees() and take_nonce().
+/// Signs the transaction, does not send it, and returns its intent; or that of an equal payment
+/// that it replaces and that was mined (replaced_payments.h). `ticket` is the call's place in the
+/// sender's queue since its first line. Throws as account_of(), gas_for(), first_fees() and
+/// take_nonce().
 Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
                                  TransactionRequest request);
 /// Does the same with a new ticket and the chain of the call's URL. Throws also as chain_of().

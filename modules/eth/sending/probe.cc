@@ -49,6 +49,10 @@ struct TransactionProbe {
   bool is_overdue() const {
     return call.host().loop.clock().steady() >= queue.deadlines.at(intent.nonce);
   }
+  /// Returns whether the mined transaction is that of a finished call, which replaced this one.
+  bool counts_for_other_call(const Json& receipt) const {
+    return nonces.paid_with(intent.nonce, node_text(receipt, "transactionHash")) != nullptr;
+  }
   Outcome still_open(const TransactionIntent& newest, const std::string& text) const;
   Task<std::string> void_nonce(bool is_lost);
   Task<Outcome> abandon();
@@ -184,6 +188,9 @@ Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {
   }
   switch (verdict.kind) {
     case Verdict::Kind::done:
+      if (is_unwanted && probe.counts_for_other_call(verdict.receipt)) {
+        co_return Outcome::not_done();
+      }
       co_return co_await outcome_of(call, chain.client, watch.intent(), verdict.receipt);
     case Verdict::Kind::reverted: {
       if (is_marked) {

@@ -4,134 +4,258 @@
 
 #include <algorithm>
 
+#include "engine/base/command_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/module/payment_history.h"
 #include "modules/eth/nonces/take_nonce.h"
-#include "modules/eth/transactions/nonce_use.h"
+#include "modules/eth/sending/call.h"
+#include "modules/eth/sending/payment_fate.h"
 
 namespace runbook::eth {
 
 namespace {
 
-/// What one of this run's calls has signed with the nonce; only the nonce, if the call is made
-/// again.
-TransactionIntent read_own(const SignedNonce& one, const Json& intent) {
-  if (intent.contains("alternatives")) {
-    return read_intent(intent);
-  }
-  TransactionIntent made_again;
-  made_again.nonce = one.nonce;
-  return made_again;
+/// A payment of a run that this one replaces.
+struct InheritedPayment {
+  EarlierPayment payment;
+  std::string step;     ///< that made it
+  std::string owner{};  ///< the step of this run that makes an equal call
+};
+
+/// Those that this session has not yet found to be settled, by account.
+struct InheritedPayments {
+  std::map<std::string, std::vector<InheritedPayment>> by_account;
+};
+
+bool is_same_call(const EarlierPayment& one, const EarlierPayment& other) {
+  return one.run == other.run && one.call == other.call;
 }
 
-/// Those that no call of this run has taken yet.
-Task<std::vector<TransactionIntent>> read_replaced(Call& call, std::string resource) {
-  const std::string& run = call.host().run_id;
-  std::vector<TransactionIntent> own;
-  const std::vector<OpenTransaction> open = co_await open_transactions(call, resource);
-  for (const OpenTransaction& one : open) {
-    if (one.run == run) {
-      own.push_back(one.intent);
+/// Returns the finished payments of the run and step of `row`.
+std::vector<TransactionIntent> finished_beside(const std::vector<SignedNonce>& kept,
+                                               const SignedNonce& row) {
+  std::vector<TransactionIntent> finished;
+  for (const SignedNonce& one : kept) {
+    if (one.state == SignedNonce::State::paid && one.call != row.call && one.run == row.run &&
+        one.step == row.step) {
+      const Json intent = parse_json(one.intent, "a signed transaction");
+      if (intent.contains("alternatives")) {
+        finished.push_back(read_intent(intent));
+      }
     }
   }
-  std::vector<TransactionIntent> replaced;
+  return finished;
+}
+
+/// Assigns an inherited payment to the step that has signed an equal one with its nonce in an
+/// earlier session, and removes it if that step has adopted it.
+void assign_to_signer(std::vector<InheritedPayment>& inherited, const std::string& step,
+                      const std::string& signed_text) {
+  const Json json = parse_json(signed_text, "a signed transaction");
+  if (!json.contains("alternatives")) {
+    return;
+  }
+  const TransactionIntent own = read_intent(json);
+  for (InheritedPayment& one : inherited) {
+    if (one.payment.intent.nonce == own.nonce && does_the_same(one.payment.intent, own)) {
+      one.owner = step;
+    }
+  }
+  std::erase_if(inherited, [&own](const InheritedPayment& one) {
+    return one.payment.intent.nonce == own.nonce && one.payment.intent.own == own.own &&
+           does_the_same(one.payment.intent, own);
+  });
+}
+
+Task<std::vector<InheritedPayment>> read_inherited(Call& call, const PaymentHistory& history,
+                                                   std::string resource) {
+  const std::string& run = call.host().run_id;
+  const std::vector<OpenIntent> open = co_await call.open_intents(resource);
   const std::vector<SignedNonce> kept = co_await call.signed_nonces(resource, 0);
+  std::vector<InheritedPayment> inherited;
   for (const SignedNonce& one : kept) {
-    if (one.run != run && one.state != SignedNonce::State::replaced) {
+    const bool is_recorded = history.has_replaced_call(one.run, one.call);
+    if (one.run == run || (!is_recorded && one.state != SignedNonce::State::replaced)) {
       continue;
     }
     const Json intent = parse_json(one.intent, "a signed transaction");
-    if (one.run == run) {
-      own.push_back(read_own(one, intent));
-    } else if (intent.value("replaced_by", "") == run) {
-      replaced.push_back(read_intent(intent));
+    if (is_recorded ? intent.contains("alternatives") : intent.value("replaced_by", "") == run) {
+      EarlierPayment payment{.run = one.run,
+                             .call = one.call,
+                             .intent = read_intent(intent),
+                             .repeated = finished_beside(kept, one)};
+      inherited.push_back({.payment = std::move(payment), .step = one.step});
     }
   }
-  std::erase_if(replaced, [&](const TransactionIntent& one) {
-    return std::ranges::any_of(own, [&](const TransactionIntent& ours) {
-      return ours.nonce == one.nonce && (ours.alternatives.empty() || does_the_same(ours, one));
-    });
-  });
-  co_return replaced;
-}
-
-/// Returns whether the transaction is the payment of a finished call, such as one that `--rerun`
-/// made in place of `abandoned`.
-Task<bool> is_finished_payment(Call& call, TransactionIntent abandoned, std::string hash) {
-  const std::vector<SignedNonce> kept = co_await call.signed_nonces(
-      account_resource(abandoned.chain, abandoned.sender), abandoned.nonce);
-  co_return std::ranges::any_of(kept, [&](const SignedNonce& one) {
-    if (one.nonce != abandoned.nonce || one.state != SignedNonce::State::paid) {
-      return false;
+  const auto assign = [&](const auto& rows) {
+    for (const auto& row : rows) {
+      if (row.run == run && !inherited.empty()) {
+        assign_to_signer(inherited, row.step, row.intent);
+      }
     }
-    const TransactionIntent paid = read_own(one, parse_json(one.intent, "a signed transaction"));
-    return std::ranges::count(paid.alternatives, hash, &Alternative::hash) > 0;
-  });
+  };
+  assign(kept);
+  assign(open);
+  co_return inherited;
 }
 
-/// Also where nobody can tell: whoever takes it for the call's own goes on to look for it.
-Task<bool> may_have_happened(Call& call, KnownChain chain, TransactionIntent intent) {
-  for (const Alternative& alternative : intent.alternatives) {
-    if (alternative.hash.empty()) {
+/// Makes the step the owner of one inherited payment that equals `wanted`, preferably of its own.
+/// Any step may replace an equal payment, because the new run may have other names.
+void claim_equal(std::vector<InheritedPayment>& inherited, const std::string& step,
+                 const TransactionIntent& wanted) {
+  InheritedPayment* chosen = nullptr;
+  for (InheritedPayment& one : inherited) {
+    if (!does_the_same(one.payment.intent, wanted)) {
       continue;
     }
-    const Json receipt = co_await chain.client.receipt(alternative.hash, call.cancel());
-    if (receipt.is_object()) {
-      co_return node_text(receipt, "status") != "0x0";
+    if (one.owner == step) {
+      return;
+    }
+    if (one.owner.empty() && (chosen == nullptr || (one.step == step && chosen->step != step))) {
+      chosen = &one;
     }
   }
-  const std::string address = "0x" + to_hex(intent.sender);
-  const std::uint64_t count = co_await chain.client.count(address, "latest", call.cancel());
-  if (count <= intent.nonce) {
-    co_return false;
+  if (chosen != nullptr) {
+    chosen->owner = step;
   }
-  const Head head = co_await chain.client.head(call.cancel());
-  const Json used_by = co_await find_nonce_use(chain.client, intent, head.number, call.cancel());
-  if (!used_by.is_object()) {
-    co_return true;
+}
+
+bool is_equal(const TransactionIntent& one, const TransactionIntent& other) {
+  return one.sender == other.sender && does_the_same(one, other);
+}
+
+/// A different call replaces a payment too, unless it has a purpose of its own.
+bool replaces(const PaymentHistory& history, const TransactionIntent& wanted,
+              const EarlierPayment& payment) {
+  const TransactionIntent& old = payment.intent;
+  if (account_resource(old.chain, "") != account_resource(wanted.chain, "")) {
+    return false;
   }
-  const bool is_other_payment =
-      co_await is_finished_payment(call, intent, node_text(used_by, "hash"));
-  if (is_other_payment) {
-    co_return false;
+  const auto is_wanted = [&wanted](const TransactionIntent& one) { return is_equal(one, wanted); };
+  return is_wanted(old) ||
+         (!history.is_declared_new() && (old.name.empty() || old.name == wanted.name) &&
+          std::ranges::none_of(payment.repeated, is_wanted));
+}
+
+std::vector<EarlierPayment> own_payments(Call& call, const PaymentHistory& history) {
+  std::vector<EarlierPayment> payments;
+  for (const AbandonedPayment& one : history.abandoned_payments()) {
+    payments.push_back({.run = call.host().run_id,
+                        .call = one.call,
+                        .intent = read_intent(one.intent),
+                        .has_ended = one.has_ended});
+    for (const Json& intent : one.repeated) {
+      payments.back().repeated.push_back(read_intent(intent));
+    }
   }
-  const Account account = co_await account_of(call);
-  const NonceUse use = judge_nonce_use(intent, used_by, &account);
-  const bool is_another = use == NonceUse::cancelled || use == NonceUse::other;
-  co_return !is_another;
+  return payments;
+}
+
+/// One call of take_replaced(), in whose frame it lives.
+struct Replacer {
+  Call& call;
+  const PaymentHistory& history;
+  const TransactionIntent& wanted;
+  std::vector<InheritedPayment>& inherited;
+  const std::string step = history.step_path();
+
+  std::vector<EarlierPayment> candidates() const;
+  TransactionIntent adopt(const EarlierPayment& payment) const;
+  [[noreturn]] void stop_for_mined(const EarlierPayment& payment, PaymentFate fate) const;
+};
+
+std::vector<EarlierPayment> Replacer::candidates() const {
+  std::vector<EarlierPayment> payments = own_payments(call, history);
+  claim_equal(inherited, step, wanted);
+  for (const InheritedPayment& one : inherited) {
+    if (one.owner.empty() ? one.step == step && !is_equal(one.payment.intent, wanted)
+                          : one.owner == step) {
+      payments.push_back(one.payment);
+    }
+  }
+  std::erase_if(payments,
+                [this](const EarlierPayment& one) { return !replaces(history, wanted, one); });
+  return payments;
+}
+
+TransactionIntent Replacer::adopt(const EarlierPayment& payment) const {
+  std::erase_if(inherited, [&payment](const InheritedPayment& one) {
+    return one.payment.intent.nonce == payment.intent.nonce;
+  });
+  call.log(Stream::err, fmt::format("{} has already sent this transaction: {}",
+                                    payment.run == call.host().run_id ? "an earlier attempt"
+                                                                      : "the superseded run",
+                                    intent_text(payment.intent)));
+  return payment.intent;
+}
+
+void Replacer::stop_for_mined(const EarlierPayment& payment, PaymentFate fate) const {
+  const std::string& run = call.host().run_id;
+  history.stop_session(Error(
+      Code::outcome_unknown,
+      fmt::format("{} now sends a different transaction than {}, whose abandoned transaction {} "
+                  "({}). An operator must decide whether to send the new one as well",
+                  step, payment.run == run ? "an earlier attempt" : "run " + payment.run,
+                  fate == PaymentFate::mined ? "was mined" : "may have been mined",
+                  intent_text(payment.intent)),
+      fmt::format("to keep only the earlier transaction, restore its arguments and resume\n"
+                  "to send both: {}",
+                  command_text("resume", {run}, "--new " + shell_word(step))),
+      Json{{"replaces_payment", true}}));
 }
 
 }  // namespace
 
-Task<std::optional<TransactionIntent>> take_replaced(Call& call, KnownChain chain,
-                                                     TransactionIntent wanted) {
-  const std::shared_ptr<SenderQueue> queue = queue_of(call, wanted.sender);
-  if (!queue->replaced) {
-    std::string resource = account_resource(wanted.chain, wanted.sender);
-    std::vector<TransactionIntent> found = co_await read_replaced(call, std::move(resource));
-    if (!queue->replaced) {  // another call may have read them meanwhile, and taken one
-      queue->replaced = std::move(found);
+Task<ReplacedPayments> take_replaced(Call& call, KnownChain chain, TransactionIntent wanted,
+                                     bool is_remainder) {
+  ReplacedPayments found;
+  const auto* history = dynamic_cast<const PaymentHistory*>(&call);
+  if (history == nullptr) {
+    co_return found;
+  }
+  const std::string resource = account_resource(wanted.chain, wanted.sender);
+  auto& by_account = call.host().of_session<InheritedPayments>().by_account;
+  if (!by_account.contains(resource)) {
+    std::vector<InheritedPayment> read = co_await read_inherited(call, *history, resource);
+    by_account.try_emplace(resource, std::move(read));  // another call may have been faster
+  }
+  const Replacer replacer{call, *history, wanted, by_account.at(resource)};
+  std::optional<std::pair<EarlierPayment, PaymentFate>> different;
+  for (bool is_complete = false; !is_complete;) {
+    is_complete = true;
+    found.pending.clear();
+    const std::vector<EarlierPayment> payments = replacer.candidates();
+    for (const EarlierPayment& payment : payments) {
+      const PaymentFate fate = co_await fate_of(call, chain, payment);
+      if (fate == PaymentFate::pending) {
+        found.pending.push_back(payment.intent);
+      } else if (fate == PaymentFate::settled) {  // the step may then claim another one
+        is_complete &= std::erase_if(replacer.inherited, [&payment](const InheritedPayment& one) {
+                         return is_same_call(one.payment, payment);
+                       }) == 0;
+      } else if (is_equal(payment.intent, wanted)) {
+        found.adopted = replacer.adopt(payment);
+        co_return found;
+      } else if (!is_remainder || payment.intent.to != wanted.to) {
+        different.emplace(payment, fate);
+      }
     }
   }
-  const auto take = [&queue](const TransactionIntent& one) {
-    return std::erase_if(*queue->replaced, [&](const TransactionIntent& other) {
-             return other.nonce == one.nonce && does_the_same(other, one);
-           }) > 0;
-  };
-  const std::vector<TransactionIntent> all = *queue->replaced;
-  for (const TransactionIntent& one : all) {
-    if (!does_the_same(one, wanted)) {
-      continue;
-    }
-    const bool happened = co_await may_have_happened(call, chain, one);
-    if (happened && take(one)) {
-      call.log(Stream::err, fmt::format("the superseded run has already sent this transaction: {}",
-                                        intent_text(one)));
-      co_return one;
-    }
+  if (different) {
+    replacer.stop_for_mined(different->first, different->second);
   }
-  if (!wanted.alternatives.empty()) {
-    take(wanted);  // both have one nonce: whichever happens is this call's
+  co_return found;
+}
+
+void stop_for_pending(Call& call, const TransactionIntent& pending) {
+  const std::string text = fmt::format(
+      "nothing was signed, because an abandoned transaction has not been cancelled yet. {}",
+      may_happen_text(pending));
+  Error error = open_error(pending, text);
+  if (const auto* history = dynamic_cast<const PaymentHistory*>(&call)) {
+    history->stop_session(std::move(error));
   }
-  co_return std::nullopt;
+  throw error.with_effect(EffectDone::none);
 }
 
 }  // namespace runbook::eth

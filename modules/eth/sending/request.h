@@ -14,6 +14,8 @@ struct TransactionRequest {
   std::string subject;  ///< "transfer(…) of 0x…", with which messages begin
   Abi abi;              ///< has the errors of the contract
   std::string name{};   ///< of a named deployment
+  /// The value allows for what the recipient has already received, as that of a top-up does.
+  bool is_remainder = false;
 };
 
 }  // namespace runbook::eth

@@ -12,6 +12,7 @@
 #include "modules/eth/sending/description.h"
 #include "modules/eth/sending/options.h"
 #include "modules/eth/sending/preview.h"
+#include "modules/eth/sending/replaced_payments.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
 
@@ -131,6 +132,17 @@ Task<Funds> read_funds(Call& call, KnownChain chain, std::string to) {
   co_return funds;
 }
 
+/// A payment that this call replaces must not count as funds, because the run voids it.
+Task<void> stop_if_replacing(Call& call, KnownChain chain, TopUp wanted) {
+  TransactionRequest request;
+  request.to = wanted.to;
+  TransactionIntent intent = intent_of_request(request, chain, sender_of(call));
+  const ReplacedPayments replaced = co_await take_replaced(call, chain, std::move(intent), true);
+  if (!replaced.pending.empty()) {
+    stop_for_pending(call, replaced.pending.front());
+  }
+}
+
 /// What the receiver will have, once it is known what becomes of payments that nobody wants; one
 /// that stays open counts. The receiver is leased then.
 Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {
@@ -140,8 +152,12 @@ Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {
     co_await lease_account(call, chain.client, std::move(lease), kReceiverPatience);
     const Funds funds = co_await read_funds(call, chain, wanted.to);
     const bool is_settled = funds.unwanted == Bigint() || funds.sure >= wanted.below;
-    if (is_settled || call.host().loop.clock().steady() > deadline) {
-      co_return is_settled ? funds.sure : funds.sure + funds.unwanted;
+    if (is_settled) {
+      co_return funds.sure;
+    }
+    if (call.host().loop.clock().steady() > deadline) {
+      co_await stop_if_replacing(call, chain, wanted);
+      co_return funds.sure + funds.unwanted;
     }
     if (is_first) {
       call.log(Stream::err,
@@ -175,6 +191,7 @@ TransactionRequest request_for(const TopUp& wanted, const Bigint& value) {
   TransactionRequest request;
   request.to = wanted.to;
   request.value = value;
+  request.is_remainder = true;
   request.subject = fmt::format("the transfer to {}", checksum_address(wanted.to));
   return request;
 }

@@ -1,0 +1,86 @@
+// An edit renames or moves a step whose payment is pending.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { ALICE, BOB, OpenPayment, PAY, PAYOUT } from './open_payment.mjs';
+
+const RENAMED = PAYOUT.replace('payout', 'payouts');
+const MOVED = `step('pay', function() end) step('send', function() pay(alice, 7) end)`;
+const balances = async (project) => [await project.paid(ALICE), await project.paid(BOB)];
+
+for (const [verdict, code] of [['skip', 0], ['failed', 1]]) {
+  test(`--same keeps the ${verdict} of an enclosing step`, async (t) => {
+    const project = await OpenPayment.create(t, PAYOUT);
+    await project.drop();
+    await project.decide('payout', verdict);
+    project.recipe(RENAMED);
+    await project.mined(code, 'resume', '--same', 'payouts');
+    assert.deepEqual(await balances(project), [0, 0]);
+  });
+}
+
+test('--same keeps the skip of a step around a loop', async (t) => {
+  const body = `step('payout', function() pcall(each, 'to', { alice, bob }, { jobs = 2 }, function(to) pay(to, 7) end) pay(bob, 1) end)`;
+  const project = await OpenPayment.create(t, body, { count: 2 });
+  await project.drop();
+  await project.decide('payout', 'skip');
+  project.recipe(body.replace('payout', 'payouts'));
+  const output = await project.exits(12, 'resume');
+  assert.match(output, /--same payouts/);
+  assert.doesNotMatch(output, /eth\.transfer eth\.transfer/);
+  await project.mined(0, 'resume', '--same', 'payouts');
+  assert.deepEqual(await balances(project), [0, 0]);
+});
+
+test('--same keeps the skip of a nested step that never started', async (t) => {
+  const project = await OpenPayment.create(t, PAYOUT);
+  await project.decide('payout/bob', 'skip');
+  project.recipe(RENAMED);
+  await project.mined(0, 'resume', '--same', 'payouts');
+  assert.deepEqual(await balances(project), [7, 0]);
+});
+
+test('--same examines the pending payments of a renamed loop', async (t) => {
+  const body = `each('payout', { alice, bob }, { jobs = 2 }, function(to) pay(to, 7) end)`;
+  const project = await OpenPayment.create(t, body, { count: 2 });
+  project.recipe(body.replace('payout', 'payouts'));
+  await project.mined(0, 'resume', '--same', 'payouts');
+  assert.deepEqual(await balances(project), [7, 7]);
+});
+
+test('a step that is split in two pays nobody twice', async (t) => {
+  const project = await OpenPayment.create(t, PAYOUT);
+  await project.mine();
+  await project.killWhen(async () => (await project.pool()).length > 0, 'resume');
+  await project.mine();
+  project.recipe(`step('first', function() step('alice', function() pay(alice, 7) end) end)
+    step('second', function() step('bob', function() pay(bob, 5) end) end)`);
+  await project.mined(12, 'resume', '--same', 'first');
+  await project.mined(0, 'resume', '--same', 'second');
+  assert.deepEqual(await balances(project), [7, 5]);
+});
+
+const ABANDONED = {
+  'is marked as done': (project) => project.decide('pay', 'done'),
+  'is skipped': (project) => project.decide('pay', 'skip'),
+  'was rewound': (project) => project.exits(0, 'rewind', '@last', '--to', 'pay', '--yes'),
+};
+for (const [state, abandon] of Object.entries(ABANDONED)) {
+  test(`a payment that moves out of a step that ${state} is not repeated`, async (t) => {
+    const project = await OpenPayment.create(t, PAY);
+    await abandon(project);
+    await project.mine();
+    project.recipe(MOVED);
+    assert.match(await project.mined(12, 'resume'), /RB1208/);
+    await project.mined(0, 'resume', '--same', 'send');
+    assert.equal(await project.paid(), 7);
+  });
+}
+
+test('a new step pays an equal amount after --new', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  await project.decide('pay', 'done');
+  project.recipe(MOVED);
+  await project.mined(0, 'resume', '--new', 'send');
+  assert.equal(await project.paid(), 14);
+});
