@@ -31,6 +31,8 @@ export class Knowledge {
   returned = [];
   /** The effects whose steps have succeeded. */
   succeeded = [];
+  /** The IDs of the executions that have been reverted. */
+  reverted = [];
   /** The number of undo calls before the latest run. */
   foreignUndos = 0;
 
@@ -151,12 +153,16 @@ export function* checkRepetitions(known, world) {
 }
 
 // An undo call reverts the executions whose IDs it receives, and those that its step has never returned: an undo function
-// must cope with partial work.
+// must cope with partial work. It cannot revert a payment that is still open. The operator reverts the steps of `--except` by hand.
+function noteReverts(known, { move }, before, after) {
+  const excepted = move.values('--except').flatMap((step) => known.effectsBelow(step)).map(({ id }) => id);
+  const isReverted = ({ effect, id }) => excepted.includes(effect) || after.undos.slice(before.undos.length)
+    .some(({ effects, ids }) => effects.includes(effect) && (ids.includes(id) || !known.returned.includes(id)));
+  known.reverted = [...known.reverted, ...after.done.filter(isReverted).map(({ id }) => id)];
+}
+
 function remainingEffects(known, world) {
-  const undos = world.undos.slice(known.foreignUndos);
-  const remains = ({ effect, id }) => !known.foreign.includes(id) &&
-    !undos.some(({ effects, ids }) => effects.includes(effect) && (ids.includes(id) || !known.returned.includes(id)));
-  const executions = [...world.done.filter(remains), ...world.open.filter(({ id }) => !known.foreign.includes(id))];
+  const executions = [...world.done, ...world.open].filter(({ id }) => !known.foreign.includes(id) && !known.reverted.includes(id));
   return known.shape.effects.filter((effect) => !effect.isHandler && countOf(executions, effect) > 0);
 }
 
@@ -195,6 +201,7 @@ export function* checkCommand(known, reply, hasChanged, before, after) {
   if (hasChanged && !reply.isRefusal) {
     noteRepetitions(known, reply, before);
     noteDecisions(known, reply, before);
+    noteReverts(known, reply, before, after);
     if (isEnding || reply.isCancelling && !known.ending) known.ending = move;
   }
   const finished = known.shape.effects.filter((effect) => reply.finishedSteps.includes(known.pathOf(effect))).map(({ id }) => id);

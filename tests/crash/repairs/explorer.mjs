@@ -71,7 +71,7 @@ export class Explorer {
     }
   }
 
-  /** Runs each command that `moves` have printed in this state, unless it has run there. It may ask for a confirmation. */
+  /** Runs each command that `moves` have printed in this state, unless it has run there. It may ask for a confirmation or a choice. */
   async #checkPrinted(state, printed, moves) {
     const { trial } = this;
     const replyTo = async (move) => {
@@ -81,11 +81,11 @@ export class Explorer {
       }
       return state.replies.get(String(move));
     };
+    const confirmed = async (move) => ((await replyTo(move)).needsYes ? replyTo(new Move(`${move.text} --yes`, move.run)) : replyTo(move));
     for (const move of printed.filter((one) => !this.#inspections.has(String(one)))) {
       if (!(move.command in ENUMERATED)) this.#inspections.add(String(move));
-      let reply = await replyTo(move);
-      if (reply.needsYes) reply = await replyTo(new Move(`${move.text} --yes`, move.run));
-      if (reply.lacksUndoFunction) reply = await replyTo(new Move(`${Move.printed(reply.printed[0]).text} --yes`, move.run));
+      let reply = await confirmed(move);
+      if (reply.asksFirst) reply = await confirmed(Move.printed(reply.printed[0], trial.known.run));
       if (reply.isRefusal || reply.isCrash) {
         this.findings.add({ scenario: trial.scenario, moves }, 'prints a command that does not run', `"${move}" gives ${reply.error}`);
       }

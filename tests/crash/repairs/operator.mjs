@@ -1,6 +1,10 @@
 // A truthful operator: which marks are true, and which command brings a run closer to its end.
 import { Move } from './moves.mjs';
-import { GATE } from './shapes.mjs';
+import { GATE, isBelow } from './shapes.mjs';
+
+const executions = (effect, known, world) => world.done.filter((one) => one.effect === effect && !known.foreign.includes(one.id));
+const unreturned = (effect, known, world) => executions(effect, known, world).filter(({ id }) => !known.returned.includes(id));
+const isByHand = (effect, known) => known.byHand.some((one) => one.effect === effect && one.run === known.run);
 
 /** Marks that claim work are always true, because the operator makes the missing effects by hand. See checks.mjs. */
 export function isTruthful({ text, decision }, known, world) {
@@ -13,21 +17,22 @@ export function isTruthful({ text, decision }, known, world) {
   if (decision.kind === 'call-done') return effects.length === 1;
   if (decision.kind !== 'not-done') return true;
   // A pending payment has not taken effect. Nested steps that have finished are not affected.
-  const executions = (effect) => world.done.filter((one) => one.effect === effect.id && !known.foreign.includes(one.id));
-  const isByHand = (effect) => known.byHand.some((one) => one.effect === effect.id && one.run === known.run);
-  return effects.some((effect) => executions(effect).length === 0) &&
-    effects.every((effect) => !isByHand(effect) && executions(effect).every(({ id }) => known.returned.includes(id)));
+  return effects.some(({ id }) => executions(id, known, world).length === 0) &&
+    effects.every(({ id }) => !isByHand(id, known) && unreturned(id, known, world).length === 0);
 }
 
+
+/** Whether a step's interrupted call has taken effect. An edit may have removed the step. */
+function hasTakenEffect(step, known, world) {
+  const { id } = known.shape.effects.find(({ paths, precedesCall }) => !precedesCall && paths.some((path) => isBelow(step, path)));
+  return unreturned(id, known, world).length > 0 || isByHand(id, known);
+}
 
 /** Returns the next move towards the run's end, after `reply`. It repeats nothing, and leaves out nothing. */
 export function nextMove(reply, known, world) {
   const printed = reply.printed.map((line) => Move.printed(line, known.run)).filter(({ run }) => run === '@last');
-  if (reply.error === 'RB1207') {
-    const mark = (kind) => printed.find((move) => move.decision?.kind === kind && isTruthful(move, known, world));
-    const answer = mark('not-done') ?? mark('call-done');
-    if (answer) return answer;
-  }
+  const open = printed.find(({ decision }) => decision?.kind === 'call-done')?.decision.step;
+  if (reply.error === 'RB1207' && open) return new Move(`mark ${open} ${hasTakenEffect(open, known, world) ? 'call-done' : 'not-done'}`);
   const answer = printed.find((move) => move.has('--same')) ?? printed.find((move) => move.has('--reuse'));
   if (answer) return answer;
   if (known.ending && reply.failsPermanently && reply.move.command === known.ending.command) return new Move('cancel --force');

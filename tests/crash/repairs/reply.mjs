@@ -57,9 +57,9 @@ export class Reply {
     return this.error === 'RB0119' && this.printed.some((line) => line.startsWith('runbook deny'));
   }
 
-  /** An edit has removed an undo function. Only a replay can find that out, so the report offers to exclude the step. */
-  get lacksUndoFunction() {
-    return this.error === 'RB1221' && this.printed.length > 0;
+  /** The command offers choices before it acts, because an edit has removed an undo function, or a later run has succeeded. */
+  get asksFirst() {
+    return ['RB1221', 'RB1235'].includes(this.error) && this.printed.length > 0;
   }
 
   /** No resume helps: a step was marked as failed, a gate was denied, or a Safe proposal belongs to a step that was renamed. */
