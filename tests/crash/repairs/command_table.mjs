@@ -10,7 +10,7 @@ export const ENUMERATED = {
     '--fresh': ['run --fresh'],
     '--restart': ['run --restart'],
     '--yes': ['run --restart --yes'],
-    '--continue': ['run --continue IF_ONLY_RUN'],
+    '--continue': ['run --continue'],
   },
   resume: {
     '': ['resume'],
@@ -43,7 +43,7 @@ export const ENUMERATED = {
 };
 
 /** These moves equal another one, or do not depend on the steps around the focus. Only the flat shape has them. */
-export const SHAPE_INDEPENDENT = ['run', 'run --continue IF_ONLY_RUN', 'resume --approve GATE', 'approve', 'deny', 'undo'];
+export const SHAPE_INDEPENDENT = ['run', 'run --continue', 'resume --approve GATE', 'approve', 'deny', 'undo'];
 
 /** The other flags of those commands, by the reason why they make no move of their own. `COMMAND:FLAG` applies to one command. */
 export const OTHER_FLAGS = {

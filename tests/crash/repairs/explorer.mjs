@@ -1,7 +1,7 @@
 // Walks the tree of a scenario's sequences. In each state, it tries the printed commands, the chosen moves, and an ending.
 import { ENUMERATED } from './command_table.mjs';
 import { Move, movesOf } from './moves.mjs';
-import { isTruthful, nextMove } from './operator.mjs';
+import { wouldType, nextMove } from './operator.mjs';
 import { GATE } from './shapes.mjs';
 
 const ENDING_COMMANDS = 12;
@@ -28,7 +28,7 @@ export class Explorer {
     // The gate's report offers only moves that the table has.
     const offered = trial.reply.waitsAtGate ? [] : printed.filter(({ command, run }) => command in ENUMERATED && run === '@last');
     const all = [...new Map([...movesOf(trial.scenario.shape, known), ...offered].map((move) => [move.text, move])).values()];
-    const { moves, limit = Infinity } = await this.plan(trial, all.filter((move) => isTruthful(move, known, world)));
+    const { moves, limit = Infinity } = await this.plan(trial, all.filter((move) => wouldType(move, known, world)));
     const ending = known.hasEnded ? undefined : nextMove(trial.reply, known, world);
     const suggestions = moves.length > 0 ? printed : this.#untried(printed, ending);
     if (moves.length > 0 || suggestions.length > 0) {

@@ -7,10 +7,20 @@ export const KNOWN_FAULTS = [
   'payments/cleanup/mined-at-replacement: cancel',
   'payments/flat/mined-at-signing: resume --rerun charge',
   'payments/moved/pending: mark charge done; resume',
+  'payments/moved-first/pending: skip charge; resume',
   // A decision about an enclosing step does not reach the payment.
   'payments/nested/dropped: skip payout; resume',
   'payments/nested/dropped: mark payout done; resume',
   'payments/renamed/pending: skip payout; resume --same payouts',
+  // An edit hides a skip or mark.
+  'commands/renamed/failed-before: skip payout; resume',
+  'commands/renamed/killed-after: mark payout/alice failed; resume',
+  'commands/moved/killed-after: mark charge done; resume',
+  // A payment takes effect after its undo function.
+  'payments/nested/pending: undo --include-failed --yes; undo --yes',
+  'payments/handlers/dropped: undo --include-failed --yes',
+  // A printed command is refused.
+  'commands/flat/failed-before: skip charge',
   // A cancelled run continues.
   'commands/handlers/failed-before: cancel; resume --rerun charge',
   'commands/flat/cancelled: resume --rerun prepare',

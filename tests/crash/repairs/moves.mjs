@@ -52,14 +52,13 @@ export class Move {
 }
 
 /** Returns all moves for a state. A move with `--yes` follows the same move without it. */
-export function movesOf(shape, { isEdited, ending, hasOtherRun }) {
+export function movesOf(shape, { isEdited, ending }) {
   const values = {
     STEP: shape.targets(isEdited),
     FOCUS: [shape.focus.path(isEdited)],
     GATE: [GATE],
     EDITED: isEdited ? [shape.editedStep] : [],
     IF_EDITED: isEdited ? [''] : [],
-    IF_ONLY_RUN: hasOtherRun ? [] : [''],
     IF_UNDOING: ending?.command === 'undo' ? [''] : [],
   };
   const expand = (template) => {

@@ -7,10 +7,7 @@ const unreturned = (effect, known, world) => executions(effect, known, world).fi
 const isByHand = (effect, known) => known.byHand.some((one) => one.effect === effect && one.run === known.run);
 
 /** Marks that claim work are always true, because the operator makes the missing effects by hand. See checks.mjs. */
-export function isTruthful({ text, decision }, known, world) {
-  // It would declare a Safe proposal to be new work.
-  if (text.includes('proposal=new')) return false;
-  if (!decision) return true;
+function isTruthful(decision, known, world) {
   const effects = known.effectsDecidedBy(decision.step).filter(({ precedesCall }) => !precedesCall);
   // The run does not use this name yet, or no longer does, or the step is only a part of an effect.
   if (effects.length === 0) return false;
@@ -21,6 +18,13 @@ export function isTruthful({ text, decision }, known, world) {
     effects.every(({ id }) => !isByHand(id, known) && unreturned(id, known, world).length === 0);
 }
 
+
+/** The operator makes no false mark, does not declare a Safe proposal to be new work, and addresses only the latest run. */
+export function wouldType(move, known, world) {
+  if (move.decision) return isTruthful(move.decision, known, world);
+  const addressesOtherRun = known.hasOtherRun && known.hasEnded && (move.has('--restart') || move.has('--continue'));
+  return !addressesOtherRun && !move.text.includes('proposal=new');
+}
 
 /** Whether a step's interrupted call has taken effect. An edit may have removed the step. */
 function hasTakenEffect(step, known, world) {
