@@ -60,9 +60,15 @@ FeeSource fee_source(Call& call) {
                                                                          : FeeSource::call;
 }
 
-bool follows_handle_fees(Call& call) {
-  return recorded_fee_source(call) == FeeSource::handle &&
-         call.host().of_session<HandleFees>().created.contains(handle_name(call));
+std::string recorded_limit_note(Call& call) {
+  const bool follows_handle =
+      recorded_fee_source(call) == FeeSource::handle &&
+      call.host().of_session<HandleFees>().created.contains(handle_name(call));
+  if (follows_handle || call.intents().empty()) {
+    return {};
+  }
+  return ". The limit is recorded with this call, so a higher one applies only if you resume with "
+         "--rerun for its step";
 }
 
 FeeLimits fee_limits_of(Call& call) {
@@ -89,8 +95,8 @@ void warn_if_above_limits(Call& call, const TransactionIntent& intent) {
 
 void warn_of_limited_transfer(Call& call, const TransactionIntent& empty) {
   warn_once(call, fmt::format("fees.max_fee or fees.max_spend prevents a higher fee for the "
-                              "zero-value transfer with {}",
-                              intent_text(empty)));
+                              "zero-value transfer with {}{}",
+                              intent_text(empty), recorded_limit_note(call)));
 }
 
 }  // namespace runbook::eth

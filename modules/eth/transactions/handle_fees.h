@@ -15,8 +15,9 @@ void note_resumed_handle(Call& call);
 
 /// Returns whether the call has the fees of its handle or its own. REQUIRES: in prepare.
 FeeSource fee_source(Call& call);
-/// Returns whether a resume would apply an edit of the call's fees to its open transaction.
-bool follows_handle_fees(Call& call);
+/// Returns the sentence that follows a report of a limit: how to raise it, if a plain resume would
+/// not apply an edit. Otherwise empty.
+std::string recorded_limit_note(Call& call);
 /// Returns the limits for all that the call signs now. Throws as read_fee_limits().
 FeeLimits fee_limits_of(Call& call);
 

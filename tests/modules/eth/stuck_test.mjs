@@ -46,7 +46,7 @@ function resumeUntilLimited(project) {
 test('a resume obeys a fee limit that was added to the handle', async (t) => {
   const project = await stuck(t, [pay()]);
   project.recipe(pay(), cap(10));
-  assert.doesNotMatch(await resumeUntilLimited(project), /cannot withdraw|not-done/);
+  assert.doesNotMatch(await resumeUntilLimited(project), /cannot withdraw|recorded with/);
   assertLaterOffersAtMost(project, 10n * GWEI);
   assert.equal(await project.paid(), 0n);
 });
@@ -74,11 +74,10 @@ test('a limit below a signed transaction is reported, and nothing more is signed
 
 test('the fees of the call itself override those of its handle in a resume too', async (t) => {
   const project = await stuck(t, [pay(cap(3)), cap(2000)]);
-  assert.match(await resumeUntilLimited(project), /recorded with this call.*not-done/s);
+  assert.match(await resumeUntilLimited(project), /recorded with this call.*--rerun/s);
   assert.equal(project.sent.length, 1);
   project.recipe(pay(cap(1500)), cap(2000));
-  await project.exits(0, 'mark', '@last', 'pay', 'not-done', '--reason', 'a higher fee');
-  await project.exits(0, 'resume');
+  await project.exits(0, 'resume', '--rerun', 'pay', '--timeout', '2m');
   await assertPaidOnce(project);
 });
 
