@@ -118,9 +118,9 @@ function noteDecisions(known, { move }, before) {
   const { decision } = move;
   const named = [...move.values('--rerun', '--from', '--to'), ...(decision ? [decision.step] : [])];
   known.decisions = known.decisions.filter(({ step, effects }) => {
+    const names = known.shape.namesOf(step, known.isEdited).slice(0, known.hasNewName ? 1 : 2);
     // `finally` is the name of all handlers together.
-    const isNamed = known.shape.namesOf(step, known.isEdited)
-      .some((name) => named.includes(name) || named.includes('finally') && isBelow(name, 'finally'));
+    const isNamed = names.some((name) => named.includes(name) || named.includes('finally') && isBelow(name, 'finally'));
     return !isNamed && !effects.some((effect) => declaredNew(known, move).includes(effect));
   });
   if (!decision) return;
@@ -161,14 +161,11 @@ function noteReverts(known, { move }, before, after) {
   known.reverted = [...known.reverted, ...after.done.filter(isReverted).map(({ id }) => id)];
 }
 
-function remainingEffects(known, world) {
-  const executions = [...world.done, ...world.open].filter(({ id }) => !known.foreign.includes(id) && !known.reverted.includes(id));
-  return known.shape.effects.filter((effect) => !effect.isHandler && countOf(executions, effect) > 0);
-}
-
 function* checkRemainder(known, reply, world) {
-  const remaining = remainingEffects(known, world);
-  for (const effect of remaining.filter((one) => !known.isNamed(reply.remainder, one))) {
+  const executions = [...world.done, ...world.open].filter(({ id }) => !known.foreign.includes(id) && !known.reverted.includes(id));
+  const remaining = known.shape.effects.filter((effect) => !effect.isHandler && countOf(executions, effect) > 0);
+  const unlisted = executions.filter(({ id }) => !reply.openProposals.includes(id));
+  for (const effect of remaining.filter((one) => countOf(unlisted, one) > 0 && !known.isNamed(reply.remainder, one))) {
     yield ['leaves an effect unnamed', `${known.pathOf(effect)} is neither undone nor named`];
   }
   if (remaining.length > 0 && reply.saysNothingIsLeft) {

@@ -39,8 +39,9 @@ export function nextMove(reply, known, world) {
   if (reply.error === 'RB1207' && open) return new Move(`mark ${open} ${hasTakenEffect(open, known, world) ? 'call-done' : 'not-done'}`);
   const answer = printed.find((move) => move.has('--same')) ?? printed.find((move) => move.has('--reuse'));
   if (answer) return answer;
-  if (known.ending && reply.failsPermanently && reply.move.command === known.ending.command) return new Move('cancel --force');
+  const givesUp = reply.failsPermanently || printed.some(({ command }) => command === 'answer');
+  if (givesUp && reply.move.command === known.ending?.command) return new Move('cancel --force');
   if (known.ending) return new Move(known.ending.command === 'undo' ? 'undo --yes' : 'cancel');
-  if (reply.failsPermanently || printed.some(({ command }) => command === 'answer')) return new Move('cancel');
+  if (givesUp) return new Move('cancel');
   return new Move(reply.isRefusal && reply.move.has('--approve') ? 'resume' : `resume --approve ${GATE}`);
 }

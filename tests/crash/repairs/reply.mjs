@@ -83,6 +83,11 @@ export class Reply {
     return withoutList(prose(this.stderr.slice(0, end)), /^Steps to undo/, /excluded/);
   }
 
+  /** The hashes of the Safe proposals about which the output warns. They are named by hash instead of by step. */
+  get openProposals() {
+    return [...this.stderr.matchAll(/open request: Safe proposal (0x\w+)/g)].map(([, hash]) => hash);
+  }
+
   get saysNothingIsLeft() {
     return /Nothing (is )?left to do/.test(this.output);
   }

@@ -105,7 +105,7 @@ export class Shape {
     return isEdited ? this.#definition.edit.targets : [...this.#definition.targets, ...this.#bystanders];
   }
 
-  /** After a rename, a step has two names. */
+  /** After a rename, a step has two names, of which the new one comes first. */
   namesOf(path, isEdited) {
     const { step: now, formerly } = this.#definition.edit ?? {};
     const [first, ...rest] = path.split('/');
