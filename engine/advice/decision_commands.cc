@@ -82,7 +82,10 @@ void add_words(Suggestions& steps, const RunState& state, const std::string& run
   steps.push_back(
       mark_suggestion(run, path, "done", "marks the whole step done without running it"));
   steps.push_back(
-      rerun_suggestion(state, run, {path}, "runs the whole step again, regardless of the outcome"));
+      replaces_payment(state)
+          ? continuation(state, run, "after you restore the arguments: keeps the mined transaction")
+          : rerun_suggestion(state, run, {path},
+                             "runs the whole step again, regardless of the outcome"));
 }
 
 /// A cancelled or undone run executes only its `finally` and undo steps.

@@ -11,8 +11,10 @@
 #include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/repeat_from.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/answered_question.h"
@@ -57,11 +59,13 @@ std::string recovery_text(const RunState& state, const event::CallEnded& call) {
   if (call.settled != "probe" && call.settled != "step probe") {
     return fmt::format("is resolved by the operator's {}", call.settled);
   }
+  const auto index = state.call_index.find(call.call);
+  const bool is_discarded = index != state.call_index.end() && state.calls[index->second].forgotten;
   if (call.error.is_null()) {
-    const auto index = state.call_index.find(call.call);
-    const bool is_discarded =
-        index != state.call_index.end() && state.calls[index->second].forgotten;
     return is_discarded ? "took effect" : "took effect, and is not repeated";
+  }
+  if (is_discarded && is_payment(state.calls[index->second]) && call.error == not_done_error()) {
+    return "was voided or replaced";
   }
   if (const std::string& message = string_field(call.error, "message");
       message.starts_with("the call did not finish")) {  // of not_done_error(), with its progress

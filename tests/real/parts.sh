@@ -243,7 +243,7 @@ prove_upgrade_bitte() {
 prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_edits() { node --test tests/engine/store/released/saved_edits_test.mjs; }
-prove_upgrade_repairs() { RUNBOOK_RELEASED=c8d54039 node --test tests/engine/store/released/repaired_payments_test.mjs; }
+prove_upgrade_repairs() { RUNBOOK_RELEASED=c8d54039 node --test tests/engine/store/released/*_payments_test.mjs; }
 prove_upgrade_calls() { offline node tests/conformance/released_calls_test.mjs; }
 # Version 0.5.0 is the last that takes any outer .runbook as the project root.
 prove_upgrade_root() {

@@ -171,6 +171,9 @@ Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {
   co_await nonces.read(intent.nonce);
   TransactionProbe probe{call, chain.client, nonces, *queue, intent, account.has_value()};
   const RowState state = nonces.state_of_call(intent);
+  if (state == RowState::paid) {  // a later call has adopted the transaction
+    co_return Outcome::not_done();
+  }
   const bool is_unwanted = state == RowState::unwanted;
   const bool is_marked = state == RowState::left;
   const bool only_looks = is_unwanted || is_marked || state == RowState::replaced;

@@ -182,10 +182,12 @@ TransactionIntent Replacer::adopt(const EarlierPayment& payment) const {
   std::erase_if(inherited, [&payment](const InheritedPayment& one) {
     return one.payment.intent.nonce == payment.intent.nonce;
   });
-  call.log(Stream::err, fmt::format("{} has already sent this transaction: {}",
-                                    payment.run == call.host().run_id ? "an earlier attempt"
-                                                                      : "the superseded run",
-                                    intent_text(payment.intent)));
+  const std::string text =
+      fmt::format("{} has already sent this transaction: {}",
+                  payment.run == call.host().run_id ? "an earlier attempt" : "the superseded run",
+                  intent_text(payment.intent));
+  call.log(Stream::err, text);
+  call.notice(fmt::format("{}: {}", step, text));
   return payment.intent;
 }
 

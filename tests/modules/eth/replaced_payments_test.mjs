@@ -19,7 +19,9 @@ for (const [name, command] of Object.entries(REPLACEMENTS)) {
   test(`${name} adopts a payment that was mined meanwhile, and only once`, async (t) => {
     const project = await OpenPayment.create(t, `step('pay', function() pay(alice, 7) pay(alice, 7) end)`);
     await project.mine();
-    assert.doesNotMatch(await project.mined(0, ...command), /is not repeated/);
+    const output = await project.mined(0, ...command);
+    assert.match(output, /has already sent this transaction/);
+    assert.doesNotMatch(output, /took effect/);
     assert.deepEqual([await project.paid(), await project.nonce()], [14, 2]);
     await project.mined(0, 'run', 'r.lua', '--fresh');
     assert.equal(await project.paid(), 28);
