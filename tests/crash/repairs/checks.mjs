@@ -121,7 +121,8 @@ function noteDecisions(known, { move }, before) {
     const names = known.shape.namesOf(step, known.isEdited).slice(0, known.hasNewName ? 1 : 2);
     // `finally` is the name of all handlers together.
     const isNamed = names.some((name) => named.includes(name) || named.includes('finally') && isBelow(name, 'finally'));
-    return !isNamed && !effects.some((effect) => declaredNew(known, move).includes(effect));
+    const isAboutFormerStep = !isBelow(step, known.shape.editedStep);
+    return !isNamed && !(isAboutFormerStep && effects.some((effect) => declaredNew(known, move).includes(effect)));
   });
   if (!decision) return;
   const effects = known.effectsDecidedBy(decision.step);
