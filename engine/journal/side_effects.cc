@@ -172,6 +172,9 @@ SideEffects once_effects(const RunState& state, const StepState& step) {
       effects.push_back({*source, &step, &call});
     }
   }
+  if (!step.marked && !state.former_records.contains(step.path)) {
+    return effects;  // most steps of a long run
+  }
   for (const StepState* record : records_of(state, step)) {
     if (is_marked_done(*record)) {
       effects.push_back({EffectSource::mark, &step, nullptr, record});

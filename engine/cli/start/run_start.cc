@@ -378,6 +378,8 @@ std::optional<int> RunStart::cancel(const RunRow& row, const std::string& why, b
   if (options_.once_for.empty() || options_.once_for != row.once_for) {
     options.rerun.clear();
     withhold_answers(store_, state, options);
+  } else if (!is_cancelled(state)) {
+    options.rerun.clear();  // no step of the recipe runs any more
   }
   options.purpose = Purpose::cancel;
   options.own_parameters = true;
