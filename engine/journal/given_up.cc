@@ -11,6 +11,14 @@ namespace {
 
 using Calls = std::vector<const CallState*>;
 
+bool counts_as_done(const RunState& state, const CallState& call) {
+  const StepState* own = state.find_step(call.step);
+  const bool is_done = call.said_done.value_or(false) ||
+                       (own != nullptr && own->state == State::ok) ||
+                       decided_ancestor(state, call.step) != nullptr;
+  return is_done && !is_given_up(state, call);
+}
+
 class GivenUp {
  public:
   GivenUp(const Event& event, const RunState& before) : event_(event), before_(before) {}
@@ -34,6 +42,14 @@ class GivenUp {
     for (const std::uint32_t index : before_.open_calls) {
       calls.push_back(&before_.calls[index]);
     }
+    return calls;
+  }
+  // A step that is marked done will be undone, so its payment must take effect first.
+  Calls operator()(const event::SessionStarted& session) const {
+    Calls calls = session.options.contains("undo") ? open_calls_under(before_, "") : Calls();
+    std::erase_if(calls, [this](const CallState* call) {
+      return is_ending(call->step) || counts_as_done(before_, *call);
+    });
     return calls;
   }
   // The steps above what is forgotten keep their calls.

@@ -1,6 +1,7 @@
 #pragma once
 // Calls that somebody declares not done: marked so, marked as failed, skipped, forgotten by a
-// rewind or --rerun, or cancelled with their run. What they would still do must not happen.
+// rewind or --rerun, or cancelled or undone with their run. What they would still do must not
+// happen.
 
 #include <string>
 #include <string_view>

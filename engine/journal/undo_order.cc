@@ -123,9 +123,13 @@ std::string undo_path(const RunState& state, std::string_view step) {
 }
 
 bool undo_has_begun(const RunState& state) {
-  return state.is_reopened_by_undo || std::ranges::any_of(state.steps, [](const StepState& step) {
-           return step.kind == Kind::undo && step.state != State::pending;
-         });
+  if (state.is_reopened_by_undo ||
+      (has_strict_repairs(state) && state.session.options.contains("undo"))) {
+    return true;
+  }
+  return std::ranges::any_of(state.steps, [](const StepState& step) {
+    return step.kind == Kind::undo && step.state != State::pending;
+  });
 }
 
 bool is_being_undone(const RunState& state) {

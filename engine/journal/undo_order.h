@@ -40,8 +40,9 @@ std::unordered_set<std::string> enclosing_paths(const std::vector<const StepStat
 /// "undo/deploy": "undo/undo/deploy/token".
 std::string undo_path(const RunState& state, std::string_view step);
 
-/// Returns whether an undo of the run has begun. The recipe must not go on then: results are gone
-/// that the journal still has.
+/// Returns whether an undo of the run has begun: from edition 4 with its session, and otherwise
+/// with its first step. The recipe must not continue then, because its recorded work may be
+/// reverted.
 bool undo_has_begun(const RunState& state);
 
 /// Returns whether `runbook undo` continues the run: an undo has begun, and no cancel has.

@@ -5,6 +5,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/edition.h"
@@ -17,7 +18,8 @@ bool has_own_result(const StepState& step) {
 }
 
 void reject_succeeded_step(const RunState& state, const std::string& run, const StepState& step) {
-  if (step.state != State::ok || !has_strict_repairs(state)) {
+  const bool is_unresolved = step.marked && !open_calls_under(state, step.path).empty();
+  if (step.state != State::ok || is_unresolved || !has_strict_repairs(state)) {
     return;
   }
   const std::string name = shown_step(state, step.path);

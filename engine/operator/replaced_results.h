@@ -10,7 +10,8 @@ namespace runbook {
 /// Returns whether the step has a result that `mark done` keeps if it is given none.
 bool has_own_result(const StepState& step);
 
-/// From edition 4, throws Error(record_protected) if the step has succeeded or is marked as done.
+/// From edition 4, throws Error(record_protected) if the step has succeeded, or is marked as done
+/// and has no open payment.
 void reject_succeeded_step(const RunState& state, const std::string& run, const StepState& step);
 
 /// Returns a line, with a leading newline, about the result that a mark or skip keeps or replaces;

@@ -41,7 +41,7 @@ const CallState* call_meant(const RunState& state, const StepState& step, bool i
     return *meant;
   }
   const CallState* failed = markable_failure(state, step);
-  if (failed != nullptr && (step.marked ? is_done : !has_result(step.state))) {
+  if (failed != nullptr && (has_operator_decision(step) ? is_done : !has_result(step.state))) {
     return failed;
   }
   const std::vector<const CallState*> calls = state.calls_of(step);

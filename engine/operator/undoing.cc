@@ -12,11 +12,14 @@
 #include "engine/journal/history.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
+#include "engine/step/examination.h"
 #include "engine/step/steps.h"
+#include "engine/step/unwind.h"
 
 namespace runbook {
 namespace {
@@ -122,6 +125,22 @@ void record_undo_options(PreparedRun& run, const RunOptions& options) {
                                .actor = actor_name(),
                                .value = RawJson("null")};
     parts.journal.append(std::move(skipped), target.path);
+  }
+}
+
+Task<void> settle_payments_before_undo(Session& session) {
+  if (session.state().open_calls.empty()) {
+    co_return;
+  }
+  session.replayed.next = "undo";  // only steps that end the run follow
+  try {
+    co_await settle_calls(session, OpenCalls::recipe_payments);
+  } catch (const SessionStop& stop) {
+    const bool is_pending = stop.error.code == Code::transaction_open;
+    if (stop.phase != RunPhase::unknown || (is_pending && has_strict_repairs(session.state()))) {
+      throw;
+    }
+    session.notice("warning: a payment is still unresolved: " + stop.error.message);
   }
 }
 

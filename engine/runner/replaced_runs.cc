@@ -13,6 +13,8 @@
 #include "engine/base/text/normal_form.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/records/input_records.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/replaced_calls.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/submission.h"
@@ -151,6 +153,19 @@ bool has_successor(Store& store, const SignedNonce& payment, const std::vector<E
          static_cast<int>(RunPhase::cancelled);
 }
 
+/// Omits open calls, which have their own notices.
+std::string repeated_step_names(const RunState& state) {
+  std::vector<const StepState*> steps;
+  for (const Repetition& repetition : repeated_by_new_run(state)) {
+    const SideEffect& effect = repetition.effect;
+    if (effect.source != EffectSource::open_call &&
+        (steps.empty() || steps.back() != effect.step)) {
+      steps.push_back(effect.step);
+    }
+  }
+  return listed_steps(steps);
+}
+
 }  // namespace
 
 std::vector<ReplacedCall> replace_runs(Store& store, const Project& project,
@@ -187,6 +202,11 @@ std::vector<std::string> open_call_warnings(Store& store, const Project& project
     ++examined;
     const RunState other = read_intact_run_state(store, row->id).value_or(RunState());
     std::ranges::move(open_request_warnings(other, row->id), std::back_inserter(warnings));
+    if (const std::string steps = repeated_step_names(other);
+        !steps.empty() && has_same_parameters(other.created, by)) {
+      warnings.push_back(fmt::format(
+          "this run repeats non-idempotent work of the unfinished run {}: {}", row->id, steps));
+    }
     if (is_submitted(*row) || store.driver_of(row->id).pid != 0) {
       continue;
     }

@@ -368,10 +368,20 @@ Task<void> settle_calls(Session& session, OpenCalls which) {
   const RunState& state = session.state();
   const auto is_meant = [&state, which](std::uint32_t index) {
     const CallState& call = state.calls[index];
-    return which == OpenCalls::all ||
-           (which == OpenCalls::payments ? is_payment(call) : !is_under(call.step, "finally"));
+    switch (which) {
+      case OpenCalls::before_finally:
+        return !is_under(call.step, "finally");
+      case OpenCalls::payments:
+        return is_payment(call);
+      case OpenCalls::recipe_payments:
+        return is_payment(call) && !is_ending(call.step);
+      case OpenCalls::all:
+        break;
+    }
+    return true;
   };
-  const std::chrono::milliseconds limit = which == OpenCalls::payments ? kVoidLimit : kSettleLimit;
+  const bool only_payments = which == OpenCalls::payments || which == OpenCalls::recipe_payments;
+  const std::chrono::milliseconds limit = only_payments ? kVoidLimit : kSettleLimit;
   const auto deadline = session.loop.clock().steady() + kVoidLimit;
   for (;;) {
     const auto open = std::ranges::find_if(state.open_calls, is_meant);

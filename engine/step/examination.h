@@ -42,7 +42,8 @@ Task<void> wait_for_open_calls(Session& session);
 enum class OpenCalls {
   before_finally,  ///< all but those of `finally`, whose steps may have probes
   all,
-  payments  ///< only what was signed with a nonce, and for 10 s at most
+  payments,         ///< only what was signed with a nonce, and for 10 s at most
+  recipe_payments,  ///< likewise, but not those of `finally`, `on_fail` and undo steps
 };
 /// Finds out what became of open calls, also of steps that the recipe no longer asks for, and
 /// records it. Throws SessionStop if nobody can tell or a payment may still happen, and Cancelled.

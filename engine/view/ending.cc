@@ -53,6 +53,9 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
       (!state.cancel || is_question_)) {
     failure_.clear();  // of a session before: "run again" at the terminal begins another
   }
+  if (const auto* cancel = std::get_if<event::CancelRequested>(&event.payload)) {
+    is_restart_ = cancel->reason == kReplacedByNewRun;
+  }
   const auto* ended = std::get_if<event::SessionEnded>(&event.payload);
   if (ended == nullptr) {
     return;
@@ -70,9 +73,9 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
   } else if (ended->state == RunPhase::cancelled && state.cancel) {
     // After the card of a failure that was to cancel it (--cancel-on-failure), if that was why.
     const bool is_forced = state.session.options.contains("force");
-    const bool is_replaced = state.cancel->reason == kReplacedByNewRun && !is_for_scripts;
+    const bool is_replaced = is_restart_ && !is_for_scripts;
     const std::vector<std::string> abandoned = abandoned_work(state, titles);
-    const std::string remainder = is_replaced ? "" : cancel_remainder_text(state, run_);
+    const std::string remainder = cancel_remainder_text(state, run_);
     const std::string sentence = fmt::format(
         "Cancelled permanently by {}{}.{}{}", state.cancel->actor, reason_of(*state.cancel),
         is_forced ? " --force skipped any remaining finally handlers." : "",
@@ -84,7 +87,9 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     for (const std::string& text : abandoned) {
       failure_ += plain_text(text) + ".\n";
     }
-    failure_ += output_.state_option.put_into(plain_text(remainder));
+    if (!is_restart_) {  // its confirmation has listed the work that the new run repeats
+      failure_ += output_.state_option.put_into(plain_text(remainder));
+    }
   } else if (ended->state == RunPhase::undone) {
     const std::string remainder = undo_remainder_text(state, run_);
     failure_ = fmt::format("Undone.{}\n{}", remaining_text(state, !remainder.empty()),

@@ -51,6 +51,7 @@ class EndingPrinter {
   ViewOutput output_;
   std::string run_, results_, failure_;
   std::string resume_;        ///< the command that continues the run
+  bool is_restart_ = false;   ///< this command has cancelled the run to start a new one
   bool is_question_ = false;  ///< failure_ is obsolete if another session follows
 };
 

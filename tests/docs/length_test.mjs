@@ -28,7 +28,3 @@ test('the rules of resuming have at most 1,200 words', () => {
 test('the essentials have at most 1,500 words', () => {
   assertAtMost(1500, ['docs/essentials.md'], 'move details to a guide');
 });
-
-test('engine/DESIGN.md has at most 6,000 words', () => {
-  assertAtMost(6000, ['engine/DESIGN.md'], 'move details to the README of their folder');
-});

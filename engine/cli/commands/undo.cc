@@ -61,7 +61,9 @@ std::string why_nothing_to_undo(const RunRow& row, const RunState& state,
   const bool has_steps = !steps_to_undo(state, options.include_failed).empty();
   if (static_cast<RunPhase>(row.state) == RunPhase::undone && !has_steps) {
     return fmt::format("{} {} is already undone.\n",
-                       remaining_effects(state).empty() ? "Nothing left to do: run" : "Run",
+                       remaining_effects(state).empty() && state.open_calls.empty()
+                           ? "Nothing left to do: run"
+                           : "Run",
                        row.id);
   }
   if (!has_steps && !undo_has_begun(state)) {

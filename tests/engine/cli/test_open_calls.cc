@@ -55,7 +55,7 @@ TEST_CASE("cancel and undo wait while an open call is in progress", "[cli]") {
   CHECK(wait_for(pid) == 0);
   CHECK(folder.read("ledger") == (is_undo ? "started\nundone\ntidied\n" : "started\ntidied\n"));
   CHECK_THAT(folder.read("background.out"),
-             ContainsSubstring(is_undo ? "are not undone" : "Nothing is left to do"));
+             ContainsSubstring(is_undo ? "are not undone" : "changes of: prepare, migrate"));
 }
 
 TEST_CASE("cancel names an open call whose probe fails, and ends the run", "[cli]") {

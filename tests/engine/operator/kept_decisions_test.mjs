@@ -42,6 +42,21 @@ test('edition 4 repeats a failed command without --yes, as a resume would', asyn
   await project.exits(10, 'touch ok; runbook resume --from pay');
 });
 
+test('the command that a skip prints for a failed command continues the step', async (t) => {
+  const project = new RepairProject(t, 4, FAILING);
+  await project.run(1);
+  const [command] = /runbook mark .* call-done/.exec(await project.exits(0, 'runbook skip @last pay --reason x'));
+  await project.exits(10, `${command} --reason x && runbook resume`);
+  assert.equal(project.ledger(), 'paid');
+});
+
+test('--fresh names the work that it repeats, except in quiet output', async (t) => {
+  const project = new RepairProject(t, 1, `step('a', does 'a') gate 'go'`);
+  await project.run(10);
+  assert.match(await project.run(10, '--fresh'), /repeats non-idempotent work of the unfinished run \S+ "a"/);
+  assert.doesNotMatch(await project.run(10, '--fresh --output quiet'), /repeats non-idempotent/);
+});
+
 const HOSTS = `each('hosts', { 'web1', 'web2', 'web3' }, function(h) sh('test ' .. h .. ' != web2 -o -e ok; echo ' .. h .. ' >>ledger') end)`;
 for (const [edition, verb, ledger] of [[3, 'discarded', 'web1 web1 web2 web3'], [4, 'kept', 'web1 web1 web2']]) {
   test(`edition ${edition}: --rerun of a loop says that the skip of an item is ${verb}`, async (t) => {
