@@ -8,6 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/replaced_calls.h"
 
 namespace runbook {
 namespace {
@@ -56,6 +57,11 @@ bool is_new_since(const RunState& state, const StepState& step, Sequence call) {
   return was_edited_between(state, call, step.first_started) ||
          (was_edited_between(state, step.first_started, call) &&
           was_edited_between(state, call, step.started));
+}
+
+/// Returns whether an equal call would repeat this one without an operator's request.
+bool may_be_repeated(const RunState& state, const CallState& call) {
+  return call.forgotten ? is_open_payment(state, call) : call.end != CallState::End::failed;
 }
 
 }  // namespace
@@ -118,8 +124,7 @@ FormerCalls::FormerCalls(const RunState& state) : edits_(state.edits.size()) {
   const Sequence edited = state.edits.empty() ? 0 : state.edits.back();
   for (std::uint32_t index = 0; index < state.calls.size(); ++index) {
     const CallState& call = state.calls[index];
-    if ((call.begun < edited || !call.resource.empty()) && !call.forgotten &&
-        call.end != CallState::End::failed) {
+    if ((call.begun < edited || !call.resource.empty()) && may_be_repeated(state, call)) {
       calls_[key_of(call.primitive, call.fingerprint)].push_back(index);
     }
   }
@@ -143,8 +148,7 @@ const CallState* FormerCalls::find(const RunState& state, const SessionView& vie
     const bool is_payment_of_item =
         !call.resource.empty() && has_one_between(state.starts, call.begun, step->first_started) &&
         has_left_list(state, view, call.step);
-    if (call.end != CallState::End::failed && !call.forgotten && old != nullptr &&
-        (was_edited || is_payment_of_item) &&
+    if (may_be_repeated(state, call) && old != nullptr && (was_edited || is_payment_of_item) &&
         is_left_behind(state, view, *old, {request.step, step->body})) {
       return &call;
     }

@@ -11,7 +11,6 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/replaced_calls.h"
-#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 namespace {
@@ -40,11 +39,6 @@ bool are_in_sibling_items(const RunState& state, std::string_view one, std::stri
   const StepState* second = state.find_step(other);
   return first != nullptr && second != nullptr && first->kind == Kind::item &&
          second->kind == Kind::item && first->body == second->body;
-}
-
-/// No mark, skip or rewind of its step keeps such a payment from being mined.
-bool is_open_payment(const RunState& state, const CallState& call) {
-  return call.end == CallState::End::open && is_payment(call) && !is_taken_over(state, call);
 }
 
 /// Returns whether the call may have left its own step for `step`.

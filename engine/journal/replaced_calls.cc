@@ -51,6 +51,10 @@ bool is_taken_over(const RunState& state, const CallState& payment) {
          });
 }
 
+bool is_open_payment(const RunState& state, const CallState& call) {
+  return call.end == CallState::End::open && is_payment(call) && !is_taken_over(state, call);
+}
+
 std::vector<const CallState*> replaced_payments(const RunState& state, const StepState& step) {
   std::vector<const CallState*> payments;
   for (const std::uint32_t index : step.calls) {

@@ -27,6 +27,10 @@ bool has_replaced(const RunState& state, const ReplacedCall& replaced);
 /// nonce, or has found that nothing needs to be sent. REQUIRES: is_payment().
 bool is_taken_over(const RunState& state, const CallState& payment);
 
+/// Returns whether the call is an open payment that is not taken over. No mark, skip or rewind of
+/// its step keeps it from being mined.
+bool is_open_payment(const RunState& state, const CallState& call);
+
 /// Returns the step's payments that were discarded while open, or ended as not done, and that are
 /// not taken over. Up to version 0.6.0, a payment could end as not done before its nonce was used.
 std::vector<const CallState*> replaced_payments(const RunState& state, const StepState& step);

@@ -70,7 +70,7 @@ std::vector<CallState> unfinished_payments(const RunState& state) {
   std::vector<CallState> payments;
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
-    if (is_payment(call) && !is_taken_over(state, call)) {
+    if (is_open_payment(state, call)) {
       payments.push_back(call);
     }
   }

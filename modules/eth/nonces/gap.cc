@@ -1,5 +1,7 @@
 #include "modules/eth/nonces/gap.h"
 
+#include <algorithm>
+
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/chain_instance.h"
 #include "modules/eth/transactions/signer.h"
@@ -28,7 +30,9 @@ Task<void> NonceGap::fill(SenderQueue& queue, const TransactionIntent& waiting,
     since.reset();
     co_return;
   }
-  const bool is_due = since && now - *since >= kGapAfter;
+  // Otherwise a call with a short timeout would give up in every session before it fills the gap.
+  const auto delay = std::min(kGapAfter, call_.duration_or("timeout", kGapAfter * 3) / 3);
+  const bool is_due = since && now - *since >= delay;
   since = is_due ? now : since.value_or(now);
   if (!is_due) {
     co_return;

@@ -19,6 +19,16 @@ for (const [verdict, code] of [['skip', 0], ['failed', 1]]) {
   });
 }
 
+test('--same keeps the skip of an enclosing step that was rewound before', async (t) => {
+  const project = await OpenPayment.create(t, PAYOUT);
+  await project.exits(0, 'rewind', '@last', '--to', 'payout', '--yes');
+  await project.decide('payout', 'skip');
+  await project.mine();
+  project.recipe(RENAMED);
+  await project.mined(0, 'resume', '--same', 'payouts');
+  assert.deepEqual(await balances(project), [7, 0]);
+});
+
 test('--same keeps the skip of a step around a loop', async (t) => {
   const body = `step('payout', function() pcall(each, 'to', { alice, bob }, { jobs = 2 }, function(to) pay(to, 7) end) pay(bob, 1) end)`;
   const project = await OpenPayment.create(t, body, { count: 2 });
