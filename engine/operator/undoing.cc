@@ -20,6 +20,10 @@
 #include "engine/step/examination.h"
 #include "engine/step/steps.h"
 #include "engine/step/unwind.h"
+#include "engine/base/command_text.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/journal/given_up.h"
+#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 namespace {
@@ -93,7 +97,7 @@ Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options) {
     } else {
       RawJson result =
           target.record != nullptr ? session.locations.result_of(*target.record) : RawJson("null");
-      undos.push_back({target.path, std::move(result), function->second});
+      undos.push_back({step, target.path, std::move(result), function->second});
     }
   }
   if (!missing.empty()) {
@@ -128,16 +132,27 @@ void record_undo_options(PreparedRun& run, const RunOptions& options) {
   }
 }
 
-Task<void> settle_payments_before_undo(Session& session) {
+Task<void> settle_payments_before_undo(Session& session, const std::vector<Undo>& undos) {
   if (session.state().open_calls.empty()) {
     co_return;
   }
   session.replayed.next = "undo";  // only steps that end the run follow
   try {
     co_await settle_calls(session, OpenCalls::recipe_payments);
-  } catch (const SessionStop& stop) {
-    const bool is_pending = stop.error.code == Code::transaction_open;
-    if (stop.phase != RunPhase::unknown || (is_pending && has_strict_repairs(session.state()))) {
+  } catch (SessionStop& stop) {
+    if (stop.phase != RunPhase::unknown) {
+      throw;
+    }
+    const auto blocked = std::ranges::find_if(undos, [&session](const Undo& undo) {
+      return std::ranges::any_of(open_calls_under(session.state(), undo.step),
+                                 [](const CallState* call) { return is_payment(*call); });
+    });
+    if (blocked != undos.end() && has_strict_repairs(session.state())) {
+      const std::string& run = session.journal.run();
+      stop.error.hint = fmt::format(
+          "nothing is undone before the payment is resolved. To check again: {}\n"
+          "or leave out its step: {}",
+          command_text("undo", {run}), command_text("undo", {run}, "--except " + shell_word(blocked->step)));
       throw;
     }
     session.notice("warning: a payment is still unresolved: " + stop.error.message);

@@ -10,6 +10,7 @@
 namespace runbook {
 
 struct Undo {
+  std::string step;
   std::string path;  ///< of the undo step
   RawJson result;    ///< what the function is given
   StepUndo function;
@@ -24,10 +25,9 @@ Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options);
 /// Records --rerun, --except, --include-failed and the sources of --accept-changes.
 void record_undo_options(PreparedRun& run, const RunOptions& options);
 
-/// Resolves the recipe's open payments, so that no undo function precedes the payment that it
-/// reverts. From edition 4, throws SessionStop while one is pending. Any other obstacle, such as an
-/// unreachable node, is only reported: it must not keep the run from being undone.
-Task<void> settle_payments_before_undo(Session& session);
+/// Resolves the recipe's open payments. If one stays open, this only warns, unless the run has
+/// edition 4 and one of the `undos` would revert that payment: then it throws SessionStop.
+Task<void> settle_payments_before_undo(Session& session, const std::vector<Undo>& undos);
 
 /// Undoes them. Throws the Error of the first that fails, since what comes after it may rest on it;
 /// Cancelled and SessionStop as run_step() does.

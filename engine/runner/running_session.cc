@@ -254,7 +254,7 @@ Task<void> RunningSession::undo_run() {
   record_undo_options(*run_, options_);
   co_await wait_for_dead_session();
   co_await wait_for_open_calls(parts_.session);
-  co_await settle_payments_before_undo(parts_.session);
+  co_await settle_payments_before_undo(parts_.session, undos);
   co_await undo_steps(parts_, std::move(undos));
   result_.report = {.phase = RunPhase::undone, .exit = 0, .error = std::nullopt};
   co_await run_endings(parts_, run_->globals, result_.report);

@@ -19,7 +19,7 @@ for (const edition of [1, 4]) {
 
 test('edition 4 calls no undo function while the payment can be mined', async (t) => {
   const project = await create(t, 4);
-  assert.match(await project.exits(11, 'undo', '@last', '--yes', '--include-failed'), /RB1012[^]*Next:[^]*runbook undo /);
+  assert.match(await project.exits(11, 'undo', '@last', '--yes', '--include-failed'), /--except pay[^]*Next:[^]*runbook undo /);
   assert.ok(!project.exists('refunded'));
   await project.mined(0, 'undo', '@last', '--yes', '--include-failed');
   assert.ok(project.exists('refunded'));
