@@ -6,12 +6,16 @@
 #include <optional>
 #include <utility>
 
+#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/repeated_command.h"
@@ -20,10 +24,6 @@
 #include "engine/step/examination.h"
 #include "engine/step/steps.h"
 #include "engine/step/unwind.h"
-#include "engine/base/command_text.h"
-#include "engine/base/text/shown_text.h"
-#include "engine/journal/given_up.h"
-#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 namespace {
@@ -139,7 +139,7 @@ Task<void> settle_payments_before_undo(Session& session, const std::vector<Undo>
   session.replayed.next = "undo";  // only steps that end the run follow
   try {
     co_await settle_calls(session, OpenCalls::recipe_payments);
-  } catch (SessionStop& stop) {
+  } catch (const SessionStop& stop) {
     if (stop.phase != RunPhase::unknown) {
       throw;
     }
@@ -148,11 +148,9 @@ Task<void> settle_payments_before_undo(Session& session, const std::vector<Undo>
                                  [](const CallState* call) { return is_payment(*call); });
     });
     if (blocked != undos.end() && has_strict_repairs(session.state())) {
-      const std::string& run = session.journal.run();
-      stop.error.hint = fmt::format(
-          "nothing is undone before the payment is resolved. To check again: {}\n"
-          "or leave out its step: {}",
-          command_text("undo", {run}), command_text("undo", {run}, "--except " + shell_word(blocked->step)));
+      session.notice(fmt::format(
+          "nothing is undone while the payment is open. To leave out its step: {}",
+          command_text("undo", {session.journal.run()}, "--except " + shell_word(blocked->step))));
       throw;
     }
     session.notice("warning: a payment is still unresolved: " + stop.error.message);

@@ -17,7 +17,8 @@ end
 --- @param path string
 --- @return string
 function publication.rerun_command(path)
-  return ('runbook resume %s --rerun %s'):format(run_id(), handles.shell_line { path })
+  local is_undo = path:find('^undo/') or situation().ended == 'undone'
+  return ('runbook %s %s --rerun %s'):format(is_undo and 'undo' or 'resume', run_id(), handles.shell_line { path })
 end
 
 --- Returns what the owners compare before they sign.

@@ -60,11 +60,10 @@ std::string why_nothing_to_undo(const RunRow& row, const RunState& state,
   }
   const bool has_steps = !steps_to_undo(state, options.include_failed).empty();
   if (static_cast<RunPhase>(row.state) == RunPhase::undone && !has_steps) {
+    const bool is_complete = remaining_effects(state).empty() && state.open_calls.empty() &&
+                             open_requests(state).empty();
     return fmt::format("{} {} is already undone.\n",
-                       remaining_effects(state).empty() && state.open_calls.empty()
-                           ? "Nothing left to do: run"
-                           : "Run",
-                       row.id);
+                       is_complete ? "Nothing left to do: run" : "Run", row.id);
   }
   if (!has_steps && !undo_has_begun(state)) {
     return fmt::format("Nothing to undo: no finished step of run {} has an undo function.\n",
