@@ -4,7 +4,9 @@ import { Move, movesOf } from './moves.mjs';
 import { wouldType, nextMove } from './operator.mjs';
 import { GATE } from './shapes.mjs';
 
-const ENDING_COMMANDS = 12;
+/** An ending fails after this many commands, or if one command has had the same result this often. */
+const ENDING_COMMANDS = 20;
+const EQUAL_RESULTS = 3;
 
 /**
  * A plan selects the sequences. For a trial's present state and its `moves`, it returns the `moves` to try, in order, and a `limit`
@@ -97,9 +99,12 @@ export class Explorer {
     await trial.settle();
     const sequence = { scenario: trial.scenario, moves: trial.moves };
     trial.sequenceLength = trial.moves.length;
-    for (let commands = 0; !trial.known.hasEnded && commands < ENDING_COMMANDS; commands++) {
+    const results = [];
+    const isStuck = () => results.length >= ENDING_COMMANDS || results.filter((one) => one === results.at(-1)).length >= EQUAL_RESULTS;
+    while (!trial.known.hasEnded && !isStuck()) {
       await trial.apply(nextMove(trial.reply, trial.known, trial.world.observe()), false);
       await trial.settle();
+      results.push([trial.reply.move, trial.reply.error, trial.world.observe().acts.length].join());
     }
     trial.sequenceLength = undefined;
     if (!trial.known.hasEnded) this.findings.add(sequence, 'cannot be ended', `"${trial.reply.move}" gives ${trial.reply.error}`);

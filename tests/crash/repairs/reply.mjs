@@ -73,8 +73,9 @@ export class Reply {
 
   /** What the command has said before it acted. A list of discarded results does not say that anything will be repeated. */
   get announcement() {
-    const first = this.stderr.search(this.newRun ? /^[\d:]{8} start /m : /^[\d:]{8} (running|end) /m);
-    return withoutList(prose(first < 0 ? this.stderr : this.stderr.slice(0, first)), /discarded/);
+    const start = Math.max(this.stderr.search(/^[\d:]{8} start /m), 0);
+    const length = this.stderr.slice(start).search(/^[\d:]{8} (running|end) /m);
+    return withoutList(prose(length < 0 ? this.stderr : this.stderr.slice(0, start + length)), /discarded/);
   }
 
   /** What an undo or cancel has said, apart from the steps that it was going to undo. */
