@@ -1,4 +1,4 @@
-// Sequences that have violated a check in a released version. The sample includes them.
+// Sequences that have violated a check. The sample includes them.
 
 export const KNOWN_FAULTS = [
   // A payment is made twice.
@@ -16,11 +16,15 @@ export const KNOWN_FAULTS = [
   'commands/renamed/failed-before: skip payout; resume',
   'commands/renamed/killed-after: mark payout/alice failed; resume',
   'commands/moved/killed-after: mark charge done; resume',
+  'payments/renamed/dropped: rewind --to payout --yes; skip payout',
+  'payments/moved/mined-between: resume --from charge --yes; mark charge done',
   // A payment takes effect after its undo function.
   'payments/nested/pending: undo --include-failed --yes; undo --yes',
   'payments/handlers/dropped: undo --include-failed --yes',
   // A printed command is refused.
   'commands/flat/failed-before: skip charge',
+  'commands/moved/killed-after: run --fresh; resume',
+  'payments/flat/dropped: resume --rerun charge; mark charge done',
   // A cancelled run continues.
   'commands/handlers/failed-before: cancel; resume --rerun charge',
   'commands/flat/cancelled: resume --rerun prepare',

@@ -6,7 +6,9 @@ import { Node } from './node.mjs';
 
 const PAYEE_PREFIX = `0x${'7'.repeat(39)}`;
 /** Short, because many commands wait for it. It must outlast the pause between two probes of a cancelled payment. */
-const TIMEOUT = '800ms';
+const STALLED_TIMEOUT = '800ms';
+/** For a chain that never stalls. runbook fills the nonce of a lost transaction only after it has waited for some seconds. */
+const MINING_TIMEOUT = '20s';
 
 export class Payments extends Ledger {
   // The chain stalls when the focus is broadcast, after `blocks` more blocks. Once the stall has ended, it mines every broadcast at
@@ -51,7 +53,8 @@ export class Payments extends Ledger {
 
   get actLua() {
     return `local chain = require('eth').chain {
-  url = '${this.url}', ${this.senderLua}, confirmations = ${this.confirmations}, timeout = '${TIMEOUT}',
+  url = '${this.url}', ${this.senderLua}, confirmations = ${this.confirmations},
+  timeout = '${this.start.stallsFor === 0 ? MINING_TIMEOUT : STALLED_TIMEOUT}',
 }
 local function act(id)
   local receipt = ${this.callLua}
