@@ -13,6 +13,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/value_key.h"
 #include "engine/journal/session_start.h"
+#include "engine/journal/signed_nonce.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/question_history.h"
 
@@ -185,6 +186,7 @@ class Fold {
     call.said_done = by_hand ? std::optional(!failed) : std::nullopt;
     call.is_abandoned =
         failed && (by_hand || ended.settled == "rerun" || ended.settled == "on_unknown");
+    call.forgotten &= call.forgotten_at != 0;  // `mark not-done` discards only an open payment
     std::erase(state_.open_calls, index);
     settle_unknown(call.step);
   }
@@ -202,6 +204,10 @@ class Fold {
     }
     call.said_done = marked.done;
     call.forgotten &= !marked.done;  // the step continues after a discarded payment, too
+    if (!marked.done && !call.forgotten && call.end == CallState::End::open && is_payment(call)) {
+      call.forgotten = true;  // the step's next call adopts it, or signs with its nonce
+      call.forgotten_at = 0;
+    }
     call.is_abandoned = false;
     call.result = std::move(marked.result);
     if (call.resource.empty()) {

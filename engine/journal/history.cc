@@ -31,7 +31,7 @@ void forget_step(StepState& step) {
 void forget_calls(RunState& state, const StepState& step) {
   for (const std::uint32_t index : step.calls) {
     CallState& call = state.calls[index];
-    if (!std::exchange(call.forgotten, true)) {
+    if (!std::exchange(call.forgotten, true) || call.forgotten_at == 0) {
       call.forgotten_at = state.last + 1;
     }
   }

@@ -62,8 +62,8 @@ std::string sentence_of(const std::string& run, const CallState& call, const Cal
                                  word.done ? "done" : "not done", call_description(call));
   if (is_payment(call)) {
     return text + (word.done ? marked_payment_text(run, call.step)
-                             : "\nThe next session cancels its transaction, and then repeats the "
-                               "call. If the transaction is mined first, the call counts as done.");
+                             : "\nThe next session repeats the call with the same nonce. If the "
+                               "earlier transaction is mined first, the call counts as done.");
   }
   if (!call.resource.empty()) {
     return text + fmt::format(

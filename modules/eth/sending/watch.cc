@@ -21,6 +21,7 @@ constexpr std::chrono::milliseconds kFirstSendPause{1'000};
 constexpr std::chrono::milliseconds kLongestSendPause{15'000};
 constexpr std::chrono::milliseconds kStandsStill{5'000};
 constexpr int kMostSearches = 5;
+constexpr int kMostLateLooks = 2;  // to complete a proof after the deadline
 
 /// The node takes it later.
 bool comes_later(SendAnswer answer) {
@@ -64,6 +65,7 @@ Task<Verdict> TransactionWatch::outcome(std::chrono::steady_clock::time_point de
   }
   bool sends = is_early_ ? co_await wait_for_turn(kFirstSendPause) : fresh_;
   bool has_announced_failure = false;
+  int late_looks = 0;
   for (;;) {
     std::optional<Error> failure;  // a coroutine cannot wait inside a handler
     std::optional<Verdict> verdict;
@@ -89,7 +91,10 @@ Task<Verdict> TransactionWatch::outcome(std::chrono::steady_clock::time_point de
         call_.announce(why_ + "; still trying");
       }
     }
-    if (loop.clock().steady() >= deadline || (failure && !failure->transient)) {
+    const bool is_proving = !failure && (view_.prove_at || view_.check_at || view_.consumed_at);
+    const bool is_late =
+        loop.clock().steady() >= deadline && (!is_proving || ++late_looks > kMostLateLooks);
+    if (is_late || (failure && !failure->transient)) {
       Verdict open{.kind = Verdict::Kind::open, .receipt = nullptr, .text = why_};
       co_return open;
     }

@@ -67,8 +67,8 @@ std::string recorded_limit_note(Call& call) {
   if (follows_handle || call.intents().empty()) {
     return {};
   }
-  return ". The limit is recorded with this call, so a higher one applies only if you resume with "
-         "--rerun for its step";
+  return ". The limit is recorded with this call, so a higher one applies only after the call is "
+         "marked not-done";
 }
 
 FeeLimits fee_limits_of(Call& call) {

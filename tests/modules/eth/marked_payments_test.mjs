@@ -51,7 +51,7 @@ test('after not-done, the payment is not repeated while it can be mined', async 
   await project.decide('pay', 'not-done');
   project.write('hold', '');
   await project.minedWhen(async (output) => {
-    if (!hasProbed(output)) return false;
+    if (!/running +pay/.test(output)) return false;
     await project.mine();
     await project.sh('rm hold');
     return true;
@@ -59,11 +59,36 @@ test('after not-done, the payment is not repeated while it can be mined', async 
   assert.equal(await project.paid(), 7);
 });
 
-test('after not-done, a voided payment is made again', async (t) => {
+test('after not-done, a payment is signed again with its nonce', async (t) => {
   const project = await OpenPayment.create(t, PAY);
   await project.decide('pay', 'not-done');
   await project.minedOnceReplaced(0, 'resume');
-  assert.equal(await project.paid(), 7);
+  assert.deepEqual([await project.paid(), await project.nonce()], [7, 1]);
+});
+
+test('after not-done, a payment that its step no longer makes is voided', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  await project.decide('pay', 'not-done');
+  project.recipe(`step('pay', function() end)`);
+  await project.minedOnceReplaced(0, 'resume');
+  assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
+});
+
+test('after not-done, an edited amount stops the run if the payment was mined', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  await project.decide('pay', 'not-done');
+  await project.mine();
+  project.recipe(PAY.replace('7', '8'));
+  assert.match(await project.mined(11, 'resume'), /different/);
+  project.recipe(PAY);
+  await project.mined(0, 'resume');
+  assert.deepEqual([await project.paid(), await project.nonce()], [7, 1]);
+});
+
+test('a cancel sees its mined empty transfer although the timeout has expired', async (t) => {
+  const project = await OpenPayment.create(t, PAY, { handle: `timeout = '1ms'` });
+  await project.minedOnceReplaced(0, 'cancel', '@last');
+  assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
 });
 
 for (const [verdict, code] of [['skip', 0], ['done', 0], ['failed', 1]]) {

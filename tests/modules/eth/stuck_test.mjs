@@ -74,10 +74,11 @@ test('a limit below a signed transaction is reported, and nothing more is signed
 
 test('the fees of the call itself override those of its handle in a resume too', async (t) => {
   const project = await stuck(t, [pay(cap(3)), cap(2000)]);
-  assert.match(await resumeUntilLimited(project), /recorded with this call.*--rerun/s);
+  assert.match(await resumeUntilLimited(project), /recorded with this call.*not-done/s);
   assert.equal(project.sent.length, 1);
   project.recipe(pay(cap(1500)), cap(2000));
-  await project.exits(0, 'resume', '--rerun', 'pay', '--timeout', '2m');
+  await project.exits(0, 'mark', '@last', 'pay', 'not-done', '--reason', 'a higher fee');
+  await project.exits(0, 'resume', '--timeout', '1m');
   await assertPaidOnce(project);
 });
 
