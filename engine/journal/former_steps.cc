@@ -8,6 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/decided_calls.h"
 #include "engine/journal/replaced_calls.h"
 
 namespace runbook {
@@ -59,9 +60,11 @@ bool is_new_since(const RunState& state, const StepState& step, Sequence call) {
           was_edited_between(state, call, step.started));
 }
 
-/// Returns whether an equal call would repeat this one without an operator's request.
+/// Returns whether an equal call would repeat this one without, or against, an operator's request.
 bool may_be_repeated(const RunState& state, const CallState& call) {
-  return call.forgotten ? is_open_payment(state, call) : call.end != CallState::End::failed;
+  const bool counts =
+      call.forgotten ? is_open_payment(state, call) : call.end != CallState::End::failed;
+  return counts || is_guarded_by_decision(state, call);
 }
 
 }  // namespace

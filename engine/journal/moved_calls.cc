@@ -7,6 +7,7 @@
 
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/decided_calls.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
@@ -24,8 +25,10 @@ bool was_dropped(const RunState& state, const CallState& call) {
 }
 
 /// Returns whether the steps are in different items of one `each`. Items run the same function, so
-/// each of them makes its own calls.
-bool are_in_sibling_items(const RunState& state, std::string_view one, std::string_view other) {
+/// each of them makes its own calls. An item that `is_decided` does not run again, so its record
+/// keeps the function from before the edit.
+bool are_in_sibling_items(const RunState& state, std::string_view one, std::string_view other,
+                          bool is_decided) {
   if (is_under(one, other) || is_under(other, one)) {
     return false;
   }
@@ -38,7 +41,35 @@ bool are_in_sibling_items(const RunState& state, std::string_view one, std::stri
   const StepState* first = state.find_step(one);
   const StepState* second = state.find_step(other);
   return first != nullptr && second != nullptr && first->kind == Kind::item &&
-         second->kind == Kind::item && first->body == second->body;
+         second->kind == Kind::item && (is_decided || first->body == second->body);
+}
+
+/// Returns whether `step` has made the same call as `call` after it.
+bool has_retried(const RunState& state, const StepState& step, const CallState& call) {
+  return std::ranges::any_of(step.calls, [&](std::uint32_t index) {
+    const CallState& other = state.calls[index];
+    return other.begun > call.begun && other.primitive == call.primitive &&
+           other.fingerprint == call.fingerprint && other.occurrence == call.occurrence;
+  });
+}
+
+/// A skipped or marked step does not run, so only an unchanged function, its own or that of a
+/// replayed step around it, shows that it still has the call.
+bool may_have_left_decided_step(const RunState& state, const SessionView& view,
+                                const CallState& call, const StepState& step) {
+  if (!is_guarded_by_decision(state, call) ||
+      are_in_sibling_items(state, call.step, step.path, true) ||
+      has_retried(state, *state.find_step(call.step), call) || has_retried(state, step, call)) {
+    return false;
+  }
+  for (std::string_view path = call.step; !path.empty(); path = parent_path(path)) {
+    const StepState* holder = state.find_step(path);
+    if (holder != nullptr && holder->body != 0 && has_recorded_end(state, *holder) && holder->session < state.sessions &&
+        view.has_requested(state, path) && !view.changed.contains(path)) {
+      return false;
+    }
+  }
+  return true;
 }
 
 /// Returns whether the call may have left its own step for `step`.
@@ -46,11 +77,14 @@ bool may_have_moved(const RunState& state, const SessionView& view, const CallSt
                     const StepState& step) {
   const StepState* old = state.find_step(call.step);
   if (old == nullptr || old == &step || !was_edited_between(state, call.begun, step.started) ||
-      are_in_sibling_items(state, old->path, step.path)) {
+      are_in_sibling_items(state, old->path, step.path, false)) {
     return false;
   }
-  if (is_open_payment(state, call)) {
+  if (is_open_payment(state, call) || may_have_left_decided_step(state, view, call, step)) {
     return true;
+  }
+  if (call.forgotten || call.end == CallState::End::failed) {
+    return false;
   }
   if (has_result(old->state)) {
     return was_dropped(state, call) || (is_under(old->path, step.path) &&
@@ -90,7 +124,7 @@ const CallState* MovedCalls::find(const RunState& state, const SessionView& view
   }
   std::erase_if(equal->second, [&](std::uint32_t i) {
     const CallState& call = state.calls[i];
-    if (is_open_payment(state, call)) {
+    if (is_open_payment(state, call) || is_guarded_by_decision(state, call)) {
       return false;
     }
     const StepState* old = state.find_step(call.step);

@@ -3,12 +3,15 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "engine/base/path.h"
+#include "engine/journal/decided_calls.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/rewind.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/recorded_ends.h"
@@ -29,6 +32,7 @@ struct OnceMatcher {
   bool is_said_to_be_new(const CallRequest& request) const;
   const CallState* find_former(const CallRequest& request) const;
   void adopt(const StepState& former, const CallRequest& request, const Error& question) const;
+  void pass_on(const StepState& decided, const CallRequest& request) const;
   void check_inherited(const CallRequest& request) const;
   CallAction take_moved(const CallRequest& request) const;
   [[noreturn]] void examine_inherited(const CallRequest& request) const;
@@ -70,6 +74,16 @@ const CallState* recorded_before_it_was_secret(const Session& session, const Sco
   return nullptr;
 }
 
+/// Adds the skip or mark that --same would keep to a question about `call`.
+Error with_decision(Error question, const RunState& state, const CallState& call) {
+  if (const StepState* decided = decision_instead_of_result(state, call)) {
+    question.message +=
+        fmt::format(". Step \"{}\" was {}; with --same, that applies to the whole new step",
+                    decided->path, decision_text(*decided));
+  }
+  return question;
+}
+
 /// Asks the record, and stops the session if the call may be a former step's under another name.
 CallAction OnceMatcher::decide(const CallRequest& request) const {
   const RunState& state = session.state();
@@ -96,9 +110,15 @@ CallAction OnceMatcher::decide(const CallRequest& request) const {
           request.step, former->step, former->end == CallState::End::ok ? "made" : "may have made",
           described_call(*former)));
   if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step, question);
+    stop_at(request.step, with_decision(question, state, *former));
   }
+  const StepState* decided = decision_instead_of_result(state, *former);
+  const std::optional<StepState> decision =
+      decided == nullptr ? std::nullopt : std::optional(*decided);
   adopt(*state.find_step(former->step), request, question);
+  if (decision && deciding_step(state, *former) == nullptr) {  // it has left the decided step
+    pass_on(*decision, request);
+  }
   check_inherited(request);
   return indexed_call_action(state, *scope.attempt, request);
 }
@@ -130,6 +150,28 @@ void OnceMatcher::adopt(const StepState& former, const CallRequest& request,
     }
   }
   record_rename(session, to, from.path);
+}
+
+/// Ends the requesting step with the skip or mark of the step that its call comes from.
+void OnceMatcher::pass_on(const StepState& decided, const CallRequest& request) const {
+  const std::string reason = fmt::format("its call comes from step \"{}\", which was {}",
+                                         decided.path, decision_text(decided));
+  const std::string& user = session.state().session.user;
+  const std::string actor = user.empty() ? "--same" : user;  // only a recipe's own skip has none
+  const std::uint32_t number = scope.attempt->number;
+  record_error(session, request.step, number, State::interrupted, Error(Code::cancelled, reason));
+  if (decided.state == State::skipped) {
+    session.journal.append(
+        event::StepSkipped{.reason = reason, .actor = actor, .value = decided.value}, request.step,
+        number);
+  } else {
+    session.journal.append(event::StepMarked{.state = decided.state,
+                                             .value = decided.value,
+                                             .reason = reason,
+                                             .actor = actor,
+                                             .renamed_from = {}},
+                           request.step, number);
+  }
 }
 
 /// A rename can give a running step more calls, or a decision. Throws Cancelled, which ends at the
@@ -179,12 +221,20 @@ CallAction OnceMatcher::take_moved(const CallRequest& request) const {
     return Act{};
   }
   if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step, looks_moved(request.step, *moved));
+    stop_at(request.step, with_decision(looks_moved(request.step, *moved), state, *moved));
+  }
+  // The decision comes first, so that a crash cannot leave the call here without it.
+  const StepState* decided = decision_instead_of_result(state, *moved);
+  if (decided != nullptr) {
+    pass_on(*decided, request);
   }
   session.journal.append(
       records::kMovedCall.event(request.occurrence, std::to_string(moved->begun)), request.step,
       scope.attempt->number);
   scope.attempt->once_index = {};
+  if (decided != nullptr) {
+    throw Cancelled(CancelReason::stop);
+  }
   if (moved->forgotten) {
     return Act{};  // the new call replaces the discarded payment
   }

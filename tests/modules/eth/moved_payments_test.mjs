@@ -87,6 +87,14 @@ for (const [state, abandon] of Object.entries(ABANDONED)) {
   });
 }
 
+test('a skipped payment that moves to another step is not made', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  await project.decide('pay', 'skip');
+  project.recipe(MOVED);
+  await project.minedOnceReplaced(0, 'resume', '--same', 'send');
+  assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
+});
+
 test('a new step pays an equal amount after --new', async (t) => {
   const project = await OpenPayment.create(t, PAY);
   await project.decide('pay', 'done');

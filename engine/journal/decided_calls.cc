@@ -1,0 +1,31 @@
+#include "engine/journal/decided_calls.h"
+
+#include "engine/journal/given_up.h"
+#include "engine/journal/stops/edition.h"
+
+namespace runbook {
+
+const StepState* deciding_step(const RunState& state, const CallState& call) {
+  const StepState* own = state.find_step(call.step);
+  return own != nullptr && has_operator_decision(*own) ? own : decided_ancestor(state, call.step);
+}
+
+bool is_guarded_by_decision(const RunState& state, const CallState& call) {
+  const StepState* decided = deciding_step(state, call);
+  if (decided == nullptr) {
+    return false;
+  }
+  const StepState* above = decided_ancestor(state, call.step);
+  return has_strict_repairs(state) || decided->state == State::ok ||
+         (above != nullptr && above->state == State::ok);
+}
+
+const StepState* decision_instead_of_result(const RunState& state, const CallState& call) {
+  const StepState* decided = deciding_step(state, call);
+  if (decided == nullptr || call.forgotten || call.end != CallState::End::ok) {
+    return decided;
+  }
+  return call.said_done.has_value() && decided->state == State::ok ? decided : nullptr;
+}
+
+}  // namespace runbook
