@@ -64,8 +64,9 @@ bool may_have_left_decided_step(const RunState& state, const SessionView& view,
   }
   for (std::string_view path = call.step; !path.empty(); path = parent_path(path)) {
     const StepState* holder = state.find_step(path);
-    if (holder != nullptr && holder->body != 0 && has_recorded_end(state, *holder) && holder->session < state.sessions &&
-        view.has_requested(state, path) && !view.changed.contains(path)) {
+    if (holder != nullptr && holder->body != 0 && has_recorded_end(state, *holder) &&
+        holder->session < state.sessions && view.has_requested(state, path) &&
+        !view.changed.contains(path)) {
       return false;
     }
   }

@@ -95,6 +95,16 @@ test('a skipped payment that moves to another step is not made', async (t) => {
   assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
 });
 
+test('a discarded payment that was marked as done keeps the mark when it moves', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  await project.drop();
+  await project.exits(0, 'rewind', '@last', '--to', 'pay', '--yes');
+  await project.decide('pay', 'done');
+  project.recipe(MOVED);
+  await project.mined(0, 'resume', '--same', 'send');
+  assert.equal(await project.paid(), 0);
+});
+
 test('a new step pays an equal amount after --new', async (t) => {
   const project = await OpenPayment.create(t, PAY);
   await project.decide('pay', 'done');
