@@ -136,7 +136,7 @@ class Fold {
       return;
     }
     StepState& step = find_or_add();
-    keep_record_before_mark(state_, step, marked.state, marked.value);
+    keep_record_before_mark(state_, step, marked.state);
     reopen(state_, step.path);
     finish(step, marked.state, std::move(marked.value));
     step.marked = true;
@@ -216,7 +216,7 @@ class Fold {
       std::erase(state_.open_calls, entry->second);
     }
     StepState& step = *state_.steps.find(call.step);
-    keep_record_before_mark(state_, step, State::interrupted, {});
+    keep_record_before_mark(state_, step, State::interrupted);
     reopen(state_, step.path);
     finish(step, State::interrupted, {});
     step.marked = false;

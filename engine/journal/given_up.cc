@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <type_traits>
+#include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -108,6 +109,13 @@ const StepState* decided_ancestor(const RunState& state, std::string_view path) 
     }
   }
   return latest;
+}
+
+event::CallEnded ended_by_decision(const CallState& call, std::string_view how, Json failure) {
+  return {.call = call.begun,
+          .result = failure.is_null() ? RawJson::of(nullptr) : RawJson(),
+          .error = std::move(failure),
+          .settled = std::string(how)};
 }
 
 bool is_given_up(const RunState& state, const CallState& call, std::string_view scope) {

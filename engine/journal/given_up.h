@@ -24,6 +24,9 @@ inline constexpr std::string_view kSettledByCallDone = "call-done";
 std::vector<const CallState*> open_calls_under(const RunState& state, std::string_view path);
 /// Returns the step above `path` that an operator has skipped or marked last, or null.
 const StepState* decided_ancestor(const RunState& state, std::string_view path);
+/// Returns the end of a call without a resource, by a "mark" or "skip". `failure` is null for a
+/// mark as done.
+event::CallEnded ended_by_decision(const CallState& call, std::string_view how, Json failure);
 /// Returns whether an open call has been given up. Of the decisions about steps, only those below
 /// `scope` count; an empty scope has all steps.
 bool is_given_up(const RunState& state, const CallState& call, std::string_view scope = {});

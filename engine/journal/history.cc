@@ -117,6 +117,7 @@ void take_over(RunState& state, StepState& step, StepState& former) {
     step.value = former.value;
     step.marked = former.marked;
     step.is_skipped_by_operator = former.is_skipped_by_operator;
+    step.corrects_result = former.corrects_result;
     step.has_undo = former.has_undo;
     step.started_time = former.started_time;
     step.finished = former.finished;
@@ -136,6 +137,16 @@ void rename_former_records(RunState& state, const std::string& from, const std::
     }
     std::ranges::stable_sort(records, {}, &StepState::started);
   }
+}
+
+bool is_same_execution(const RunState& state, const StepState& step, const StepState& earlier,
+                       const StepState& later) {
+  return (later.marked && later.corrects_result) ||
+         std::ranges::any_of(step.calls, [&](std::uint32_t index) {
+           const CallState& call = state.calls[index];
+           return call.end == CallState::End::ok && call.begun < earlier.finished &&
+                  (!call.forgotten || call.forgotten_at > later.finished);
+         });
 }
 
 void rename_values(RunState& state, std::string_view from, std::string_view to) {
@@ -168,6 +179,21 @@ std::vector<const StepState*> records_of(const RunState& state, const StepState&
   return records;
 }
 
+std::vector<const StepState*> executions_of(const RunState& state, const StepState& step) {
+  std::vector<const StepState*> records;
+  const StepState* success = nullptr;
+  for (const StepState* record : records_of(state, step)) {
+    if (record->state == State::ok) {
+      if (success != nullptr && is_same_execution(state, step, *success, *record)) {
+        std::erase(records, success);
+      }
+      success = record;
+    }
+    records.push_back(record);
+  }
+  return records;
+}
+
 const StepState* last_success(const RunState& state, const StepState& step) {
   const StepState* last = nullptr;
   for (const StepState* record : records_of(state, step)) {
@@ -187,15 +213,12 @@ void keep_former_record(RunState& state, const StepState& step) {
   }
 }
 
-void keep_record_before_mark(RunState& state, const StepState& step, State mark,
-                             const RawJson& result) {
+void keep_record_before_mark(RunState& state, StepState& step, State mark) {
   if (has_operator_decision(step) && (mark == State::interrupted || mark == step.state)) {
     return;
   }
   keep_former_record(state, step);
-  if (mark == State::ok && step.state == State::ok) {
-    state.former_records.at(step.path).back().value = result;
-  }
+  step.corrects_result = mark == State::ok && step.state == State::ok;
 }
 
 void forget_results(RunState& state, const event::RunRewound& rewound) {

@@ -11,16 +11,17 @@ namespace runbook {
 
 /// Returns the step's former records, oldest first, and then its present one unless it is pending.
 std::vector<const StepState*> records_of(const RunState& state, const StepState& step);
+/// The same without the successes that the next one has only given another result: by a mark, or by
+/// an attempt that has replayed their once calls.
+std::vector<const StepState*> executions_of(const RunState& state, const StepState& step);
 /// Returns the latest of the step's records that has the state `ok`; null if there is none.
 const StepState* last_success(const RunState& state, const StepState& step);
 /// Returns the record's result on one line, for a message: "nil" if it has none.
 std::string result_text(const StepState& record);
 /// Adds the step's record to RunState::former_records, if it has one. Call it before replacing it.
 void keep_former_record(RunState& state, const StepState& step);
-/// The same before a mark, which may correct the record: `done` replaces a result, and `not-done`
-/// withdraws an earlier mark.
-void keep_record_before_mark(RunState& state, const StepState& step, State mark,
-                             const RawJson& result);
+/// The same before a mark. `not-done` withdraws an earlier decision, and an equal mark replaces it.
+void keep_record_before_mark(RunState& state, StepState& step, State mark);
 /// Clears the results of all forgotten paths. Of those above `rewound.to` only the result goes:
 /// their calls and recorded values stay, since their bodies run again up to the forgotten step.
 void forget_results(RunState& state, const event::RunRewound& rewound);

@@ -48,7 +48,7 @@ class StepEffects {
   }
 
   void add(SideEffects& effects, const StepState& step) const {
-    for (const StepState* record : records_of(state_, step)) {
+    for (const StepState* record : executions_of(state_, step)) {
       if (is_marked_done(*record)) {
         continue;  // once_effects() has it
       }

@@ -28,6 +28,7 @@ struct StepState {
   bool is_new = false;    ///< a person let it begin as a new one (--accept-new)
   bool is_moved = false;  ///< another step has its history now, which had begun already
   bool is_skipped_by_operator = false;  ///< if it is skipped: not by its own call of skip()
+  bool corrects_result = false;  ///< if it is marked done: the mark has replaced its own result
   std::int64_t body = 0;
   SharedText site;
   RawJson value;  ///< result (ok, skipped) or error (failed, cancelled, unknown, interrupted)

@@ -31,7 +31,7 @@ void add_present_target(std::vector<UndoTarget>& targets, const RunState& state,
 /// in the place of the first. A later result never changes the path of an earlier one.
 void add_target_of_each_result(std::vector<UndoTarget>& targets, const RunState& state,
                                const StepState& step) {
-  const std::vector<const StepState*> records = records_of(state, step);
+  const std::vector<const StepState*> records = executions_of(state, step);
   const std::string path = undo_path(state, step.path);
   const bool may_be_reverted = step.state != State::ok && !has_skipped_itself(step);
   std::set<std::string_view> results;

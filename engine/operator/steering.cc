@@ -273,25 +273,15 @@ class Steering {
     }
   }
 
-  /// A call whose intent names a resource stays open: only its primitive can tell what became of
-  /// it.
+  /// A call whose intent names a resource stays open, because only its primitive can tell its
+  /// outcome. So do the calls of nested steps, until close_calls_below_decisions() ends them.
   void settle_calls(std::string_view how, const Json& failure) {
     for (const CallState* call : open_calls_under(state_, said_.step)) {
       if (!call->resource.empty()) {
         steered_.sentence += open_call_notice(said_.run, said_.step, *call, failure.is_null());
-        continue;
+      } else if (call->step == said_.step) {
+        add(ended_by_decision(*call, how, failure));
       }
-      event::CallEnded ended;
-      ended.call = call->begun;
-      ended.settled = how;
-      if (failure.is_null()) {
-        ended.result = RawJson::of(nullptr);
-      } else {
-        ended.error = failure;
-      }
-      add(std::move(ended));
-      steered_.events.back().step = call->step;
-      steered_.events.back().attempt = state_.find_step(call->step)->attempts;
     }
   }
 

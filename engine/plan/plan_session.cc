@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/possible_changes.h"
 #include "engine/journal/submission.h"
@@ -23,6 +24,7 @@
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stops.h"
+#include "engine/step/decided_calls.h"
 #include "engine/step/replay/rollback_watch.h"
 
 namespace runbook {
@@ -98,9 +100,10 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
     if (parts.session.is_replaying()) {
       co_await note_edits(run, plan);
     }
-    if (!state.open_calls.empty()) {  // of a step that the recipe no longer has
-      abandon_step("a resume first checks whether " +
-                   open_call_text(state.calls[state.open_calls.front()]) + " took effect");
+    for (const CallState* call : open_calls_under(state, "")) {  // of a step that was not reached
+      if (!is_below_decision(state, *call)) {
+        abandon_step("a resume first checks whether " + open_call_text(*call) + " took effect");
+      }
     }
   } catch (const Error& error) {
     end_with_error(*options.dry_run, failed(error, state), plan);

@@ -12,6 +12,7 @@
 #include "engine/lua/globals/situation.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_services.h"
+#include "engine/step/decided_calls.h"
 #include "engine/step/examination.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/steps.h"
@@ -77,6 +78,7 @@ Task<void> run_finally(EngineParts& parts, lua::Globals& globals, RunReport& rep
   }
   if (is_ok) {
     co_await settle_calls(parts.session, OpenCalls::all);
+    close_calls_below_decisions(parts.session);
     name_services(parts);
   } else if (is_for_good(report.phase)) {  // else a resume repeats the finally that failed
     co_await end_services(parts);

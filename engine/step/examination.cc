@@ -14,6 +14,7 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/step_titles.h"
+#include "engine/step/decided_calls.h"
 #include "engine/step/local_evidence.h"
 #include "engine/step/probes.h"
 #include "engine/step/recorded_ends.h"
@@ -366,21 +367,15 @@ Task<void> wait_for_open_calls(Session& session) {
 
 Task<void> settle_calls(Session& session, OpenCalls which) {
   const RunState& state = session.state();
-  const auto is_meant = [&state, which](std::uint32_t index) {
-    const CallState& call = state.calls[index];
-    switch (which) {
-      case OpenCalls::before_finally:
-        return !is_under(call.step, "finally");
-      case OpenCalls::payments:
-        return is_payment(call);
-      case OpenCalls::recipe_payments:
-        return is_payment(call) && !is_ending(call.step);
-      case OpenCalls::all:
-        break;
-    }
-    return true;
-  };
   const bool only_payments = which == OpenCalls::payments || which == OpenCalls::recipe_payments;
+  const auto is_meant = [&](std::uint32_t index) {
+    const CallState& call = state.calls[index];
+    if (only_payments) {
+      return is_payment(call) && (which == OpenCalls::payments || !is_ending(call.step));
+    }
+    return !is_below_decision(state, call) &&
+           (which == OpenCalls::all || !is_under(call.step, "finally"));
+  };
   const std::chrono::milliseconds limit = only_payments ? kVoidLimit : kSettleLimit;
   const auto deadline = session.loop.clock().steady() + kVoidLimit;
   for (;;) {

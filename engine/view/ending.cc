@@ -75,7 +75,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     const bool is_forced = state.session.options.contains("force");
     const bool is_replaced = is_restart_ && !is_for_scripts;
     const std::vector<std::string> abandoned = abandoned_work(state, titles);
-    const std::string remainder = cancel_remainder_text(state, run_);
+    const std::string remainder = cancel_remainder_text(state, run_, style().width);
     const std::string sentence = fmt::format(
         "Cancelled permanently by {}{}.{}{}", state.cancel->actor, reason_of(*state.cancel),
         is_forced ? " --force skipped any remaining finally handlers." : "",

@@ -14,6 +14,7 @@
 #include "engine/journal/rewind.h"
 #include "engine/journal/side_effects.h"
 #include "engine/journal/step_titles.h"
+#include "engine/view/style.h"
 
 namespace runbook {
 namespace {
@@ -116,15 +117,20 @@ std::vector<std::string> replaced_inputs(const RunState& state, const StepTitles
   return lines;
 }
 
-/// Returns "a, b and 3 more", with the command that lists them all.
-std::string folded_steps(std::vector<std::string> names, const std::string& run) {
+/// Returns the heading and the first names, and for a long list the command that shows them all.
+std::string folded_list(std::string_view heading, std::vector<std::string> names,
+                        const std::string& run, std::size_t width) {
   constexpr std::size_t kListed = 20;
-  const std::size_t omitted = names.size() > kListed ? names.size() - kListed : 0;
+  if (names.empty()) {
+    return {};
+  }
+  const std::size_t omitted = names.size() - std::min(names.size(), kListed);
   names.resize(names.size() - omitted);
-  return fmt::format("{}{}", fmt::join(names, ", "),
-                     omitted == 0 ? ""
-                                  : fmt::format(" and {} more. To list them: {}", omitted,
-                                                command_text("status", {run})));
+  const std::string text = fmt::format("{} {}{}", heading, fmt::join(names, ", "),
+                                       omitted == 0 ? "" : fmt::format(" and {} more", omitted));
+  return fmt::format(
+      "{}\n{}", fmt::join(wrapped(text, width), "\n"),
+      omitted == 0 ? "" : "To list them all: " + command_text("status", {run}) + "\n");
 }
 
 }  // namespace
@@ -164,7 +170,8 @@ std::string undo_remainder_text(const RunState& state, const std::string& run,
          kept_state_text(state);
 }
 
-std::string cancel_remainder_text(const RunState& state, const std::string& run) {
+std::string cancel_remainder_text(const RunState& state, const std::string& run,
+                                  std::size_t width) {
   const StepTitles titles(state);
   // The cancel's other lines name its first open call, and the calls of abandoned_work().
   const auto is_named = [&state](const SideEffect& effect) {
@@ -181,13 +188,8 @@ std::string cancel_remainder_text(const RunState& state, const std::string& run)
       uncertain.push_back(titles.shown(remaining.step->path));
     }
   }
-  std::string text;
-  if (!certain.empty()) {
-    text += "A cancel does not revert the changes of: " + folded_steps(certain, run) + "\n";
-  }
-  if (!uncertain.empty()) {
-    text += "These steps may have made changes: " + folded_steps(uncertain, run) + "\n";
-  }
+  std::string text = folded_list("A cancel does not revert the changes of:", certain, run, width) +
+                     folded_list("These steps may have made changes:", uncertain, run, width);
   if (!pending_undos(state).empty()) {
     text += "To call the undo functions: " + command_text("undo", {run}) + "\n";
   }

@@ -1,6 +1,7 @@
 #pragma once
 // Describes the side effects that an undo or a cancel leaves in place.
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -14,8 +15,8 @@ std::string undo_remainder_text(const RunState& state, const std::string& run,
                                 const std::vector<UndoTarget>& planned = {});
 
 /// Returns lines that name the steps whose changes a cancel leaves; empty if there are none. Omits
-/// the calls of abandoned_work().
-std::string cancel_remainder_text(const RunState& state, const std::string& run);
+/// the calls of abandoned_work(). A `width` of 0 wraps no line.
+std::string cancel_remainder_text(const RunState& state, const std::string& run, std::size_t width);
 
 /// Returns a line for each step whose changes remain, if the run is cancelled or undone.
 std::vector<std::string> remaining_steps(const RunState& state);

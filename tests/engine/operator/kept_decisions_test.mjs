@@ -98,6 +98,26 @@ test('edition 4 asks a skipped gate again after --from, and reruns a step that s
   assert.equal(project.ledger(), 'first first maybe');
 });
 
+for (const decision of ['mark @last outer done', 'skip @last outer']) {
+  const body = `step('outer', function() step('inner', function() sh 'echo inner >>ledger; kill -9 $$' end) end) step('last', does 'last')`;
+
+  test(`${decision} applies to the interrupted command of a nested step`, async (t) => {
+    const project = new RepairProject(t, 1, body);
+    await project.run(11);
+    await project.exits(0, `runbook ${decision} --reason x && runbook resume --dry-run && runbook resume`);
+    assert.equal(project.ledger(), 'inner last');
+    assert.doesNotMatch(await project.exits(0, 'runbook status @last'), /no recorded outcome/);
+  });
+
+  test(`after ${decision} is withdrawn, that command's outcome is unknown again`, async (t) => {
+    const project = new RepairProject(t, 1, body);
+    await project.run(11);
+    await project.exits(0, `runbook ${decision} --reason x && runbook mark @last outer not-done --reason x`);
+    assert.match(await project.exits(11, 'runbook resume'), /RB1207/);
+    assert.equal(project.ledger(), 'inner');
+  });
+}
+
 const CREATE = `local id = step('create', { undo = function(id) does('delete-' .. tostring(id))() end }, function() return 42 end)
   gate 'go'
   step('use', function() does('use-' .. tostring(id))() end)`;

@@ -67,6 +67,28 @@ test('edition 4 undoes each execution with a different result, the latest first'
   assert.equal(project.ledger(), 'a b a b undo-b-2 undo-a-2 undo-b-1 undo-a-1');
 });
 
+test('a step whose once call was only replayed is undone once, with its latest result', async (t) => {
+  const project = new RepairProject(t, 4, `${UNDO}
+    step('vm', { undo = undoes 'vm' }, function()
+      does 'vm'()
+      return step('configure', counts 'configure')
+    end)`);
+  await project.run(0);
+  await project.exits(0, 'runbook resume @last --rerun vm/configure');
+  assert.match(await project.exits(0, 'runbook undo @last --yes'), /Undone\. An earlier .*: vm\/configure \(ran more than once\) $/);
+  assert.equal(project.ledger(), 'vm configure configure undo-vm-2');
+});
+
+for (const [last, result] of [['done --result 2', 2], ['not-done', 1]]) {
+  test(`a mistyped result is not undone after mark ${last}`, async (t) => {
+    const project = new RepairProject(t, 4, `${UNDO} step('a', { undo = undoes 'a' }, function() return 1 end) gate 'go'`);
+    await project.run(10);
+    await project.exits(0, `runbook mark @last a done --result 22 --reason x && runbook mark @last a ${last} --reason x`);
+    await project.exits(0, 'runbook undo @last --yes --include-failed');
+    assert.equal(project.ledger(), `undo-a-${result}`);
+  });
+}
+
 test('--except leaves out every execution of its step', async (t) => {
   const project = new RepairProject(t, 4, TWO_STEPS);
   await project.run(10);

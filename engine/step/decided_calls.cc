@@ -1,0 +1,36 @@
+#include "engine/step/decided_calls.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "engine/journal/given_up.h"
+#include "engine/journal/rewind.h"
+
+namespace runbook {
+
+bool is_below_decision(const RunState& state, const CallState& call) {
+  return call.resource.empty() && decided_ancestor(state, call.step) != nullptr;
+}
+
+void close_calls_below_decisions(Session& session) {
+  const RunState& state = session.state();
+  for (const CallState* call : open_calls_under(state, "")) {
+    if (!is_below_decision(state, *call)) {
+      continue;
+    }
+    const StepState& decided = *decided_ancestor(state, call->step);
+    Json failure;
+    if (decided.state != State::ok) {
+      failure = Error(Code::step_marked_failed,
+                      fmt::format("{} was {}", decided.path, decision_text(decided)))
+                    .to_json();
+    }
+    session.journal.append(
+        ended_by_decision(*call, decided.state == State::skipped ? "skip" : "mark",
+                          std::move(failure)),
+        call->step, call->attempt);
+  }
+}
+
+}  // namespace runbook
