@@ -32,13 +32,17 @@ bool is_replaced(const RunState& state, const StepState& step, const CallState& 
   });
 }
 
-const CallState* call_meant(const RunState& state, const StepState& step, bool is_done) {
+const CallState* markable_open_call(const RunState& state, const StepState& step) {
   const std::vector<const CallState*> open = state.open_calls_of(step.path);
   const auto meant = std::ranges::find_if(open, [&](const CallState* call) {
     return !call->forgotten || !is_replaced(state, step, *call);
   });
-  if (meant != open.end()) {
-    return *meant;
+  return meant == open.end() ? nullptr : *meant;
+}
+
+const CallState* call_meant(const RunState& state, const StepState& step, bool is_done) {
+  if (const CallState* open = markable_open_call(state, step)) {
+    return open;
   }
   const CallState* failed = markable_failure(state, step);
   if (failed != nullptr && (has_operator_decision(step) ? is_done : !has_result(step.state))) {
@@ -154,8 +158,8 @@ std::string open_call_notice(const std::string& run, const std::string& step, co
 }
 
 std::string left_out_by_hand(const RunState& state, const std::string& run, const StepState& step) {
-  const std::vector<const CallState*> open = state.open_calls_of(step.path);
-  const CallState* last = open.empty() ? markable_failure(state, step) : open.front();
+  const CallState* open = markable_open_call(state, step);
+  const CallState* last = open == nullptr ? markable_failure(state, step) : open;
   if (last == nullptr) {
     return {};
   }
