@@ -6,7 +6,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <string_view>
 
 #include "engine/base/error.h"
 #include "engine/journal/history.h"
@@ -53,7 +52,7 @@ class StepEffects {
         continue;  // once_effects() has it
       }
       if (record->state == State::ok) {
-        if (record->has_undo || history_.may_have_effect(*record)) {
+        if (history_.may_have_effect(*record) || needs_undo(step, *record)) {
           effects.push_back({EffectSource::execution, &step, nullptr, record});
         }
       } else if (may_have_acted(step, *record)) {
@@ -63,6 +62,12 @@ class StepEffects {
   }
 
  private:
+  /// An undo function declares a side effect, even if no call shows it.
+  bool needs_undo(const StepState& step, const StepState& record) const {
+    const StepState* latest = last_success(state_, step);
+    return record.has_undo && (&record == latest || record.value != latest->value);
+  }
+
   bool may_have_acted(const StepState& step, const StepState& record) const {
     if (record.attempts == 0 || only_waits(record.kind) || record.marked ||
         has_operator_decision(record)) {
@@ -85,73 +90,67 @@ class StepEffects {
   std::set<const StepState*> parents_;
 };
 
-/// Removes the side effects that undo functions have reverted.
-class UndoneEffects {
- public:
-  UndoneEffects(const RunState& state, const std::vector<UndoTarget>& planned) : state_(state) {
-    std::set<std::string_view> planned_paths;
-    for (const UndoTarget& target : planned) {
-      planned_paths.insert(target.path);
-    }
-    for (const UndoTarget& target : undo_targets(state)) {
-      Progress& progress = progress_[target.step];
-      if (is_undone(state, target) || planned_paths.contains(target.path)) {
-        progress.undone.push_back(target.record);
-      } else {
-        progress.is_complete = false;
+constexpr Sequence kNever = std::numeric_limits<Sequence>::max();
+
+/// Returns the event at which a rewind has discarded the call, or at which the next success of its
+/// step has replaced the record. An attempt belongs to the success that follows it.
+Sequence replaced_at(const RunState& state, const SideEffect& effect) {
+  if (effect.call != nullptr) {
+    return effect.call->forgotten ? effect.call->forgotten_at : kNever;
+  }
+  if (effect.source != EffectSource::attempt) {
+    for (const StepState* record : executions_of(state, *effect.step)) {
+      if (record->state == State::ok && record->finished > effect.record->finished) {
+        return record->finished;
       }
     }
   }
+  return kNever;
+}
 
-  void remove(SideEffects& effects, const StepState& step) const {
-    const StepState* owner = &step;
-    while (owner != nullptr && !owner->has_undo) {
-      owner = enclosing_step(state_, *owner);
-    }
-    if (!progress_.contains(owner) || !progress_.at(owner).is_complete) {
-      return;
-    }
-    const std::vector<const StepState*>& undone = progress_.at(owner).undone;
-    const std::set<Sequence> reverted = latest_executions(effects, undone.size());
-    std::erase_if(effects, [&](const SideEffect& effect) {
-      if (effect.call != nullptr) {
-        return reverted.contains(end_of_execution(*effect.call));
-      }
-      return owner != &step || effect.record->state != State::ok ||
-             std::ranges::any_of(undone, [&effect](const StepState* record) {
-               return record != nullptr && record->value == effect.record->value;
-             });
-    });
+/// Returns whether this call of an undo function reverts the effect. REQUIRES: the effect is of the
+/// target's step, or of a step below it.
+bool reverts(const RunState& state, const UndoTarget& target, const SideEffect& effect) {
+  if (target.record == nullptr) {
+    const bool is_own_success = effect.step == target.step && effect.call == nullptr &&
+                                effect.source != EffectSource::attempt;
+    return !is_own_success && replaced_at(state, effect) > target.step->started;
   }
-
- private:
-  struct Progress {
-    std::vector<const StepState*> undone;  ///< UndoTarget::record of each finished undo
-    bool is_complete = true;
-  };
-
-  /// Identifies the execution of its step to which a call belongs.
-  static Sequence end_of_execution(const CallState& call) {
-    return call.forgotten ? call.forgotten_at : std::numeric_limits<Sequence>::max();
-  }
-
-  /// Each call of an undo function reverts the once calls of one execution.
-  static std::set<Sequence> latest_executions(const SideEffects& effects, std::size_t count) {
-    std::set<Sequence> executions;
-    for (const SideEffect& effect : effects) {
-      if (effect.call != nullptr) {
-        executions.insert(end_of_execution(*effect.call));
-      }
+  // Of several executions with this result, the function is taken to revert only the latest.
+  Sequence end = 0;
+  for (const StepState* record : executions_of(state, *target.step)) {
+    if (record->state == State::ok && record->value == target.record->value) {
+      end = record->finished;
     }
-    while (executions.size() > count) {
-      executions.erase(executions.begin());
-    }
-    return executions;
   }
+  const Sequence begun = effect.call != nullptr                   ? effect.call->begun
+                         : effect.source == EffectSource::attempt ? effect.record->started
+                                                                  : effect.record->finished;
+  return begun <= end && replaced_at(state, effect) > end;
+}
 
-  const RunState& state_;
-  std::map<const StepState*, Progress> progress_;  ///< of the steps with an undo function
-};
+/// Returns the finished and planned calls of undo functions, by their steps.
+std::map<const StepState*, std::vector<UndoTarget>> finished_undos(
+    const RunState& state, const std::vector<UndoTarget>& planned) {
+  std::map<const StepState*, std::vector<UndoTarget>> undos;
+  for (const UndoTarget& target : planned) {
+    undos[target.step].push_back(target);
+  }
+  for (const UndoTarget& target : undo_targets(state)) {
+    if (is_undone(state, target)) {
+      undos[target.step].push_back(target);
+    }
+  }
+  return undos;
+}
+
+/// Returns the step whose undo function covers this one; null if there is none.
+const StepState* undoing_step(const RunState& state, const StepState* step) {
+  while (step != nullptr && !step->has_undo) {
+    step = enclosing_step(state, *step);
+  }
+  return step;
+}
 
 }  // namespace
 
@@ -185,13 +184,18 @@ SideEffects once_effects(const RunState& state, const StepState& step) {
 
 SideEffects remaining_effects(const RunState& state, const std::vector<UndoTarget>& planned) {
   const StepEffects step_effects(state);
-  const UndoneEffects undone(state, planned);
+  const auto undos = finished_undos(state, planned);
   SideEffects remaining;
   for (const StepState& step : state.steps) {
     if (!is_ending(step.path)) {
       SideEffects effects = once_effects(state, step);
       step_effects.add(effects, step);
-      undone.remove(effects, step);
+      if (const auto found = undos.find(undoing_step(state, &step)); found != undos.end()) {
+        for (const UndoTarget& target : found->second) {
+          std::erase_if(effects,
+                        [&](const SideEffect& effect) { return reverts(state, target, effect); });
+        }
+      }
       remaining.insert(remaining.end(), effects.begin(), effects.end());
     }
   }

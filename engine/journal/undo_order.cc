@@ -28,7 +28,8 @@ void add_present_target(std::vector<UndoTarget>& targets, const RunState& state,
 }
 
 /// An execution that repeats an earlier result has created nothing new, so the two are undone once,
-/// in the place of the first. A later result never changes the path of an earlier one.
+/// in the place of the first. A later result never changes the path of an earlier one, and a mark
+/// without a result adds none.
 void add_target_of_each_result(std::vector<UndoTarget>& targets, const RunState& state,
                                const StepState& step) {
   const std::vector<const StepState*> records = executions_of(state, step);
@@ -36,7 +37,9 @@ void add_target_of_each_result(std::vector<UndoTarget>& targets, const RunState&
   const bool may_be_reverted = step.state != State::ok && !has_skipped_itself(step);
   std::set<std::string_view> results;
   for (const StepState* record : records) {
-    if (record->state == State::ok && results.insert(record->value.text()).second) {
+    const bool is_bare_mark = record->marked && record->value.text() == "null" && !results.empty();
+    if (record->state == State::ok && !is_bare_mark &&
+        results.insert(record->value.text()).second) {
       targets.push_back(
           {&step, record,
            results.size() == 1 ? path : fmt::format("{} (result {})", path, results.size()),

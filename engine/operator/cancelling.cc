@@ -87,7 +87,14 @@ std::optional<Error> last_recipe_error(const RunState& state) {
 Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_error) {
   const Session& session = run.parts.session;
   try {
-    co_await replay_stored_recipe(run);
+    const std::optional<Error> failure = co_await replay_stored_recipe(run);
+    // The results from before and after a rewind need not fit together.
+    if (failure && failure->path.empty() && has_strict_repairs(session.state()) &&
+        !has_replayed_all_steps(session)) {
+      session.warn(fmt::format(
+          "warning: the replay of the recipe has failed, so no later finally handler runs: {}",
+          failure->message));
+    }
   } catch (const SessionStop& stop) {
     const bool is_end_of_run =
         std::ranges::none_of(session.state().steps, is_started_recipe_step) ||

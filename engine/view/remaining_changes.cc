@@ -70,7 +70,8 @@ std::string earlier_results_text(const RemainingStep& remaining) {
 }
 
 /// Returns "deploy  (rewound, no undo function)". A step that has simply finished needs no remark.
-std::string step_line(const RemainingStep& remaining, const StepTitles& titles) {
+std::string step_line(const RemainingStep& remaining, const StepTitles& titles,
+                      bool shows_results) {
   const StepState& step = *remaining.step;
   std::string remark;
   if (has_operator_decision(step)) {
@@ -83,7 +84,7 @@ std::string step_line(const RemainingStep& remaining, const StepTitles& titles) 
     remark = "ran more than once";
   }
   remark += step.state == State::ok || step.has_undo ? "" : ", no undo function";
-  remark += earlier_results_text(remaining);
+  remark += shows_results ? earlier_results_text(remaining) : "";
   return titles.shown(step.path) + (remark.empty() ? "" : "  (" + remark + ")");
 }
 
@@ -93,7 +94,8 @@ std::string list_text(std::string_view heading, const std::vector<std::string>& 
 
 /// An undo function may use the result of an earlier step, such as a backup, but a replay gives it
 /// only the latest one. Returns a line for each such step that has had another result.
-std::vector<std::string> replaced_inputs(const RunState& state, const StepTitles& titles) {
+std::vector<std::string> replaced_inputs(const RunState& state, const StepTitles& titles,
+                                         bool shows_results) {
   std::vector<std::string> lines;
   Sequence last_start = 0;
   for (const UndoTarget& target : undo_targets(state)) {
@@ -110,8 +112,9 @@ std::vector<std::string> replaced_inputs(const RunState& state, const StepTitles
              record.value != latest->value;
     });
     if (replaced != records.end()) {
-      lines.push_back(fmt::format("{}  (was: {}; now: {})", titles.shown(path),
-                                  result_text(*replaced), result_text(*latest)));
+      const std::string results =
+          fmt::format("  (was: {}; now: {})", result_text(*replaced), result_text(*latest));
+      lines.push_back(titles.shown(path) + (shows_results ? results : ""));
     }
   }
   return lines;
@@ -133,10 +136,8 @@ std::string folded_list(std::string_view heading, std::vector<std::string> names
       omitted == 0 ? "" : "To list them all: " + command_text("status", {run}) + "\n");
 }
 
-}  // namespace
-
-std::string undo_remainder_text(const RunState& state, const std::string& run,
-                                const std::vector<UndoTarget>& planned) {
+std::string remainder_text(const RunState& state, const std::string& run,
+                           const std::vector<UndoTarget>& planned, bool shows_results) {
   const StepTitles titles(state);
   std::set<const StepState*> includable;
   for (const UndoTarget& target : pending_undos(state, true)) {
@@ -149,25 +150,36 @@ std::string undo_remainder_text(const RunState& state, const std::string& run,
   for (const RemainingStep& remaining : by_step(remaining_effects(state, planned))) {
     const StepState& step = *remaining.step;
     if (step.state != State::ok) {
-      unfinished.push_back(step_line(remaining, titles));
+      unfinished.push_back(step_line(remaining, titles, shows_results));
       can_include = can_include || includable.contains(&step);
     } else {
       const bool is_repeated = step.has_undo || remaining.is_only_earlier();
-      (is_repeated ? repeated : finished).push_back(step_line(remaining, titles));
+      (is_repeated ? repeated : finished).push_back(step_line(remaining, titles, shows_results));
     }
   }
   return list_text("These finished steps have no undo function, and their changes remain:",
                    finished) +
-         list_text("An earlier execution of these steps is not undone. Its changes may remain:",
+         list_text("Not every execution of these steps is undone, so changes may remain:",
                    repeated) +
          list_text("These steps have run again, and undo functions see only their new results:",
-                   replaced_inputs(state, titles)) +
+                   replaced_inputs(state, titles, shows_results)) +
          list_text("These unfinished or skipped steps are not undone. They may have made changes:",
                    unfinished) +
          (can_include ? fmt::format("To call their undo functions too: {}\n",
                                     command_text("undo", {run}, "--include-failed"))
                       : "") +
          kept_state_text(state);
+}
+
+}  // namespace
+
+std::string undo_preview_text(const RunState& state, const std::string& run,
+                              const std::vector<UndoTarget>& planned) {
+  return remainder_text(state, run, planned, true);
+}
+
+std::string undo_remainder_text(const RunState& state, const std::string& run) {
+  return remainder_text(state, run, {}, false);
 }
 
 std::string cancel_remainder_text(const RunState& state, const std::string& run,
@@ -201,7 +213,7 @@ std::vector<std::string> remaining_steps(const RunState& state) {
   if (state.finished && state.phase != RunPhase::ok) {
     const StepTitles titles(state);
     for (const RemainingStep& remaining : by_step(remaining_effects(state))) {
-      lines.push_back(step_line(remaining, titles));
+      lines.push_back(step_line(remaining, titles, false));
     }
   }
   return lines;

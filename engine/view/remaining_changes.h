@@ -9,10 +9,13 @@
 
 namespace runbook {
 
-/// Returns lines about the changes that remain once the `planned` undo steps have finished, and
-/// about the project state that the run wrote; empty if there are none.
-std::string undo_remainder_text(const RunState& state, const std::string& run,
-                                const std::vector<UndoTarget>& planned = {});
+/// Returns lines about the changes that will remain once the `planned` undo steps have finished,
+/// and about the project state that the run wrote; empty if there are none. They show earlier
+/// results, so `state` must not be that of a session, which has unmasked credentials.
+std::string undo_preview_text(const RunState& state, const std::string& run,
+                              const std::vector<UndoTarget>& planned);
+/// Returns the same lines after an undo, without any result.
+std::string undo_remainder_text(const RunState& state, const std::string& run);
 
 /// Returns lines that name the steps whose changes a cancel leaves; empty if there are none. Omits
 /// the calls of abandoned_work(). A `width` of 0 wraps no line.

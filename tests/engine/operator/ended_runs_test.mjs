@@ -80,3 +80,13 @@ test('a cancel after a rewind runs the finally handlers that the run had reached
   await project.exits(0, 'runbook rewind @last --to lock --yes; runbook cancel @last');
   assert.equal(project.ledger(), 'lock prepare unlock');
 });
+
+test('a cancel warns if old and new results keep it from reaching a finally handler', async (t) => {
+  const project = new RepairProject(t, 4, `local id = step('create', function() return uuid() end)
+    local disk = step('disks', function() return { [id] = { name = 'd' } } end)[id].name
+    finally(does(disk))
+    gate 'go'`);
+  await project.run(10);
+  await project.exits(0, 'runbook resume --from create --yes --until create');
+  assert.match(await project.exits(0, 'runbook cancel @last'), /warning: .*no later finally handler runs/);
+});

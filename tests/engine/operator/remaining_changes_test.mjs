@@ -17,7 +17,7 @@ test('edition 3 names a rewound step, and does not undo it', async (t) => {
   await project.run(10);
   await project.exits(0, 'runbook rewind @last --to b --yes');
   const output = await project.exits(0, 'runbook undo @last --yes --include-failed');
-  assert.match(output, /Undone\. .*not undone.* b \(rewound; earlier result: 1\)/);
+  assert.match(output, / b \(rewound; earlier result: 1\).*Undone\. .*not undone.* b \(rewound\)/);
   assert.doesNotMatch(output, /Nothing is left/);
   assert.equal(project.ledger(), 'a b undo-a-1');
 });
@@ -75,7 +75,7 @@ test('a step whose once call was only replayed is undone once, with its latest r
     end)`);
   await project.run(0);
   await project.exits(0, 'runbook resume @last --rerun vm/configure');
-  assert.match(await project.exits(0, 'runbook undo @last --yes'), /Undone\. An earlier .*: vm\/configure \(ran more than once\) $/);
+  assert.match(await project.exits(0, 'runbook undo @last --yes'), /Undone\. Not every .*: vm\/configure \(ran more than once\) $/);
   assert.equal(project.ledger(), 'vm configure configure undo-vm-2');
 });
 
@@ -103,7 +103,7 @@ const DEPLOY = `step('deploy', { undo = function(before) fs.write('live', before
     return before
   end)
   gate 'go'`;
-for (const [edition, live, ending] of [[3, 'v2', /Undone\. An earlier.* deploy .*earlier result: v1/], [4, 'v1', /Nothing is left/]]) {
+for (const [edition, live, ending] of [[3, 'v2', /earlier result: v1.*Undone\. Not every execution.* deploy /], [4, 'v1', /Nothing is left/]]) {
   test(`edition ${edition}: an undo after --rerun leaves ${live}, and says so`, async (t) => {
     const project = new RepairProject(t, edition, DEPLOY);
     project.write('live', 'v1');
@@ -114,14 +114,44 @@ for (const [edition, live, ending] of [[3, 'v2', /Undone\. An earlier.* deploy .
   });
 }
 
-test('equal results are undone once, and a repeated non-idempotent call is named', async (t) => {
+test('equal results are undone once, and their steps are named', async (t) => {
   const project = new RepairProject(t, 4, `step('file', { undo = does 'undo-file' }, function() fs.write('file', 'x') end)
     step('pay', { undo = does 'refund' }, does 'pay')`);
   await project.run(0);
   await project.exits(0, 'runbook resume @last --rerun file --rerun pay');
   const output = await project.exits(0, 'runbook undo @last --yes');
-  assert.match(output, /Undone\. An earlier execution .*: pay \(ran more than once\) $/);
+  assert.match(output, /Undone\. Not every execution .*: file \(ran more than once\) pay \(ran more than once\) $/);
   assert.equal(project.ledger(), 'pay pay refund undo-file');
+});
+
+test('an undo names a failed execution that followed the one that it reverts', async (t) => {
+  const project = new RepairProject(t, 4, `${UNDO}
+    step('a', { undo = undoes 'a' }, function() fs.write(uuid(), 'x'); assert(not fs.exists 'bad'); return 1 end)`);
+  await project.run(0);
+  await project.exits(1, 'touch bad; runbook resume @last --rerun a');
+  assert.match(await project.exits(0, 'runbook undo @last --yes --include-failed'), /Undone\. .*not undone.*: a \(failed\)/);
+  assert.equal(project.ledger(), 'undo-a-1');
+});
+
+test('a mark without a result adds no call of the undo function', async (t) => {
+  const project = new RepairProject(t, 4, TWO_STEPS);
+  await project.run(10);
+  await project.exits(0, 'runbook rewind @last --to b --yes && runbook mark @last b done --reason x && runbook undo @last --yes');
+  assert.equal(project.ledger(), 'a b undo-b-1 undo-a-1');
+});
+
+test('an undo does not print a credential of an earlier result', async (t) => {
+  const project = new RepairProject(t, 3, `local kubectl = require 'kubectl'
+    step('read', { undo = does 'undo' }, function() return kubectl.get { 'deployment/web', context = 'c', namespace = 'n' }.spec.env end)`);
+  project.install('kubectl', `case "$*" in
+    *version*) echo '{"clientVersion":{"major":"1","minor":"34","gitVersion":"v1.34.3"}}' ;;
+    *) echo '{"kind":"Deployment","metadata":{"name":"web","uid":"u"},"spec":{"env":{"password":"Hunter2-S3cr3t-'$$'"}}}' ;;
+  esac`);
+  await project.run(0);
+  await project.exits(0, 'runbook resume @last --rerun read');
+  const output = await project.exits(0, 'runbook undo @last --yes');
+  assert.match(output, /earlier result: .*password/);
+  assert.doesNotMatch(output, /Hunter2/);
 });
 
 test('an undo names a backup that was read again', async (t) => {
