@@ -12,8 +12,8 @@
 #include "engine/lua/globals/situation.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_services.h"
-#include "engine/step/decided_calls.h"
 #include "engine/step/examination.h"
+#include "engine/step/nested_calls.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/steps.h"
 

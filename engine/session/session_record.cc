@@ -87,6 +87,13 @@ std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunO
   constexpr std::size_t kLongestArguments = 1000;
   const RunState& state = parts.journal.state();
   const std::string& earlier = string_field(state.session.options, kStartArguments);
+  // Without them, no report offers --restart, which would also cancel the run that --fresh has
+  // kept.
+  const bool is_fresh =
+      state.sessions == 0 ? options.beside_others && options.once_for.empty() : earlier.empty();
+  if (is_fresh && parts.host.edition >= 4) {
+    return {};
+  }
   const auto is_same = [](const auto& left, const auto& right) {
     return left.first == right.first && left.second.value == right.second.value;
   };

@@ -57,6 +57,13 @@ test('--fresh names the work that it repeats, except in quiet output', async (t)
   assert.doesNotMatch(await project.run(10, '--fresh --output quiet'), /repeats non-idempotent/);
 });
 
+test('edition 4 does not offer --restart for a run that --fresh has started beside another', async (t) => {
+  const project = new RepairProject(t, 4, `step('a', does 'a') step('b', function() fail 'no' end)`);
+  assert.match(await project.run(1), /--restart/);
+  assert.doesNotMatch(await project.run(1, '--fresh'), /--restart/);
+  assert.doesNotMatch(await project.exits(1, 'runbook resume'), /--restart/);
+});
+
 const HOSTS = `each('hosts', { 'web1', 'web2', 'web3' }, function(h) sh('test ' .. h .. ' != web2 -o -e ok; echo ' .. h .. ' >>ledger') end)`;
 for (const [edition, verb, ledger] of [[3, 'discarded', 'web1 web1 web2 web3'], [4, 'kept', 'web1 web1 web2']]) {
   test(`edition ${edition}: --rerun of a loop says that the skip of an item is ${verb}`, async (t) => {

@@ -1,4 +1,4 @@
-#include "engine/step/decided_calls.h"
+#include "engine/step/nested_calls.h"
 
 #include <fmt/core.h>
 
