@@ -104,7 +104,7 @@ export class Explorer {
     while (!trial.known.hasEnded && !isStuck()) {
       await trial.apply(nextMove(trial.reply, trial.known, trial.world.observe()), false);
       await trial.settle();
-      results.push([trial.reply.move, trial.reply.error, trial.world.observe().acts.length].join());
+      results.push([trial.reply.move, trial.reply.error, trial.reply.printed, trial.world.observe().acts.length].join());
     }
     trial.sequenceLength = undefined;
     if (!trial.known.hasEnded) this.findings.add(sequence, 'cannot be ended', `"${trial.reply.move}" gives ${trial.reply.error}`);

@@ -6,7 +6,7 @@ import { Node } from './node.mjs';
 
 const PAYEE_PREFIX = `0x${'7'.repeat(39)}`;
 /** Short, because many commands wait for it. It must outlast the pause between two probes of a cancelled payment. */
-const STALLED_TIMEOUT = '800ms';
+const STALLED_TIMEOUT = process.env.REPAIRS_TIMEOUT ?? '800ms';
 /** For a chain that never stalls. runbook fills the nonce of a lost transaction only after it has waited for some seconds. */
 const MINING_TIMEOUT = '20s';
 
