@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/base/path.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/signed_nonce.h"
@@ -84,6 +85,8 @@ class EffectsOf {
           keep_nonce(*call, SignedNonce::State::left);
         }
       }
+    } else if (marked.state == State::interrupted) {
+      withdraw_mark();
     }
   }
   void operator()(const event::CallMarked& marked) {
@@ -106,6 +109,19 @@ class EffectsOf {
   }
 
  private:
+  /// A payment below the step no longer counts as done, unless it has a mark of its own.
+  void withdraw_mark() {
+    for (const CallState* call : open_calls_under(before_, event_.step)) {
+      bool is_marked = call->said_done.value_or(false);
+      for (std::string_view path = call->step; path != event_.step; path = parent_path(path)) {
+        const StepState* step = before_.find_step(path);
+        is_marked = is_marked || (step != nullptr && step->marked && step->state == State::ok);
+      }
+      if (!is_marked) {
+        keep_nonce(*call, SignedNonce::State::unwanted);
+      }
+    }
+  }
   /// Up to version 0.6.0, a skip or mark did not change the nonces of the steps below it.
   void apply_enclosing_decisions() {
     for (const std::uint32_t index : before_.open_calls) {

@@ -153,13 +153,23 @@ bool has_successor(Store& store, const SignedNonce& payment, const std::vector<E
          static_cast<int>(RunPhase::cancelled);
 }
 
-/// Omits open calls, which have their own notices.
+/// A payment that an operator has marked as done counts as finished, so a new run repeats it.
+bool is_marked_done(Store& store, const SignedNonce& payment) {
+  return std::ranges::any_of(store.signed_nonces(payment.account, payment.nonce),
+                             [&payment](const SignedNonce& row) {
+                               return row.run == payment.run && row.call == payment.call &&
+                                      row.state == SignedNonce::State::left;
+                             });
+}
+
+/// Omits open calls, which have their own notices, unless they are marked as done.
 std::string repeated_step_names(const RunState& state) {
   std::vector<const StepState*> steps;
   for (const Repetition& repetition : repeated_by_new_run(state)) {
     const SideEffect& effect = repetition.effect;
-    if (effect.source != EffectSource::open_call &&
-        (steps.empty() || steps.back() != effect.step)) {
+    const bool is_finished = effect.source != EffectSource::open_call ||
+                             (effect.call->said_done.value_or(false) && !effect.call->forgotten);
+    if (is_finished && (steps.empty() || steps.back() != effect.step)) {
       steps.push_back(effect.step);
     }
   }
@@ -175,7 +185,7 @@ std::vector<ReplacedCall> replace_runs(Store& store, const Project& project,
   for (const EarlierRun& run : earlier) {
     for (const CallState& call : run.payments) {
       std::optional<SignedNonce> nonce = signed_nonce(run.id, call, SignedNonce::State::replaced);
-      if (!nonce || has_successor(store, *nonce, earlier, by)) {
+      if (!nonce || is_marked_done(store, *nonce) || has_successor(store, *nonce, earlier, by)) {
         continue;
       }
       Json intent = call.intents.back();

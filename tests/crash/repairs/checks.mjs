@@ -20,6 +20,8 @@ export class Knowledge {
   ending;
   /** The skips and marks in force: `{ step, kind, effects }`. */
   decisions = [];
+  /** The effects that a `done` or `call-done` in force declares finished. */
+  markedDone = [];
   /** The effects that the operator has made by hand, so that a mark is true. */
   byHand = [];
   /** By effect: how often it may have occurred. */
@@ -109,7 +111,8 @@ function noteRepetitions(known, reply, before) {
     } else if (newRun && effect.isHandler) {
       known.allow(effect, (known.allowed[effect.id] ?? 1) + 1);
     } else if (repeats && known.isNamed(reply.announcement, effect)) {
-      known.allow(effect, count + 1);
+      const isFinished = move.has('--fresh') && known.markedDone.includes(effect);
+      known.allow(effect, count + (isFinished ? countOf(before.open, effect) : 0) + 1);
     }
   }
 }
@@ -124,10 +127,12 @@ function noteDecisions(known, { move }, before) {
     const isAboutFormerStep = !isBelow(step, known.shape.editedStep);
     return !isNamed && !(isAboutFormerStep && effects.some((effect) => declaredNew(known, move).includes(effect)));
   });
+  known.markedDone = known.markedDone.filter((effect) => !named.some((step) => known.effectsBelow(step).includes(effect)));
   if (!decision) return;
   const effects = known.effectsDecidedBy(decision.step);
   if (['skip', 'done', 'failed'].includes(decision.kind)) known.decisions = [...known.decisions, { ...decision, effects }];
   const claimed = { done: effects, 'call-done': effects.slice(0, 1) }[decision.kind] ?? [];
+  known.markedDone = [...known.markedDone, ...claimed];
   const missing = claimed.filter((effect) => !known.isMade(before, effect));
   for (const effect of missing) known.allow(effect, known.count(before, effect) + 1);
   known.byHand = [...known.byHand, ...missing.map(({ id }) => ({ effect: id, run: known.run }))];
@@ -219,6 +224,7 @@ export function* checkCommand(known, reply, hasChanged, before, after) {
       state: undefined,
       ending: undefined,
       decisions: [],
+      markedDone: [],
       foreign: before.acts.map(({ id }) => id),
       foreignUndos: after.undos.length,
     });

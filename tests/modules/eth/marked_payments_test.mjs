@@ -122,3 +122,24 @@ test('a skip of an enclosing step ends the interrupted command below it', async 
   await project.minedOnceReplaced(0, 'resume');
   assert.equal(await project.paid(BOB), 0);
 });
+
+for (const verdict of ['done', 'call-done']) {
+  test(`--fresh repeats a payment that was marked ${verdict}, and says so`, async (t) => {
+    const project = await OpenPayment.create(t, PAY);
+    await project.mine();
+    await project.decide('pay', verdict);
+    assert.match(await project.mined(0, 'run', 'r.lua', '--fresh'), /repeats non-idempotent work of the unfinished run \S+ "pay"/);
+    assert.equal(await project.paid(), 14);
+  });
+}
+
+for (const fate of ['drop', 'mine', 'pool']) {
+  test(`withdrawing the mark of an enclosing step pays once (${fate})`, async (t) => {
+    const project = await OpenPayment.create(t, PAYOUT);
+    await project[fate]();
+    await project.decide('payout', 'done');
+    await project.decide('payout', 'not-done');
+    assert.doesNotMatch(await project.mined(0, 'resume'), /marked as done/);
+    assert.deepEqual([await project.paid(), await project.paid(BOB)], [7, 5]);
+  });
+}
