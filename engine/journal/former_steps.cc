@@ -9,6 +9,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/decided_calls.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/replaced_calls.h"
 
 namespace runbook {
@@ -148,8 +149,12 @@ const CallState* FormerCalls::find(const RunState& state, const SessionView& vie
     const CallState& call = state.calls[index];
     const StepState* old = state.find_step(call.step);
     const bool was_edited = is_new_since(state, *step, call.begun);
+    // Any equal call adopts or replaces such a payment, so a new key needs no question.
+    const bool is_discarded = call.forgotten && old != nullptr && old->state == State::pending &&
+                              decided_ancestor(state, call.step) == nullptr;
     const bool is_payment_of_item =
-        !call.resource.empty() && has_one_between(state.starts, call.begun, step->first_started) &&
+        !call.resource.empty() && !is_discarded &&
+        has_one_between(state.starts, call.begun, step->first_started) &&
         has_left_list(state, view, call.step);
     if (may_be_repeated(state, call) && old != nullptr && (was_edited || is_payment_of_item) &&
         is_left_behind(state, view, *old, {request.step, step->body})) {

@@ -33,6 +33,13 @@ bool takes_over(const CallState& later, const CallState& payment) {
          (has_succeeded || (is_unfinished && includes_transactions(intent, old)));
 }
 
+bool has_adopted(const CallState& later, const CallState& payment) {
+  return later.resource == payment.resource && is_payment(later) &&
+         string_field(later.intents.back(), "own") == string_field(payment.intents.back(), "own") &&
+         takes_over(later, payment) &&
+         includes_transactions(later.intents.back(), payment.intents.back());
+}
+
 }  // namespace
 
 event::ValueRecorded replaced_call_event(const ReplacedCall& replaced) {
@@ -43,7 +50,16 @@ bool has_replaced(const RunState& state, const ReplacedCall& replaced) {
   return records::kRunMemory.find(state, record_key(replaced)) != nullptr;
 }
 
+bool is_adopted(const RunState& state, const CallState& payment) {
+  const auto later = std::ranges::upper_bound(state.calls, payment.begun, {}, &CallState::begun);
+  return std::any_of(later, state.calls.end(),
+                     [&payment](const CallState& call) { return has_adopted(call, payment); });
+}
+
 bool is_taken_over(const RunState& state, const CallState& payment) {
+  if (payment.forgotten && is_adopted(state, payment)) {
+    return true;
+  }
   const StepState* step = state.find_step(payment.step);
   return step != nullptr && std::ranges::any_of(step->calls, [&](std::uint32_t index) {
            const CallState& call = state.calls[index];

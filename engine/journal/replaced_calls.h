@@ -23,8 +23,12 @@ event::ValueRecorded replaced_call_event(const ReplacedCall& replaced);
 /// Returns whether the run has recorded such an event.
 bool has_replaced(const RunState& state, const ReplacedCall& replaced);
 
+/// Returns whether a later call of any step has adopted the transaction. REQUIRES: is_payment().
+bool is_adopted(const RunState& state, const CallState& payment);
+
 /// Returns whether a later call of the payment's step has adopted its transaction, has used its
-/// nonce, or has found that nothing needs to be sent. REQUIRES: is_payment().
+/// nonce, or has found that nothing needs to be sent. Any step may have adopted a discarded one.
+/// REQUIRES: is_payment().
 bool is_taken_over(const RunState& state, const CallState& payment);
 
 /// Returns whether the call is an open payment that is not taken over. No mark, skip or rewind of

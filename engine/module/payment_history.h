@@ -30,6 +30,11 @@ class PaymentHistory {
   /// Returns the step's abandoned payments that no later call has taken over. Throws
   /// Error(secret_missing).
   virtual std::vector<AbandonedPayment> abandoned_payments() const = 0;
+  /// Returns the discarded payments of steps that the recipe has not requested again, and that an
+  /// equal call of this step replaces. Throws Error(secret_missing).
+  virtual std::vector<AbandonedPayment> orphaned_payments() const = 0;
+  /// Returns the intents of the step's finished calls of a primitive, except discarded ones.
+  virtual std::vector<Json> finished_calls(const std::string& primitive) const = 0;
   /// Returns whether --fresh has assigned this call of another run to the present run.
   virtual bool has_replaced_call(const std::string& run, std::uint64_t call) const = 0;
   /// Returns whether the operator has declared that the step's changed calls replace nothing.

@@ -14,6 +14,7 @@
 #include "engine/journal/given_up.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/replaced_calls.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/repeat_from.h"
 #include "engine/journal/undo_order.h"
@@ -65,7 +66,8 @@ std::string recovery_text(const RunState& state, const event::CallEnded& call) {
     return is_discarded ? "took effect" : "took effect, and is not repeated";
   }
   if (is_discarded && is_payment(state.calls[index->second]) && call.error == not_done_error()) {
-    return "was voided or replaced";
+    return is_adopted(state, state.calls[index->second]) ? "was adopted by a later call"
+                                                         : "was voided or replaced";
   }
   if (const std::string& message = string_field(call.error, "message");
       message.starts_with("the call did not finish")) {  // of not_done_error(), with its progress

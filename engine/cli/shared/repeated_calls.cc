@@ -119,12 +119,7 @@ std::string decision_lines(const RunState& state, const std::vector<std::string>
          kept;
 }
 
-std::string repeated_by_reruns(const Context& context, const RunState& state,
-                               const std::vector<std::string>& steps) {
-  if (steps.empty()) {
-    return {};
-  }
-  Repetitions repetitions = repeated_by_all(state, steps);
+std::string repeated_in_run(const RunState& state, Repetitions repetitions, bool is_quiet) {
   SideEffects payments;
   std::erase_if(repetitions, [&payments](const Repetition& repetition) {
     const SideEffect& effect = repetition.effect;
@@ -135,10 +130,18 @@ std::string repeated_by_reruns(const Context& context, const RunState& state,
     }
     return is_open_payment;
   });
-  const bool is_quiet = omits_notes(context, state);
   return repeated_calls(state, repetitions, is_quiet) +
          lines_of("These transactions are unresolved. Each is adopted or replaced, not repeated:",
-                  payments, StepTitles(state)) +
+                  payments, StepTitles(state));
+}
+
+std::string repeated_by_reruns(const Context& context, const RunState& state,
+                               const std::vector<std::string>& steps) {
+  if (steps.empty()) {
+    return {};
+  }
+  const bool is_quiet = omits_notes(context, state);
+  return repeated_in_run(state, repeated_by_all(state, steps), is_quiet) +
          (is_quiet ? "" : decision_lines(state, steps, false)) + open_request_lines(state, "");
 }
 

@@ -18,6 +18,9 @@ bool omits_notes(const Context& context, const RunState& state);
 /// what they create exists. With `is_quiet`, lists only what needs a confirmation.
 std::string repeated_calls(const RunState& state, const Repetitions& repetitions, bool is_quiet);
 
+/// Like repeated_calls(), for a rewind or --rerun, which does not repeat an open payment.
+std::string repeated_in_run(const RunState& state, Repetitions repetitions, bool is_quiet);
+
 /// Returns a list of the skips and marks that a rerun of these steps, or with `rewinds` a rewind,
 /// discards or keeps.
 std::string decision_lines(const RunState& state, const std::vector<std::string>& steps,

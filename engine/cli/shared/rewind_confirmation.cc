@@ -79,7 +79,7 @@ std::string rewind_plan_text(const RunState& state, const std::string& run,
   if (std::ranges::all_of(repetitions, is_failed_command)) {
     text += "No finished non-idempotent calls will be repeated.\n";
   }
-  text += repeated_calls(state, repetitions, is_quiet);
+  text += repeated_in_run(state, repetitions, is_quiet);
   text += is_quiet ? "" : decision_lines(state, {to}, true);
   return text + open_request_lines(state, run);
 }

@@ -87,6 +87,8 @@ class LiveCall final : public Call, public PaymentHistory {
 
   std::string step_path() const override;
   std::vector<AbandonedPayment> abandoned_payments() const override;
+  std::vector<AbandonedPayment> orphaned_payments() const override;
+  std::vector<Json> finished_calls(const std::string& primitive) const override;
   bool has_replaced_call(const std::string& run, std::uint64_t call) const override;
   bool is_declared_new() const override;
   [[noreturn]] void stop_session(Error error) const override;

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "engine/base/command_text.h"
 #include "engine/base/text/shown_text.h"
@@ -10,6 +12,7 @@
 #include "modules/eth/nonces/take_nonce.h"
 #include "modules/eth/sending/call.h"
 #include "modules/eth/sending/payment_fate.h"
+#include "modules/eth/values/address.h"
 
 namespace runbook::eth {
 
@@ -25,6 +28,13 @@ struct InheritedPayment {
 /// Those that this session has not yet found to be settled, by account.
 struct InheritedPayments {
   std::map<std::string, std::vector<InheritedPayment>> by_account;
+};
+
+/// What the steps of this session do with the run's own abandoned payments, by call.
+struct PaymentClaims {
+  std::map<std::uint64_t, std::string> claimed_by;  ///< the one step that replaces an orphan
+  std::map<std::uint64_t, std::string> adopted_by;  ///< known before the journal has it
+  std::set<std::uint64_t> settled;                  ///< orphans that can no longer be mined
 };
 
 bool is_same_call(const EarlierPayment& one, const EarlierPayment& other) {
@@ -137,6 +147,23 @@ bool replaces(const PaymentHistory& history, const TransactionIntent& wanted,
           std::ranges::none_of(payment.repeated, is_wanted));
 }
 
+/// Returns whether a mined payment is no reason to stop `wanted`: a top-up of the step counts it as
+/// funds, or `wanted` tops up a recipient that the step had paid before it.
+bool is_covered_by_top_up(const PaymentHistory& history, const EarlierPayment& payment,
+                          const TransactionIntent& wanted, bool is_remainder) {
+  const std::string& to = payment.intent.to;
+  if (is_remainder && (to == wanted.to || std::ranges::count(payment.repeated, wanted.to,
+                                                             &TransactionIntent::to) > 0)) {
+    return true;
+  }
+  return !to.empty() &&
+         std::ranges::any_of(history.finished_calls("eth.top_up"), [&to](const Json& intent) {
+           return intent.contains("alternatives")
+                      ? read_intent(intent).to == to
+                      : string_field(intent, "to") == checksum_address(to);
+         });
+}
+
 std::vector<EarlierPayment> own_payments(Call& call, const PaymentHistory& history) {
   std::vector<EarlierPayment> payments;
   for (const AbandonedPayment& one : history.abandoned_payments()) {
@@ -158,13 +185,56 @@ struct Replacer {
   const TransactionIntent& wanted;
   std::vector<InheritedPayment>& inherited;
   const std::string step = history.step_path();
+  PaymentClaims& claims = call.host().of_session<PaymentClaims>();
 
-  std::vector<EarlierPayment> candidates() const;
+  std::optional<EarlierPayment> claim_orphan() const;
+  std::vector<EarlierPayment> candidates(bool with_orphan) const;
+  bool is_adopted_elsewhere(const EarlierPayment& payment) const;
+  bool forget(const EarlierPayment& payment) const;
   TransactionIntent adopt(const EarlierPayment& payment) const;
   [[noreturn]] void stop_for_mined(const EarlierPayment& payment, PaymentFate fate) const;
 };
 
-std::vector<EarlierPayment> Replacer::candidates() const {
+/// Returns one equal payment of a step that the recipe has not requested again. If the recipe
+/// requests that step after an adoption, the step pays anew, so the number of payments is right.
+std::optional<EarlierPayment> Replacer::claim_orphan() const {
+  std::optional<EarlierPayment> chosen;
+  for (const AbandonedPayment& one : history.orphaned_payments()) {
+    const auto claim = claims.claimed_by.find(one.call);
+    const bool is_free = claim == claims.claimed_by.end();
+    if (claims.settled.contains(one.call) ||
+        (is_free ? chosen.has_value() : claim->second != step)) {
+      continue;
+    }
+    EarlierPayment payment{
+        .run = call.host().run_id, .call = one.call, .intent = read_intent(one.intent)};
+    if (is_equal(payment.intent, wanted) && replaces(history, wanted, payment)) {
+      chosen = std::move(payment);
+    }
+  }
+  if (chosen) {
+    claims.claimed_by[chosen->call] = step;
+  }
+  return chosen;
+}
+
+bool Replacer::is_adopted_elsewhere(const EarlierPayment& payment) const {
+  const auto adopter = claims.adopted_by.find(payment.call);
+  return payment.run == call.host().run_id && adopter != claims.adopted_by.end() &&
+         adopter->second != step;
+}
+
+/// Releases a settled payment. Returns whether the step may now claim another one.
+bool Replacer::forget(const EarlierPayment& payment) const {
+  if (payment.run == call.host().run_id) {
+    return claims.claimed_by.contains(payment.call) && claims.settled.insert(payment.call).second;
+  }
+  return std::erase_if(inherited, [&payment](const InheritedPayment& one) {
+           return is_same_call(one.payment, payment);
+         }) > 0;
+}
+
+std::vector<EarlierPayment> Replacer::candidates(bool with_orphan) const {
   std::vector<EarlierPayment> payments = own_payments(call, history);
   claim_equal(inherited, step, wanted);
   for (const InheritedPayment& one : inherited) {
@@ -175,6 +245,9 @@ std::vector<EarlierPayment> Replacer::candidates() const {
   }
   std::erase_if(payments,
                 [this](const EarlierPayment& one) { return !replaces(history, wanted, one); });
+  if (std::optional<EarlierPayment> orphan = with_orphan ? claim_orphan() : std::nullopt) {
+    payments.push_back(std::move(*orphan));
+  }
   return payments;
 }
 
@@ -182,6 +255,9 @@ TransactionIntent Replacer::adopt(const EarlierPayment& payment) const {
   std::erase_if(inherited, [&payment](const InheritedPayment& one) {
     return one.payment.intent.nonce == payment.intent.nonce;
   });
+  if (payment.run == call.host().run_id) {
+    claims.adopted_by[payment.call] = step;
+  }
   const std::string text =
       fmt::format("{} has already sent this transaction: {}",
                   payment.run == call.host().run_id ? "an earlier attempt" : "the superseded run",
@@ -223,24 +299,30 @@ Task<ReplacedPayments> take_replaced(Call& call, KnownChain chain, TransactionIn
   }
   const Replacer replacer{call, *history, wanted, by_account.at(resource)};
   std::optional<std::pair<EarlierPayment, PaymentFate>> different;
+  bool with_orphan = false;  // only if the step has no equal payment of its own to replace
   for (bool is_complete = false; !is_complete;) {
     is_complete = true;
     found.pending.clear();
-    const std::vector<EarlierPayment> payments = replacer.candidates();
+    const std::vector<EarlierPayment> payments = replacer.candidates(with_orphan);
     for (const EarlierPayment& payment : payments) {
       const PaymentFate fate = co_await fate_of(call, chain, payment);
       if (fate == PaymentFate::pending) {
         found.pending.push_back(payment.intent);
-      } else if (fate == PaymentFate::settled) {  // the step may then claim another one
-        is_complete &= std::erase_if(replacer.inherited, [&payment](const InheritedPayment& one) {
-                         return is_same_call(one.payment, payment);
-                       }) == 0;
+      } else if (fate == PaymentFate::settled || replacer.is_adopted_elsewhere(payment)) {
+        is_complete &= !replacer.forget(payment);
       } else if (is_equal(payment.intent, wanted)) {
         found.adopted = replacer.adopt(payment);
         co_return found;
-      } else if (!is_remainder || payment.intent.to != wanted.to) {
+      } else if (!is_covered_by_top_up(*history, payment, wanted, is_remainder)) {
         different.emplace(payment, fate);
       }
+    }
+    const auto is_wanted = [&wanted](const TransactionIntent& one) {
+      return is_equal(one, wanted);
+    };
+    if (is_complete && !with_orphan && std::ranges::none_of(found.pending, is_wanted)) {
+      with_orphan = true;
+      is_complete = history->orphaned_payments().empty();
     }
   }
   if (different) {

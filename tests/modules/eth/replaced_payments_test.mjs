@@ -179,3 +179,20 @@ test('concurrent items each pay once in a shared store', async (t) => {
   const database = await startPostgres(t, { roles: ['alice'] });
   await rerunConcurrentItems(t, { RUNBOOK_STATE: database.url('alice'), RUNBOOK_PROJECT: 'pay', RUNBOOK_STATE_KEY: STATE_KEY });
 });
+
+test('--fresh finishes a step that tops up several accounts', async (t) => {
+  const project = await OpenPayment.create(t, `step('fund', function()
+    for _, to in ipairs { alice, bob } do chain:top_up { to = to, target = 7 } end
+  end)`);
+  await project.mine();
+  await project.mined(0, 'run', 'r.lua', '--fresh');
+  assert.deepEqual([await project.paid(), await project.paid(BOB)], [7, 7]);
+});
+
+test('a rewind announces an open payment as adopted or replaced, and the log names the adoption', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  await project.mine();
+  const output = await project.mined(0, 'resume', '--from', 'pay', '--yes');
+  assert.match(output, /adopted or replaced, not repeated[^]*was adopted by a later call/);
+  assert.doesNotMatch(output, /and will be repeated|voided/);
+});
