@@ -21,7 +21,9 @@ constexpr std::chrono::milliseconds kFirstSendPause{1'000};
 constexpr std::chrono::milliseconds kLongestSendPause{15'000};
 constexpr std::chrono::milliseconds kStandsStill{5'000};
 constexpr int kMostSearches = 5;
-constexpr int kMostLateLooks = 2;  // to complete a proof after the deadline
+/// After the deadline: enough to prove the use of a nonce, find its transaction, and check the
+/// receipt.
+constexpr int kMostLateLooks = 5;
 
 /// The node takes it later.
 bool comes_later(SendAnswer answer) {
@@ -69,6 +71,7 @@ Task<Verdict> TransactionWatch::outcome(std::chrono::steady_clock::time_point de
   for (;;) {
     std::optional<Error> failure;  // a coroutine cannot wait inside a handler
     std::optional<Verdict> verdict;
+    const std::size_t known_hashes = intent_.alternatives.size();
     try {
       if (std::exchange(sends, false)) {
         verdict = co_await send();
@@ -91,7 +94,8 @@ Task<Verdict> TransactionWatch::outcome(std::chrono::steady_clock::time_point de
         call_.announce(why_ + "; still trying");
       }
     }
-    const bool is_proving = !failure && (view_.prove_at || view_.check_at || view_.consumed_at);
+    const bool is_proving = !failure && (view_.prove_at || view_.check_at || view_.consumed_at ||
+                                         intent_.alternatives.size() > known_hashes);
     const bool is_late =
         loop.clock().steady() >= deadline && (!is_proving || ++late_looks > kMostLateLooks);
     if (is_late || (failure && !failure->transient)) {

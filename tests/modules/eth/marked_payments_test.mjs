@@ -91,6 +91,14 @@ test('a cancel sees its mined empty transfer although the timeout has expired', 
   assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
 });
 
+test('a rerun finds the transaction that has won its nonce although the timeout has expired', async (t) => {
+  const project = await OpenPayment.create(t, PAY, { handle: `timeout = '1ms'` });
+  await project.exits(11, 'resume', '--rerun', 'pay');
+  await project.mine();
+  await project.exits(0, 'resume');
+  assert.equal(await project.paid(), 7);
+});
+
 for (const [verdict, code] of [['skip', 0], ['done', 0], ['failed', 1]]) {
   test(`${verdict} of an enclosing step applies to its payment`, async (t) => {
     const project = await OpenPayment.create(t, PAYOUT);
