@@ -298,6 +298,10 @@ std::vector<const StepState*> reactions_to(const RunState& state, const StepStat
 }
 
 Suggestion way_on(const RunState& state, const std::string& run, const StepState* failed) {
+  if (failed != nullptr && failed->state == State::pending) {  // a rewind has discarded the failure
+    const std::vector<const StepState*> unfinished = next_session(state).unfinished;
+    failed = unfinished.empty() ? nullptr : unfinished.front();
+  }
   const std::string at = failed == nullptr ? "" : " at " + shown_step(state, failed->path);
   const bool undoes = is_being_undone(state);
   return continuation(state, run,

@@ -96,7 +96,7 @@ constexpr Sequence kNever = std::numeric_limits<Sequence>::max();
 /// step has replaced the record. An attempt belongs to the success that follows it.
 Sequence replaced_at(const RunState& state, const SideEffect& effect) {
   if (effect.call != nullptr) {
-    return effect.call->forgotten ? effect.call->forgotten_at : kNever;
+    return effect.call->forgotten_at != 0 ? effect.call->forgotten_at : kNever;
   }
   if (effect.source != EffectSource::attempt) {
     for (const StepState* record : executions_of(state, *effect.step)) {
@@ -144,15 +144,14 @@ std::map<const StepState*, std::vector<UndoTarget>> finished_undos(
   return undos;
 }
 
-/// Returns the step whose undo function covers this one; null if there is none.
+}  // namespace
+
 const StepState* undoing_step(const RunState& state, const StepState* step) {
   while (step != nullptr && !step->has_undo) {
     step = enclosing_step(state, *step);
   }
   return step;
 }
-
-}  // namespace
 
 bool may_be_partly_done(const CallState& call) {
   if (call.end != CallState::End::failed) {

@@ -37,6 +37,9 @@ struct SideEffect {
 };
 using SideEffects = std::vector<SideEffect>;
 
+/// Returns the step whose undo function covers this one; null if there is none.
+const StepState* undoing_step(const RunState& state, const StepState* step);
+
 /// Returns whether the command of a failed call has run, so that it may have left changes.
 bool may_be_partly_done(const CallState& call);
 

@@ -63,4 +63,15 @@ std::string similar_started_step(const RunState& state, const std::string& path)
   return has_later_items ? "" : near_step(state, path);
 }
 
+void reject_mark_of_unstarted(const RunState& state, const std::string& run,
+                              const std::string& path) {
+  if (state.find_step(path) == nullptr) {
+    throw Error(
+        Code::step_not_found,
+        fmt::format("the run has no step \"{}\"{}", path, similar_started_step(state, path)),
+        "if the step has not started, skip it instead: " +
+            command_text("skip", {run, path}, "--reason '...'"));
+  }
+}
+
 }  // namespace runbook

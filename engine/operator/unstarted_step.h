@@ -1,5 +1,5 @@
 #pragma once
-// Checks the name of a step that an operator skips before the run has reached it.
+// Checks the name of a step that an operator skips or marks before the run has reached it.
 
 #include <string>
 
@@ -14,5 +14,9 @@ void check_unstarted_name(const RunState& state, const std::string& run, const s
 /// Returns "; did you mean deploy?" as near_step() does, but nothing if the path may be an item
 /// that its loop has not started yet.
 std::string similar_started_step(const RunState& state, const std::string& path);
+
+/// Throws Error(step_not_found) if the run has no such step, and suggests a skip.
+void reject_mark_of_unstarted(const RunState& state, const std::string& run,
+                              const std::string& path);
 
 }  // namespace runbook

@@ -24,7 +24,7 @@
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stops.h"
-#include "engine/step/nested_calls.h"
+#include "engine/step/open_call_decisions.h"
 #include "engine/step/replay/rollback_watch.h"
 
 namespace runbook {

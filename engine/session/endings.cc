@@ -13,7 +13,7 @@
 #include "engine/session/opened_run.h"
 #include "engine/session/run_services.h"
 #include "engine/step/examination.h"
-#include "engine/step/nested_calls.h"
+#include "engine/step/open_call_decisions.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/steps.h"
 

@@ -15,7 +15,7 @@
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/step_titles.h"
 #include "engine/step/local_evidence.h"
-#include "engine/step/nested_calls.h"
+#include "engine/step/open_call_decisions.h"
 #include "engine/step/probes.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/step_events.h"
@@ -389,6 +389,9 @@ Task<void> settle_calls(Session& session, OpenCalls which) {
         co_await ask_until_final(session, call, limit, deadline, session.root.cancel);
     if (outcome.kind == Outcome::Kind::cannot_tell) {
       throw SessionStop(RunPhase::unknown, unknown_error(call.step, call, outcome));
+    }
+    if (outcome.kind == Outcome::Kind::done) {
+      warn_of_unwanted_payment(session, call);
     }
     record_outcome(session, call, outcome, "probe");
   }

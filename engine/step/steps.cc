@@ -8,6 +8,7 @@
 #include <boost/asio/post.hpp>
 
 #include "engine/base/path.h"
+#include "engine/journal/given_up.h"
 #include "engine/step/attempts.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
@@ -53,6 +54,20 @@ Task<void> give_loop_a_turn(Session& session) {
   if (session.is_stopping()) {
     throw Cancelled(CancelReason::stop);
   }
+}
+
+/// An operator can skip a group or loop before the run knows that it is not a step. Its function
+/// still runs, so each step in it is skipped instead. Returns whether it has recorded such a skip.
+bool skip_in_skipped_group(Session& session, const std::string& path, std::uint32_t attempts) {
+  const StepState* group = decided_ancestor(session.state(), path);
+  if (group == nullptr || group->state != State::skipped || group->attempts > 0) {
+    return false;
+  }
+  session.journal.append(
+      event::StepSkipped{
+          .reason = group->path + " is skipped", .actor = {}, .value = RawJson("null")},
+      path, attempts);
+  return true;
 }
 
 /// Runs a step inside another one, to which its failure is like that of a call.
@@ -122,6 +137,9 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
       stop_at(path, std::move(refused->error));
     }
     if (const auto* execute = std::get_if<Execute>(&action)) {
+      if (skip_in_skipped_group(session, path, execute->attempt - 1)) {
+        continue;
+      }
       if (execute->body_changed) {
         session.view.changed.insert(path);
       }

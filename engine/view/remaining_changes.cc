@@ -37,20 +37,17 @@ std::string kept_state_text(const RunState& state) {
 /// The remaining side effects of one step.
 struct RemainingStep {
   const StepState* step;
+  const StepState* undoing;  ///< see undoing_step()
   SideEffects effects;
 
   bool is_certain() const { return std::ranges::any_of(effects, &SideEffect::is_certain); }
-  /// Returns whether its present result is undone, but an earlier execution is not.
-  bool is_only_earlier() const {
-    return step->state == State::ok && std::ranges::all_of(effects, &SideEffect::is_earlier);
-  }
 };
 
-std::vector<RemainingStep> by_step(const SideEffects& effects) {
+std::vector<RemainingStep> by_step(const RunState& state, const SideEffects& effects) {
   std::vector<RemainingStep> steps;
   for (const SideEffect& effect : effects) {
     if (steps.empty() || steps.back().step != effect.step) {
-      steps.push_back({effect.step, {}});
+      steps.push_back({effect.step, undoing_step(state, effect.step), {}});
     }
     steps.back().effects.push_back(effect);
   }
@@ -83,7 +80,7 @@ std::string step_line(const RemainingStep& remaining, const StepTitles& titles,
   } else if (std::ranges::any_of(remaining.effects, &SideEffect::is_earlier)) {
     remark = "ran more than once";
   }
-  remark += step.state == State::ok || step.has_undo ? "" : ", no undo function";
+  remark += step.state == State::ok || remaining.undoing != nullptr ? "" : ", no undo function";
   remark += shows_results ? earlier_results_text(remaining) : "";
   return titles.shown(step.path) + (remark.empty() ? "" : "  (" + remark + ")");
 }
@@ -143,19 +140,18 @@ std::string remainder_text(const RunState& state, const std::string& run,
   for (const UndoTarget& target : pending_undos(state, true)) {
     includable.insert(target.step);
   }
+  for (const UndoTarget& target : planned) {
+    includable.erase(target.step);
+  }
   std::vector<std::string> finished;
   std::vector<std::string> repeated;
   std::vector<std::string> unfinished;
   bool can_include = false;
-  for (const RemainingStep& remaining : by_step(remaining_effects(state, planned))) {
-    const StepState& step = *remaining.step;
-    if (step.state != State::ok) {
-      unfinished.push_back(step_line(remaining, titles, shows_results));
-      can_include = can_include || includable.contains(&step);
-    } else {
-      const bool is_repeated = step.has_undo || remaining.is_only_earlier();
-      (is_repeated ? repeated : finished).push_back(step_line(remaining, titles, shows_results));
-    }
+  for (const RemainingStep& remaining : by_step(state, remaining_effects(state, planned))) {
+    const StepState& step = remaining.undoing != nullptr ? *remaining.undoing : *remaining.step;
+    auto& list = step.state != State::ok ? unfinished : step.has_undo ? repeated : finished;
+    list.push_back(step_line(remaining, titles, shows_results));
+    can_include = can_include || includable.contains(&step);
   }
   return list_text("These finished steps have no undo function, and their changes remain:",
                    finished) +
@@ -163,8 +159,10 @@ std::string remainder_text(const RunState& state, const std::string& run,
                    repeated) +
          list_text("These steps have run again, and undo functions see only their new results:",
                    replaced_inputs(state, titles, shows_results)) +
-         list_text("These unfinished or skipped steps are not undone. They may have made changes:",
-                   unfinished) +
+         list_text(
+             "These unfinished, skipped or nested steps are not undone. They may have made "
+             "changes:",
+             unfinished) +
          (can_include ? fmt::format("To call their undo functions too: {}\n",
                                     command_text("undo", {run}, "--include-failed"))
                       : "") +
@@ -193,7 +191,7 @@ std::string cancel_remainder_text(const RunState& state, const std::string& run,
   };
   std::vector<std::string> certain;
   std::vector<std::string> uncertain;
-  for (const RemainingStep& remaining : by_step(remaining_effects(state))) {
+  for (const RemainingStep& remaining : by_step(state, remaining_effects(state))) {
     if (remaining.is_certain()) {
       certain.push_back(titles.shown(remaining.step->path));
     } else if (!std::ranges::any_of(remaining.effects, is_named)) {
@@ -212,7 +210,7 @@ std::vector<std::string> remaining_steps(const RunState& state) {
   std::vector<std::string> lines;
   if (state.finished && state.phase != RunPhase::ok) {
     const StepTitles titles(state);
-    for (const RemainingStep& remaining : by_step(remaining_effects(state))) {
+    for (const RemainingStep& remaining : by_step(state, remaining_effects(state))) {
       lines.push_back(step_line(remaining, titles, false));
     }
   }

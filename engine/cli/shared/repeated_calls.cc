@@ -112,6 +112,11 @@ std::string decision_lines(const RunState& state, const std::vector<std::string>
       }
     }
   }
+  for (const StepState& step : state.steps) {  // a rewind never reaches a step that has not started
+    if (rewinds && step.attempts == 0 && has_operator_decision(step) && !listed.contains(&step)) {
+      kept += fmt::format("  {}  ({})\n", titles.shown(step.path), decision_text(step));
+    }
+  }
   return (discarded.empty() ? ""
                             : "These skips and marks are discarded, so the steps will run:\n") +
          discarded +

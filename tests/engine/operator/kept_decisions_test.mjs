@@ -75,6 +75,27 @@ for (const [edition, verb, ledger] of [[3, 'discarded', 'web1 web1 web2 web3'], 
   });
 }
 
+test('the skip of a loop or group that has not started applies to its steps', async (t) => {
+  const project = new RepairProject(t, 1, `step('build', function() sh { 'test -e ok', reads = true } end)
+    each('deploy', { 'a', 'b' }, function(host) does(host)() end)
+    group('notify', function() step('mail', does 'mail') end)
+    parallel('warm', { x = does 'x' })
+    group('other', function() step('last', does 'last') end)`);
+  await project.run(1);
+  for (const name of ['deploy', 'notify', 'warm']) await project.exits(0, `runbook skip @last ${name} --reason x`);
+  await project.exits(0, 'touch ok; runbook resume --dry-run && runbook resume');
+  assert.equal(project.ledger(), 'last');
+});
+
+test('--from lists the skip of a step that has not started, which mark suggests instead of itself', async (t) => {
+  const project = new RepairProject(t, 4, `step('first', does 'first') ${HOSTS}`);
+  await project.run(1);
+  assert.match(await project.refuses(2, 'runbook mark @last hosts/web3 done --reason x'), /"hosts\/web3" hint: .*runbook skip /);
+  await project.exits(0, 'runbook skip @last hosts/web3 --reason x');
+  assert.match(await project.exits(0, 'runbook rewind @last --to first --yes'), /are kept.*: hosts\/web3 \(skipped\)/);
+  assert.match(await project.exits(0, 'runbook status @last || true'), /Continues at first/);
+});
+
 const NESTED = `step('first', does 'first')
   step('outer', function()
     step('inner', function() sh 'test -e ok; echo inner >>ledger' end)

@@ -133,6 +133,17 @@ test('an undo names a failed execution that followed the one that it reverts', a
   assert.equal(project.ledger(), 'undo-a-1');
 });
 
+test('an undo offers --include-failed for the nested steps of an unfinished step', async (t) => {
+  const project = new RepairProject(t, 4, `step('host', { undo = does 'undo' }, function()
+    step('drain', does 'drain')
+    step('install', function() sh 'kill -9 $$' end)
+  end)`);
+  await project.run(11);
+  const output = await project.exits(0, 'runbook undo @last --yes');
+  assert.match(output, /not undone.* host\/drain host\/install \(unknown\) To call .*--include-failed/);
+  assert.doesNotMatch(output, /no undo function/);
+});
+
 test('a mark without a result adds no call of the undo function', async (t) => {
   const project = new RepairProject(t, 4, TWO_STEPS);
   await project.run(10);

@@ -91,6 +91,15 @@ test('a cancel sees its mined empty transfer although the timeout has expired', 
   assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
 });
 
+test('a skipped payment that is mined anyway leaves a warning', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  await project.decide('pay', 'skip');
+  await project.mine();
+  const warning = /warning: pay: the step is skipped, but its transaction was mined/;
+  assert.match(await project.exits(0, 'resume'), warning);
+  assert.match(await project.exits(0, 'status'), /the step is skipped, but its transaction was mined/);
+});
+
 test('a rerun finds the transaction that has won its nonce although the timeout has expired', async (t) => {
   const project = await OpenPayment.create(t, PAY, { handle: `timeout = '1ms'` });
   await project.exits(11, 'resume', '--rerun', 'pay');

@@ -1,11 +1,13 @@
-#include "engine/step/nested_calls.h"
+#include "engine/step/open_call_decisions.h"
 
 #include <fmt/core.h>
 
 #include <utility>
 
 #include "engine/journal/given_up.h"
+#include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 
@@ -30,6 +32,18 @@ void close_calls_below_decisions(Session& session) {
         ended_by_decision(*call, decided.state == State::skipped ? "skip" : "mark",
                           std::move(failure)),
         call->step, call->attempt);
+  }
+}
+
+void warn_of_unwanted_payment(Session& session, const CallState& call) {
+  const RunState& state = session.state();
+  const StepState* own = state.find_step(call.step);
+  const StepState* decided =
+      own != nullptr && has_operator_decision(*own) ? own : decided_ancestor(state, call.step);
+  if (decided != nullptr && decided->state != State::ok && is_payment(call)) {
+    session.record_warning(call.step, "unwanted_payment",
+                           fmt::format("the step is {}, but its transaction was mined: {}",
+                                       decision_text(*decided), call_description(call)));
   }
 }
 
