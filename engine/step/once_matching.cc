@@ -178,14 +178,15 @@ void OnceMatcher::pass_on(const StepState& decided, const CallRequest& request) 
 /// step with that decision, or CutShort if the step now has an open call.
 void OnceMatcher::check_inherited(const CallRequest& request) const {
   const RunState& state = session.state();
-  for (const Attempt* attempt = scope.attempt; attempt != nullptr; attempt = attempt->parent) {
+  Attempt& own = *scope.attempt;
+  own.once_index = {};
+  for (const Attempt* attempt = &own; attempt != nullptr; attempt = attempt->parent) {
     if (is_ended_by_hand(state, attempt->path)) {
       throw Cancelled(CancelReason::stop);
     }
   }
-  scope.attempt->once_index = {};
-  if (std::ranges::any_of(state.open_calls_of(request.step), [this](const CallState* call) {
-        return !call->forgotten && !scope.attempt->claimed.contains(call->begun);
+  if (std::ranges::any_of(state.open_calls_of(request.step), [&own](const CallState* call) {
+        return !call->forgotten && !own.claimed.contains(call->begun);
       })) {
     examine_inherited(request);
   }

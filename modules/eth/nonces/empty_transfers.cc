@@ -149,7 +149,7 @@ Task<std::optional<Fees>> AccountNonces::raised(Fees offered, std::uint64_t gas)
 
 Task<void> AccountNonces::keep_signed(TransactionIntent& empty, Fees fees) {
   require_state_key(call_.host().shared_store, "a signed transaction");
-  fees = limited_fees(std::move(fees), empty.gas, fee_limits_of(call_));  // for the message
+  fees = limited_fees(fees, empty.gas, fee_limits_of(call_));  // for the message
   if (account_->key == nullptr) {
     call_.announce(fmt::format(
         "asking the signer for a zero-value transfer to its own address, to {} nonce {} ({})",

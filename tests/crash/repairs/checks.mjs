@@ -22,6 +22,8 @@ export class Knowledge {
   decisions = [];
   /** The effects that a `done` or `call-done` in force declares finished. */
   markedDone = [];
+  /** The effects that the operator has declared new, which lasts for the run, and that have not acted since. */
+  declaredNew = [];
   /** The effects that the operator has made by hand, so that a mark is true. */
   byHand = [];
   /** By effect: how often it may have occurred. */
@@ -102,6 +104,7 @@ function declaredNew(known, move) {
 function noteRepetitions(known, reply, before) {
   const { move, newRun } = reply;
   const needsYes = move.command === 'rewind' || move.has('--from') || move.has('--restart');
+  known.declaredNew = [...(newRun ? [] : known.declaredNew), ...declaredNew(known, move)];
   const repeats = needsYes ? move.has('--yes') : move.has('--rerun') || move.has('--fresh');
   for (const effect of known.shape.effects) {
     const count = known.count(before, effect);
@@ -117,15 +120,17 @@ function noteRepetitions(known, reply, before) {
   }
 }
 
-function noteDecisions(known, { move }, before) {
+function noteDecisions(known, { move, announcement }, before) {
   const { decision } = move;
   const named = [...move.values('--rerun', '--from', '--to'), ...(decision ? [decision.step] : [])];
   known.decisions = known.decisions.filter(({ step, effects }) => {
     const names = known.shape.namesOf(step, known.isEdited).slice(0, known.hasNewName ? 1 : 2);
     // `finally` is the name of all handlers together.
     const isNamed = names.some((name) => named.includes(name) || named.includes('finally') && isBelow(name, 'finally'));
+    // Until --same, a renamed step's decision stays with its former name.
+    const isDiscarded = named.includes(step) && announcement.includes('are discarded');
     const isAboutFormerStep = !isBelow(step, known.shape.editedStep);
-    return !isNamed && !(isAboutFormerStep && effects.some((effect) => declaredNew(known, move).includes(effect)));
+    return !isNamed && !isDiscarded && !(isAboutFormerStep && effects.some((effect) => declaredNew(known, move).includes(effect)));
   });
   known.markedDone = known.markedDone.filter((effect) => !named.some((step) => known.effectsBelow(step).includes(effect)));
   if (!decision) return;
@@ -134,7 +139,7 @@ function noteDecisions(known, { move }, before) {
   const claimed = { done: effects, 'call-done': effects.slice(0, 1) }[decision.kind] ?? [];
   known.markedDone = [...known.markedDone, ...claimed];
   const missing = claimed.filter((effect) => !known.isMade(before, effect));
-  for (const effect of missing) known.allow(effect, known.count(before, effect) + 1);
+  for (const effect of missing) known.allow(effect, known.count(before, effect) + (known.declaredNew.includes(effect) ? 2 : 1));
   known.byHand = [...known.byHand, ...missing.map(({ id }) => ({ effect: id, run: known.run }))];
   if (claimed.includes(known.failedCommand)) known.failedCommand = undefined;
 }
@@ -207,6 +212,7 @@ export function* checkCommand(known, reply, hasChanged, before, after) {
     noteReverts(known, reply, before, after);
     if (isEnding || reply.isCancelling && !known.ending) known.ending = move;
   }
+  known.declaredNew = known.declaredNew.filter((effect) => countOf(acts, effect) === 0);
   const finished = known.shape.effects.filter((effect) => reply.finishedSteps.includes(known.pathOf(effect))).map(({ id }) => id);
   known.returned = [...known.returned, ...acts.filter(({ effect }) => finished.includes(effect)).map(({ id }) => id)];
   known.succeeded = [...(reply.newRun ? [] : known.succeeded), ...finished];
