@@ -120,7 +120,7 @@ function noteRepetitions(known, reply, before) {
   }
 }
 
-function noteDecisions(known, { move, announcement }, before) {
+function noteDecisions(known, { move, stderr }, before) {
   const { decision } = move;
   const named = [...move.values('--rerun', '--from', '--to'), ...(decision ? [decision.step] : [])];
   known.decisions = known.decisions.filter(({ step, effects }) => {
@@ -128,7 +128,7 @@ function noteDecisions(known, { move, announcement }, before) {
     // `finally` is the name of all handlers together.
     const isNamed = names.some((name) => named.includes(name) || named.includes('finally') && isBelow(name, 'finally'));
     // Until --same, a renamed step's decision stays with its former name.
-    const isDiscarded = named.includes(step) && announcement.includes('are discarded');
+    const isDiscarded = named.includes(step) && stderr.includes('skips and marks are discarded');
     const isAboutFormerStep = !isBelow(step, known.shape.editedStep);
     return !isNamed && !isDiscarded && !(isAboutFormerStep && effects.some((effect) => declaredNew(known, move).includes(effect)));
   });
