@@ -71,6 +71,7 @@ prove_continuations() { offline node --test tests/engine/cluster/continuation_te
 prove_ci_repairs() { node tests/crash/repairs/repairs_test.mjs sample; }
 prove_repairs() { node tests/crash/repairs/repairs_test.mjs whole; }
 prove_repairs_variants() {
+  node --test tests/modules/eth/shared_payments_test.mjs || return
   for variant in postgres concurrent signer deployment safe; do node tests/crash/repairs/repairs_test.mjs "$variant" || return; done
 }
 prove_repeating_flags() {

@@ -97,3 +97,15 @@ export class OpenPayment extends Project {
     return this.minedWhen(async () => (await this.pool()).every(({ hash }) => !old.includes(hash)), expected, ...args);
   }
 }
+
+/** Reruns four equal payments, of which two were mined and two dropped, and checks that each is made once. */
+export async function rerunConcurrentItems(t, env) {
+  const body = `each('pay', { 'a', 'b', 'c', 'd' }, { jobs = 4 }, function() pay(alice, 7) end)`;
+  const project = await OpenPayment.create(t, body, { count: 4, env });
+  const [last] = (await project.pool()).filter(({ nonce }) => nonce === '0x3');
+  const [third] = (await project.pool()).filter(({ nonce }) => nonce === '0x2');
+  for (const { hash } of [last, third]) await project.rpc('anvil_dropTransaction', hash);
+  await project.mine();
+  await project.mined(0, 'resume', '--rerun', 'pay');
+  assert.equal(await project.paid(), 28);
+}

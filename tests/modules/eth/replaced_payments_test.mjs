@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
 
-import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
-import { ALICE, BOB, CAPPED, OpenPayment, PAY } from './open_payment.mjs';
+import { ALICE, BOB, CAPPED, OpenPayment, PAY, rerunConcurrentItems } from './open_payment.mjs';
 import { SENDER } from './signer_project.mjs';
 
 const EDITED = PAY.replace('7', '8');
@@ -162,23 +161,7 @@ for (const [name, call] of Object.entries(OTHER_CALLS)) {
   });
 }
 
-async function rerunConcurrentItems(t, env) {
-  const body = `each('pay', { 'a', 'b', 'c', 'd' }, { jobs = 4 }, function() pay(alice, 7) end)`;
-  const project = await OpenPayment.create(t, body, { count: 4, env });
-  const [last] = (await project.pool()).filter(({ nonce }) => nonce === '0x3');
-  const [third] = (await project.pool()).filter(({ nonce }) => nonce === '0x2');
-  for (const { hash } of [last, third]) await project.rpc('anvil_dropTransaction', hash);
-  await project.mine();
-  await project.mined(0, 'resume', '--rerun', 'pay');
-  assert.equal(await project.paid(), 28);
-}
-
 test('concurrent items with equal payments each pay once', (t) => rerunConcurrentItems(t, {}));
-
-test('concurrent items each pay once in a shared store', async (t) => {
-  const database = await startPostgres(t, { roles: ['alice'] });
-  await rerunConcurrentItems(t, { RUNBOOK_STATE: database.url('alice'), RUNBOOK_PROJECT: 'pay', RUNBOOK_STATE_KEY: STATE_KEY });
-});
 
 test('--fresh finishes a step that tops up several accounts', async (t) => {
   const project = await OpenPayment.create(t, `step('fund', function()
