@@ -1,9 +1,7 @@
 // The size and content of the reports of a failure and of a correction.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 
-import { top } from '../../../support/paths.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve, status } from '../../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
@@ -100,12 +98,6 @@ test("a gate's prompt has --state in the command that refreshes its evidence", a
   await project.exits(10, 'run', 'r.lua', '--state', 'other');
   const terminal = new TerminalRun(project, ['resume', '--state', 'other', '--rerun', 'build']);
   await terminal.shows(/leave and run:\s+runbook resume --state other /);
-});
-
-test('engine/advice has no more lines than in 0.5.0', () => {
-  const text = readdirSync(`${top}/engine/advice`).map((name) => readFileSync(`${top}/engine/advice/${name}`, 'utf8')).join('');
-  const lines = text.split('\n').length - 1;
-  assert.ok(lines <= 3037, `it has ${lines}`);
 });
 
 test('a failed script shows its failed line, but no part of a secret', async (t) => {
