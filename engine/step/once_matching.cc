@@ -12,6 +12,7 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/stops/edition.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/recorded_ends.h"
@@ -221,11 +222,15 @@ CallAction OnceMatcher::take_moved(const CallRequest& request) const {
   if (moved == nullptr) {
     return Act{};
   }
+  const StepState* decided = decision_instead_of_result(state, *moved);
+  if (decided != nullptr && decided->state == State::failed && !has_strict_repairs(state)) {
+    decided = nullptr;  // earlier editions make the call once its failed attempt is resolved
+  }
   if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step, with_decision(looks_moved(request.step, *moved), state, *moved));
+    const Error question = looks_moved(request.step, *moved);
+    stop_at(request.step, decided == nullptr ? question : with_decision(question, state, *moved));
   }
   // The decision comes first, so that a crash cannot leave the call here without it.
-  const StepState* decided = decision_instead_of_result(state, *moved);
   if (decided != nullptr) {
     pass_on(*decided, request);
   }

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "engine/journal/decided_calls.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
@@ -36,10 +37,7 @@ void close_calls_below_decisions(Session& session) {
 }
 
 void warn_of_unwanted_payment(Session& session, const CallState& call) {
-  const RunState& state = session.state();
-  const StepState* own = state.find_step(call.step);
-  const StepState* decided =
-      own != nullptr && has_operator_decision(*own) ? own : decided_ancestor(state, call.step);
+  const StepState* decided = deciding_step(session.state(), call);
   if (decided != nullptr && decided->state != State::ok && is_payment(call)) {
     session.record_warning(call.step, "unwanted_payment",
                            fmt::format("the step is {}, but its transaction was mined: {}",
