@@ -87,7 +87,10 @@ export class Explorer {
     for (const move of printed.filter((one) => !this.#inspections.has(String(one)))) {
       if (!(move.command in ENUMERATED)) this.#inspections.add(String(move));
       let reply = await confirmed(move);
-      if (reply.asksFirst) reply = await confirmed(Move.printed(reply.printed[0], trial.known.run));
+      if (reply.asksFirst) {
+        const choice = reply.printed.find((line) => line.includes('--except')) ?? reply.printed[0];
+        reply = await confirmed(Move.printed(choice, trial.known.run));
+      }
       if (reply.isRefusal || reply.isCrash) {
         this.findings.add({ scenario: trial.scenario, moves }, 'prints a command that does not run', `"${move}" gives ${reply.error}`);
       }
