@@ -1,5 +1,5 @@
 #pragma once
-// Keeps `mark` and `skip` from discarding a step's result silently.
+// Keeps `mark` and `skip` from silently discarding a step's result, or missing its payment.
 
 #include <string>
 
@@ -13,6 +13,10 @@ bool has_own_result(const StepState& step);
 /// From edition 4, throws Error(record_protected) if the step has succeeded, or is marked as done
 /// and has no open payment.
 void reject_succeeded_step(const RunState& state, const std::string& run, const StepState& step);
+
+/// From edition 4, throws Error(record_protected) if the run has stopped to ask whether this step
+/// has a former name, under which a payment is open. A decision would not reach that payment.
+void reject_undecided_rename(const RunState& state, const std::string& run, const StepState& step);
 
 /// Returns a line, with a leading newline, about the result that a mark or skip keeps or replaces;
 /// nothing if there is none. `marked` is the result of `mark done`, and otherwise null.

@@ -164,6 +164,7 @@ class Steering {
     refuse_stranger();
     refuse_acting(step);
     const bool done = said_.kind == Instruction::Kind::mark_done;
+    reject_undecided_rename(state_, said_.run, step);
     if (!done) {
       reject_succeeded_step(state_, said_.run, step);
     }
@@ -202,6 +203,7 @@ class Steering {
     } else {
       refuse_stranger();
       refuse_acting(*step);
+      reject_undecided_rename(state_, said_.run, *step);
       reject_succeeded_step(state_, said_.run, *step);
     }
     const Json value = result();

@@ -35,6 +35,9 @@ export const KNOWN_FAULTS = [
   'commands/flat/waiting: mark charge done; undo --yes',
   'commands/flat/waiting: skip charge; undo --yes',
   'commands/flat/killed-after: mark charge failed; cancel',
+  // A decision about a step's new name misses the payment under its former name.
+  'payments/renamed-first/dropped: resume; skip payouts',
+  'payments/renamed-first/dropped: resume; mark payouts done',
   // A command repeats an effect that it has not named, or discards a skip.
   'commands/flat/failed-after: mark charge done; resume --from charge',
   'commands/nested/killed-after: skip payout/alice; resume --rerun payout/alice',
