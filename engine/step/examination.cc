@@ -390,9 +390,7 @@ Task<void> settle_calls(Session& session, OpenCalls which) {
     if (outcome.kind == Outcome::Kind::cannot_tell) {
       throw SessionStop(RunPhase::unknown, unknown_error(call.step, call, outcome));
     }
-    if (outcome.kind == Outcome::Kind::done) {
-      warn_of_unwanted_payment(session, call);
-    }
+    warn_if_against_decision(session, call, outcome.kind == Outcome::Kind::done);
     record_outcome(session, call, outcome, "probe");
   }
 }

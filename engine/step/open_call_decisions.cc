@@ -36,12 +36,18 @@ void close_calls_below_decisions(Session& session) {
   }
 }
 
-void warn_of_unwanted_payment(Session& session, const CallState& call) {
-  const StepState* decided = deciding_step(session.state(), call);
-  if (decided != nullptr && decided->state != State::ok && is_payment(call)) {
-    session.record_warning(call.step, "unwanted_payment",
-                           fmt::format("the step is {}, but its transaction was mined: {}",
-                                       decision_text(*decided), call_description(call)));
+void warn_if_against_decision(Session& session, const CallState& call, bool was_mined) {
+  const RunState& state = session.state();
+  const StepState* decided = deciding_step(state, call);
+  if (decided == nullptr || !is_payment(call) || was_mined == (decided->state == State::ok)) {
+    return;
+  }
+  // A discarded payment may have a successor, and a rewind and a cancel report their own work.
+  if (was_mined || (!call.forgotten && !state.cancel)) {
+    session.record_warning(
+        call.step, "payment_against_decision",
+        fmt::format("the step is {}, but its transaction was {}: {}", decision_text(*decided),
+                    was_mined ? "mined" : "not mined", call_description(call)));
   }
 }
 

@@ -12,8 +12,7 @@ bool is_below_decision(const RunState& state, const CallState& call);
 /// examined if the decision is withdrawn.
 void close_calls_below_decisions(Session& session);
 
-/// Records a warning if this open payment, which has taken effect, belongs to a step that is
-/// skipped or marked as failed. The operator may have paid in another way.
-void warn_of_unwanted_payment(Session& session, const CallState& call);
+/// Records a warning if the outcome of an open payment contradicts the skip or mark of its step.
+void warn_if_against_decision(Session& session, const CallState& call, bool was_mined);
 
 }  // namespace runbook

@@ -20,6 +20,8 @@ export class Knowledge {
   ending;
   /** The skips and marks in force: `{ step, kind, effects }`. */
   decisions = [];
+  /** Every `done` mark of the latest run, in force or not: `{ step, effects }`. */
+  doneMarks = [];
   /** The effects that a `done` or `call-done` in force declares finished. */
   markedDone = [];
   /** The effects that the operator has declared new, which lasts for the run, and that have not acted since. */
@@ -82,7 +84,7 @@ export class Knowledge {
 
   /** Whether the text names the effect's step, or an enclosing step that the operator has marked as done. */
   isNamed(text, effect) {
-    const marked = this.decisions.filter(({ kind, effects }) => kind === 'done' && effects.includes(effect));
+    const marked = this.doneMarks.filter(({ effects }) => effects.includes(effect));
     return effect.paths.slice(0, this.isEdited ? 2 : 1).some((path) => names(text, path)) ||
       marked.some(({ step }) => names(text, step, false));
   }
@@ -110,7 +112,9 @@ function noteRepetitions(known, reply, before) {
     const count = known.count(before, effect);
     if (newRun && (known.hasEnded || !known.run) || declaredNew(known, move).includes(effect)) {
       // The operator has asked for new work, so even an open payment does not stand for it.
-      known.allow(effect, count + countOf(before.open, effect) + 1);
+      // Neither does a dropped one, which its former step sends again.
+      const isDropped = !newRun && count === 0 && countOf(before.acts, effect) > 0;
+      known.allow(effect, count + Math.max(countOf(before.open, effect), isDropped ? 1 : 0) + 1);
     } else if (newRun && effect.isHandler) {
       known.allow(effect, (known.allowed[effect.id] ?? 1) + 1);
     } else if (repeats && known.isNamed(reply.announcement, effect)) {
@@ -136,6 +140,7 @@ function noteDecisions(known, { move, stderr }, before) {
   if (!decision) return;
   const effects = known.effectsDecidedBy(decision.step);
   if (['skip', 'done', 'failed'].includes(decision.kind)) known.decisions = [...known.decisions, { ...decision, effects }];
+  if (decision.kind === 'done') known.doneMarks = [...known.doneMarks, { ...decision, effects }];
   const claimed = { done: effects, 'call-done': effects.slice(0, 1) }[decision.kind] ?? [];
   known.markedDone = [...known.markedDone, ...claimed];
   const missing = claimed.filter((effect) => !known.isMade(before, effect));
@@ -230,6 +235,7 @@ export function* checkCommand(known, reply, hasChanged, before, after) {
       state: undefined,
       ending: undefined,
       decisions: [],
+      doneMarks: [],
       markedDone: [],
       foreign: before.acts.map(({ id }) => id),
       foreignUndos: after.undos.length,

@@ -100,6 +100,14 @@ test('a skipped payment that is mined anyway leaves a warning', async (t) => {
   assert.match(await project.exits(0, 'status'), /the step is skipped, but its transaction was mined/);
 });
 
+test('a payment that is marked done, and voided by the skip of its enclosing step, leaves a warning', async (t) => {
+  const project = await OpenPayment.create(t, PAYOUT);
+  await project.decide('payout/alice', 'done');
+  await project.decide('payout', 'skip');
+  assert.match(await project.minedOnceReplaced(0, 'resume'), /the step is marked done, but its transaction was not mined/);
+  assert.equal(await project.paid(), 0);
+});
+
 test('a rerun finds the transaction that has won its nonce although the timeout has expired', async (t) => {
   const project = await OpenPayment.create(t, PAY, { handle: `timeout = '1ms'` });
   await project.exits(11, 'resume', '--rerun', 'pay');
