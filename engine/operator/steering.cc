@@ -159,7 +159,7 @@ class Steering {
   // --- ends by hand ----------------------------------------------------------------------------
 
   void mark() {
-    reject_mark_of_unstarted(state_, said_.run, said_.step);
+    reject_mark_of_unstarted(state_, said_.step);
     const StepState& step = known_step();
     refuse_stranger();
     refuse_acting(step);

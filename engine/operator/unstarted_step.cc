@@ -63,13 +63,13 @@ std::string similar_started_step(const RunState& state, const std::string& path)
   return has_later_items ? "" : near_step(state, path);
 }
 
-void reject_mark_of_unstarted(const RunState& state, const std::string& run,
-                              const std::string& path) {
+void reject_mark_of_unstarted(const RunState& state, const std::string& path) {
   const auto is_inside = [&path](const StepState& step) { return is_under(step.path, path); };
-  if (std::ranges::none_of(state.steps, is_inside) && similar_started_step(state, path).empty()) {
-    throw Error(Code::step_not_found, fmt::format("the run has no step \"{}\"", path),
-                "if the step has not started, skip it instead: " +
-                    command_text("skip", {run, path}, "--reason '...'"));
+  if (std::ranges::none_of(state.steps, is_inside)) {
+    throw Error(
+        Code::step_not_found,
+        fmt::format("the run has no step \"{}\"{}", path, similar_started_step(state, path)),
+        "check the name with runbook status. A step that has not started can only be skipped");
   }
 }
 

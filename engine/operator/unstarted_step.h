@@ -15,9 +15,7 @@ void check_unstarted_name(const RunState& state, const std::string& run, const s
 /// that its loop has not started yet.
 std::string similar_started_step(const RunState& state, const std::string& path);
 
-/// Throws Error(step_not_found) with the advice to skip the step, unless the run has this path or a
-/// similar one.
-void reject_mark_of_unstarted(const RunState& state, const std::string& run,
-                              const std::string& path);
+/// Throws Error(step_not_found) if the run has no step or group with this path.
+void reject_mark_of_unstarted(const RunState& state, const std::string& path);
 
 }  // namespace runbook

@@ -90,7 +90,7 @@ test('the skip of a loop or group that has not started applies to its steps', as
 test('--from lists the skip of a step that has not started, which mark suggests instead of itself', async (t) => {
   const project = new RepairProject(t, 4, `step('first', does 'first') ${HOSTS}`);
   await project.run(1);
-  assert.match(await project.refuses(2, 'runbook mark @last hosts/web3 done --reason x'), /"hosts\/web3" hint: .*runbook skip /);
+  assert.match(await project.refuses(2, 'runbook mark @last hosts/web3 done --reason x'), /"hosts\/web3" hint: .*can only be skipped/);
   await project.exits(0, 'runbook skip @last hosts/web3 --reason x');
   assert.match(await project.exits(0, 'runbook rewind @last --to first --yes'), /are kept.*: hosts\/web3 \(skipped\)/);
   assert.match(await project.exits(0, 'runbook status @last || true'), /Continues at first/);
