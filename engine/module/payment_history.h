@@ -1,5 +1,5 @@
 #pragma once
-// What a call that signs a transaction can learn about the earlier payments of its step.
+// Gives a call that signs a transaction access to the earlier payments of its step.
 
 #include <cstdint>
 #include <string>

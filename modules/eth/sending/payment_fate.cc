@@ -11,7 +11,7 @@ namespace runbook::eth {
 
 namespace {
 
-/// What the store has for the nonce of an abandoned payment.
+/// The stored records for the nonce of an abandoned payment.
 struct NonceRecords {
   std::optional<SignedNonce> row;      ///< of the payment itself
   std::set<std::string> other_hashes;  ///< of other calls and of empty transfers

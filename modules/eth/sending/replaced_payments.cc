@@ -30,7 +30,7 @@ struct InheritedPayments {
   std::map<std::string, std::vector<InheritedPayment>> by_account;
 };
 
-/// What the steps of this session do with the run's own abandoned payments, by call.
+/// The claims of this session's steps on the run's own abandoned payments, by call.
 struct PaymentClaims {
   std::map<std::uint64_t, std::string> claimed_by;  ///< the one step that replaces an orphan
   std::map<std::uint64_t, std::string> adopted_by;  ///< known before the journal has it
@@ -147,7 +147,7 @@ bool replaces(const PaymentHistory& history, const TransactionIntent& wanted,
           std::ranges::none_of(payment.repeated, is_wanted));
 }
 
-/// Returns whether a mined payment is no reason to stop `wanted`: a top-up of the step counts it as
+/// Returns whether `wanted` may proceed despite a mined payment: a top-up of the step counts it as
 /// funds, or `wanted` tops up a recipient that the step had paid before it.
 bool is_covered_by_top_up(const PaymentHistory& history, const EarlierPayment& payment,
                           const TransactionIntent& wanted, bool is_remainder) {
@@ -196,7 +196,7 @@ struct Replacer {
 };
 
 /// Returns one equal payment of a step that the recipe has not requested again. If the recipe
-/// requests that step after an adoption, the step pays anew, so the number of payments is right.
+/// requests that step after an adoption, the step pays again, so the number of payments is right.
 std::optional<EarlierPayment> Replacer::claim_orphan() const {
   std::optional<EarlierPayment> chosen;
   for (const AbandonedPayment& one : history.orphaned_payments()) {
