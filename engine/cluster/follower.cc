@@ -14,7 +14,6 @@
 #include <variant>
 
 #include "engine/advice/suggested_commands.h"
-#include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/cluster/launcher.h"
 #include "engine/cluster/session_messages.h"

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/json.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"

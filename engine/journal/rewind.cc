@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"

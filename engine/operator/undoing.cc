@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"

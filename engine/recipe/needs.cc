@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/io/loop.h"
 #include "engine/io/process/program.h"

@@ -11,7 +11,6 @@
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/ci_job.h"
-#include "engine/base/command_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/stops/open_conflicts.h"

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/journal/load.h"
 #include "engine/journal/permitted_commands.h"

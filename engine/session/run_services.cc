@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/working_directories.h"

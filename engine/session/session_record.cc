@@ -12,7 +12,6 @@
 #include "engine/advice/start_arguments.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/ci_job.h"
-#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"

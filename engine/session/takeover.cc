@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/valid_text.h"

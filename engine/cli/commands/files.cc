@@ -13,7 +13,6 @@
 
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"

@@ -9,7 +9,6 @@
 
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/cli/commands/log_follower.h"
 #include "engine/cli/shared/chosen_run.h"

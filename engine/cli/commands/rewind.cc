@@ -6,7 +6,6 @@
 
 #include "engine/advice/next_commands.h"
 #include "engine/advice/repetition_risks.h"
-#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"

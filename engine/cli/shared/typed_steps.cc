@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"

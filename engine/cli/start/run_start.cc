@@ -9,7 +9,6 @@
 #include "engine/advice/next_commands.h"
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/confirmation.h"

@@ -11,7 +11,6 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/base/command_text.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
