@@ -134,11 +134,11 @@ Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& conte
 
 void complete_hint(Error& error, const SuggestionContext& context, const StepTitles& titles) {
   const Advice* current = current_advice(error);
-  if (current == nullptr) {
+  if (current == nullptr && !has_default_hint(error)) {
     error.hint = render_suggestions(error.hint, context, titles);
     return;
   }
-  Advice advice = *current;
+  Advice advice = current != nullptr ? *current : Advice{.text = hint_sentence(error)};
   advice.text = shown_sentence(advice.text, context, titles);
   for (Advice::Answer& answer : advice.answers) {
     for (Advice::Line& line : answer.commands) {

@@ -1,6 +1,5 @@
 #pragma once
-// Reads hints that exist only as text: those of recipes and modules, the default hints of error
-// codes, and the stored errors of cluster jobs.
+// Reads hints that exist only as text: those of recipes, modules and stored errors.
 
 #include <string_view>
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
+#include "engine/base/default_hints.h"
 #include "engine/base/text/shown_text.h"
 
 namespace runbook {
@@ -197,12 +198,19 @@ Error answered_error(Code code, std::string message, std::vector<Advice::Answer>
 
 void add_answer(Error& error, Advice::Answer answer) {
   const Advice* current = current_advice(error);
-  Advice advice = current != nullptr ? *current : Advice{.text = ForeignText{error.hint}};
+  Advice advice = current != nullptr ? *current : Advice{.text = hint_sentence(error)};
   advice.answers.push_back(std::move(answer));
   set_advice(error, std::move(advice));
 }
 
+bool has_default_hint(const Error& error) {
+  return error.hint == code_info(error.code).hint;
+}
+
 Sentence hint_sentence(const Error& error) {
+  if (has_default_hint(error)) {
+    return read_marked_hint(code_info(error.code).marked_hint);
+  }
   const Advice* advice = current_advice(error);
   return advice != nullptr && sentence_text(advice->text) == error.hint
              ? advice->text

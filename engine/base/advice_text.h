@@ -55,7 +55,9 @@ Error answered_error(Code code, std::string message, std::vector<Advice::Answer>
                      Json detail = nullptr);
 /// Appends an answer to the error's hint.
 void add_answer(Error& error, Advice::Answer answer);
-/// Returns the hint, with its commands as data if it is from format_advice().
+/// Returns whether the hint is that of the error's code.
+bool has_default_hint(const Error& error);
+/// Returns the hint, with its commands as data if it is the default or from format_advice().
 Sentence hint_sentence(const Error& error);
 /// Returns null if the error has no advice, or if its hint has been changed since.
 const Advice* current_advice(const Error& error);

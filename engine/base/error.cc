@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "engine/base/advice_text.h"
+#include "engine/base/default_hints.h"
 #include "engine/base/text/shown_text.h"
 
 namespace runbook {
@@ -19,6 +21,13 @@ Json text_or_null(const std::string& text) {
 std::string words_at(const Json& value, const char* key) {
   const auto found = value.find(key);
   return found != value.end() && found->is_object() ? value_text(*found) : string_field(value, key);
+}
+
+std::vector<CodeInfo> with_printed_hints(std::vector<CodeInfo> rows) {
+  for (CodeInfo& row : rows) {
+    row.hint = sentence_text(read_marked_hint(row.marked_hint));
+  }
+  return rows;
 }
 
 }  // namespace
@@ -80,11 +89,11 @@ Error Error::from_json(const Json& value) {
 }
 
 const std::vector<CodeInfo>& all_codes() {
-  static const std::vector<CodeInfo> codes = {
+  static const std::vector<CodeInfo> codes = with_printed_hints({
 #define RB_ERROR(number, name, exit, sentence, hint) {Code{number}, #name, exit, sentence, hint},
 #include "engine/base/error_codes.def"
 #undef RB_ERROR
-  };
+  });
   return codes;
 }
 

@@ -78,10 +78,11 @@ struct Error : std::exception {
 /// The row of a code in error_codes.def.
 struct CodeInfo {
   Code code;
-  std::string_view name;      ///< snake_case
-  int exit;                   ///< of the program, if this error ends a session
-  std::string_view sentence;  ///< what the number means in general
-  std::string_view hint;
+  std::string_view name;         ///< snake_case
+  int exit;                      ///< of the program, if this error ends a session
+  std::string_view sentence;     ///< what the number means in general
+  std::string_view marked_hint;  ///< as the row has it; see default_hints.h
+  std::string hint{};            ///< as it is printed and stored
 };
 /// Returns the row of a code. Every code has one.
 const CodeInfo& code_info(Code code);

@@ -152,7 +152,7 @@ void explain_call(lua_State* thread, Error& error, bool is_text) {
   if (hint.empty()) {
     return;
   }
-  const std::string_view own = is_not_data ? code_info(error.code).hint
+  const std::string_view own = is_not_data ? std::string_view(code_info(error.code).hint)
                                            : habit_hint(Habit::option, identifier_at(option, 0));
   const std::string advice = has_wrong_colon ? "" : earlier.value_or(std::string(own));
   error.hint = advice.empty() ? hint : fmt::format("{}\n{}", advice, hint);

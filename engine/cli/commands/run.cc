@@ -109,7 +109,10 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
       context.err.write(status_page(state, facts));
     }
   }
-  throw Error(Code::unfinished_run, "no option was selected");
+  throw answered_error(Code::unfinished_run, "no option was selected",
+                       {{.meaning = "continue it with {}, or add --fresh to start another run",
+                         .ending = Advice::Ending::none,
+                         .mentioned = CommandLine{"resume"}}});
 }
 
 /// Asks whether the unfinished run goes on, or another one begins, and sets `options` for that.

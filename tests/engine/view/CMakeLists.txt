@@ -1,6 +1,6 @@
 runbook_test(test_view
   SOURCES test_wording.cc ../advice/test_next.cc ../advice/test_invocation.cc test_state_option.cc test_views.cc test_github.cc test_run_page.cc test_width.cc test_screens.cc
-          test_progress.cc
+          test_progress.cc ../advice/test_default_hints.cc
   LINK runbook_view)
 add_executable(screen_program screen_program.cc)
 target_link_libraries(screen_program PRIVATE runbook_view)
