@@ -114,7 +114,7 @@ Json json_spelling(std::string_view text) {
 }
 
 WrittenValue written_in_json(std::string_view text, const std::string& key) {
-  WrittenValue written;
+  WrittenValue written{};
   JsonTokens tokens(text);
   for (std::string_view token = tokens.next(); !token.empty(); token = tokens.next()) {
     if (tokens.depth() == 1 && tokens.is_key() && Json::parse(token) == key) {
