@@ -6,7 +6,6 @@
 #include <set>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
@@ -125,8 +124,7 @@ std::vector<std::string> files_named(const Project& project, const std::string& 
   return files;
 }
 
-}  // namespace
-
+/// Resolves a state directory as a user has written it, from the directory `start`.
 fs::path state_directory(const fs::path& start, const std::string& written) {
   fs::path folder = start / written;
   std::error_code absent;
@@ -136,6 +134,8 @@ fs::path state_directory(const fs::path& start, const std::string& written) {
   folder = folder.lexically_normal();
   return folder.has_filename() ? folder : folder.parent_path();  // "state/" is "state"
 }
+
+}  // namespace
 
 Project find_project(const fs::path& start, const std::string& state_option,
                      const std::string& state_environment) {

@@ -26,10 +26,6 @@ std::unique_ptr<Store> open_store(const Project& project, OpenMode mode);
 /// Returns whether the project has a store. A shared store is assumed to exist.
 bool has_store(const Project& project);
 
-/// Resolves a state directory as a user wrote it in `start`. For ~/, it throws like local_path().
-std::filesystem::path state_directory(const std::filesystem::path& start,
-                                      const std::string& written);
-
 /// Returns the project. Its state folder is `state_option` (--state), else `state_environment`
 /// (RUNBOOK_STATE), else the .runbook in find_root(), which may not exist yet. The root
 /// is the folder in which .runbook lies, without links on the way to it; with a given state folder

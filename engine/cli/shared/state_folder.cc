@@ -12,7 +12,6 @@
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
-#include "engine/base/fs/local_path.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/commands.h"
 #include "engine/module/module.h"
@@ -57,10 +56,17 @@ bool is_outer_recipe(const Project& outer, const Project& checkout, const std::s
 /// Returns whether RUNBOOK_STATE would lead a command without --state away from the folder.
 bool is_overridden_by_variable(const fs::path& state) {
   const char* variable = std::getenv("RUNBOOK_STATE");
-  std::error_code absent;
-  return variable != nullptr && *variable != '\0' &&
-         fs::weakly_canonical(unchecked_local_path(variable, fs::current_path()), absent) / "" !=
-             fs::weakly_canonical(state, absent) / "";
+  if (variable == nullptr || *variable == '\0') {
+    return false;
+  }
+  try {
+    const Project named = find_project(fs::current_path(), "", variable);
+    std::error_code absent;
+    return named.shared || fs::weakly_canonical(named.state, absent) / "" !=
+                               fs::weakly_canonical(state, absent) / "";
+  } catch (const Error&) {
+    return true;  // a command without --state would fail
+  }
 }
 
 }  // namespace
