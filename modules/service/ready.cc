@@ -10,6 +10,7 @@
 #include <algorithm>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/url.h"
 #include "engine/io/http/http.h"
 #include "modules/service/port.h"
 
@@ -54,6 +55,15 @@ bool log_holds(const std::filesystem::path& path, std::uint64_t begin, const std
     }
     window.erase(0, window.size() - std::min(window.size(), text.size()));
   }
+}
+
+/// Returns whether the rule has a condition, and all its conditions concern this port.
+bool checks_only(const Rule& rule, int port) {
+  const UrlParts url = split_url(rule.http);
+  const std::string_view default_port = url.scheme == "https" ? "443" : "80";
+  return !rule.is_empty() && rule.log.empty() && (rule.port == 0 || rule.port == port) &&
+         (rule.http.empty() ||
+          (url.port.empty() ? default_port : url.port) == std::to_string(port));
 }
 
 Task<bool> answers(Call& call, const Rule& rule) {
@@ -106,7 +116,7 @@ Rule read_rule(const Json& options, int port) {
 
 Task<bool> is_port_taken(Call& call, const Rule& rule, int port) {
   bool is_taken = false;
-  if (port != 0 && rule.log.empty() && !rule.is_empty()) {
+  if (port != 0 && checks_only(rule, port)) {
     co_await call.host().loop.blocking([&] { is_taken = accepts_connections(port); });
   }
   co_return is_taken;

@@ -72,5 +72,10 @@ test('another program on the port does not count as the service in edition 4', a
   };
   assert.match(await run(0, 3, 'port = true'), /warning: .*port \d+ is already in use/);
   assert.doesNotMatch(await run(0, 4, `port = true, log = 'ready'`), /in use/);
-  assert.match(await run(1, 4, 'port = true'), /RB0901.*already\s+in\s+use/s);
+  for (const ready of ['port = true', `http = 'http://127.0.0.1:{port}/'`]) {
+    assert.match(await run(1, 4, ready), /RB0901.*already\s+in\s+use/s);
+  }
+  for (const ready of [`port = 1, timeout = '100ms'`, `http = 'http://127.0.0.1:1/', timeout = '100ms'`]) {
+    assert.doesNotMatch(await run(1, 4, ready), /in\s+use/);
+  }
 });
