@@ -166,7 +166,8 @@ std::vector<Option> rollback_options() {
       kReleaseOption,
       {"revision", Type::integer, Required::no,
        "revision to restore; default: the last good revision before the "
-       "run's upgrade or, if the run has attempted none, before the current one"}};
+       "run's upgrade or, if the run has attempted none, before the current one. "
+       "Without it, the call fails if someone else has deployed since that upgrade"}};
   add_wait_options(options);
   return kubectl::with_namespace(std::move(options));
 }

@@ -163,8 +163,14 @@ Task<void> note_kept_templates(Call& call, tool::Command command, Json outcome) 
       !has_rollouts(text_at(outcome, "/kind"))) {
     co_return;
   }
-  // A role may permit scaling alone. It then permits no rollback, which needs no record.
   const LiveSelection selection = co_await try_read_selection(call, std::move(command));
+  // A role may permit scaling alone. It then permits no rollback, which needs no record.
+  if (selection.error && selection.error->code != Code::kubernetes_forbidden) {
+    call.warn("unread_workload",
+              fmt::format("cannot read {}, so a later rollout_undo without a revision may go back "
+                          "one revision, although this call has kept the pod template: {}",
+                          object_of(call), selection.error->message));
+  }
   for (const Json& workload : selection.objects) {
     co_await note_kept_template(call, workload);
   }

@@ -273,7 +273,8 @@ Function undo_function() {
                {"revision", Type::integer, Required::no,
                 "revision number (see kubectl rollout history); default: the last good "
                 "revision before the run's change or, if the run has attempted none, the previous "
-                "revision"}}),
+                "revision. Without it, the call fails if someone else has deployed since that "
+                "change"}}),
           .returns = table_with(object_fields({{"from", "integer", "revision before the rollback"},
                                                {"to", "integer", "revision that was restored"}})),
           .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_invalid,

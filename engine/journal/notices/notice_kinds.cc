@@ -214,6 +214,7 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"unfollowed link", until_repeated, always},
     {"unmoved_state", until_repeated, always},
     {"unread_files", until_repeated, never},
+    {"unread_workload", until_repeated},
     {"unsigned domain field", until_repeated, always},
 });
 

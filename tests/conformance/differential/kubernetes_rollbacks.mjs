@@ -71,6 +71,9 @@ const JSON_PATCH = `step('patch', function()
   k:patch { 'deployment/web', { { op = 'replace', path = '/spec/template/spec/containers/0/image', value = 'second' } }, type = 'json' }
 end)`;
 
+const deletionOfGood = ({ kubectl }) =>
+  `delete $(${kubectl} get replicasets -o jsonpath='{range .items[*]}rs/{.metadata.name} {..image}{"\\n"}{end}' | sed -n 's/ good//p')`;
+
 async function failsWithoutTarget(subject, removal, code) {
   writeRecipe(subject, [changeStep('bad'), shellStep('prune', `${subject.kubectl} ${removal}`), ROLLBACK_STEP], 3);
   assert.match(await subject.project.exits(1, 'run', 'recipe.lua'), new RegExp(`${code}.*no longer has revision 2`, 's'));
@@ -97,8 +100,19 @@ export const ROLLBACK_TOOLS = {
       'the undo of a restart keeps the release of another step': keepsRelease('new', 'restart()', 3),
       'the undo of scaling keeps the release': keepsRelease('good', `k:scale { 'deployment/web', replicas = 2 }`, 4),
       'the undo of a patch of replicas keeps the release': keepsRelease('good', `k:patch('deployment/web', { spec = { replicas = 2 } })`, 4),
-      'a pruned revision': (subject) =>
-        failsWithoutTarget(subject, `delete $(${subject.kubectl} get replicasets -o jsonpath='{range .items[*]}rs/{.metadata.name} {..image}{"\\n"}{end}' | sed -n 's/ good//p')`, 'RB3104'),
+      async 'scaling warns if the workload cannot be read'(subject) {
+        writeRecipe(subject, [`step('scale', function() k:scale { 'deployment/web', replicas = 2 } end)`]);
+        subject.project.install('kubectl', `case " $* " in *' get '*) echo 'error: unexpected EOF' >&2; exit 1 ;; esac
+          exec ${cache}/bin/kubectl "$@"`);
+        assert.match(await subject.project.exits(0, 'run', 'recipe.lua'), /warning: .*may\s+go\s+back\s+one\s+revision/s);
+      },
+      'a pruned revision': (subject) => failsWithoutTarget(subject, deletionOfGood(subject), 'RB3104'),
+      async 'before edition 4, a pruned revision does not fail after a change with kubectl.run'(subject) {
+        const other = `step('other', function() k:run { 'set', 'image', 'deployment/web', 'web=other' } settle() end)`;
+        writeRecipe(subject, [changeStep('first'), other, shellStep('prune', `${subject.kubectl} ${deletionOfGood(subject)}`), ROLLBACK_STEP], 3);
+        await subject.project.exits(0, 'run', 'recipe.lua');
+        assert.equal(await subject.live(), 'first');
+      },
       async 'a revision whose rollout has failed is passed over'(subject) {
         const wait = `pcall(step, 'wait', function() k:rollout_status { 'deployment/web', timeout = '1s' } end)`;
         writeRecipe(subject, [changeStep('broken'), wait, changeStep('bad'), ROLLBACK_STEP, `step('again', function() back() end)`]);
