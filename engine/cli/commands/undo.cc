@@ -32,6 +32,16 @@ namespace runbook {
 
 namespace {
 
+std::string open_call_lines(const RunState& state) {
+  std::string text;
+  for (const std::uint32_t index : state.open_calls) {
+    const CallState& call = state.calls[index];
+    text += fmt::format("The outcome of this call is unknown: {} in {}\n", call.primitive,
+                        shown_step(state, call.step));
+  }
+  return text;
+}
+
 std::string plan_text(const RunState& state, const RunOptions& options) {
   const std::vector<std::string>& except = options.except;
   const StepTitles titles(state);
@@ -45,12 +55,7 @@ std::string plan_text(const RunState& state, const RunOptions& options) {
                         left ? "  (excluded by --except)" : "",
                         result == "nil" ? "" : "\n      " + result);
   }
-  for (const std::uint32_t index : state.open_calls) {
-    const CallState& call = state.calls[index];
-    text += fmt::format("The outcome of this call is unknown: {} in {}\n", call.primitive,
-                        titles.shown(call.step));
-  }
-  return text;
+  return text + open_call_lines(state);
 }
 
 /// Returns why there is nothing to do; empty if there is something.
@@ -63,8 +68,9 @@ std::string why_nothing_to_undo(const RunRow& row, const RunState& state,
   if (static_cast<RunPhase>(row.state) == RunPhase::undone && !has_steps) {
     const bool is_complete = remaining_effects(state).empty() && state.open_calls.empty() &&
                              open_requests(state).empty();
-    return fmt::format("{} {} is already undone.\n",
-                       is_complete ? "Nothing left to do: run" : "Run", row.id);
+    return fmt::format("{} {} is already undone.\n{}",
+                       is_complete ? "Nothing left to do: run" : "Run", row.id,
+                       open_call_lines(state));
   }
   if (!has_steps && !undo_has_begun(state)) {
     return fmt::format("Nothing to undo: no finished step of run {} has an undo function.\n",
