@@ -6,9 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { top } from '../support/paths.mjs';
+import { toolsOf } from './changed_tests.mjs';
 import { killTree } from './process_tree.mjs';
 
 const RECORDER = new URL('recorder.mjs', import.meta.url).href;
+/** Real tools listen on fixed ports, so files that run at the same time need separate networks. */
+const IN_OWN_NETWORK = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', '-'];
 const CLEANUP_SECONDS = 10;
 /** These would let a test rewrite files of the checkout, or report to another test runner. */
 const UNSET = /^(UPDATE_.*|NODE_TEST_CONTEXT|CI)$/;
@@ -30,7 +33,8 @@ export async function record(file, program, job, seconds) {
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !UNSET.test(name)));
   const env = { ...inherited, COMPARISON_JOB: jobFile, RUNBOOK_BINARY: program, RUNBOOK_SEED: '1', RUNBOOK_SHARE: '100' };
   const output = fs.openSync(log, 'w');
-  const child = spawn(process.execPath, ['--import', RECORDER, file], { cwd: top, env, stdio: ['ignore', output, output] });
+  const [command, ...args] = [...toolsOf(file).length > 0 ? IN_OWN_NETWORK : [], process.execPath, '--import', RECORDER, file];
+  const child = spawn(command, args, { cwd: top, env, stdio: ['ignore', output, output] });
   const timers = [setTimeout(() => child.kill(), seconds * 1000), setTimeout(() => killTree(child), (seconds + CLEANUP_SECONDS) * 1000)];
   try {
     const [code] = await once(child, 'exit');
