@@ -32,6 +32,9 @@ async function runInNewProject(steps, plan, database, name) {
 // Before edition 3, a write that follows a rollback gives this warning under every on_replay setting, so the verdict ignores it.
 const isOverwrittenEdit = ({ text }) => text?.includes('overwrites an edit of');
 
+// Before edition 3, an outdated answer still applies, with this warning, even if the step has on_replay = 'ask'.
+const isOutdatedAnswer = ({ text }) => text?.includes('because of an earlier --repeat');
+
 // A killed session may not have printed its last events, but it has printed the warning itself.
 function hasWarned({ code, warnings, report }) {
   return warnings.some((warning) => warning.kind !== 'rollback' && !isOverwrittenEdit(warning)) || (code === null && report.includes('on_replay'));
@@ -58,7 +61,10 @@ function judge(shape, trial, reference, plan) {
   if (trial.isEndless) return 'FAILED: the suggested commands loop';
   if (![0, 1, 11, 12].includes(ending.code)) return `FAILED: exit code ${ending.code}`;
   if (sessions.length === 1 && trial.injected.length === 0) return 'FAILED: no fault was injected';
-  if (onReplay && isWarned) return 'FAILED: a warning instead of a question';
+  const mustAsk = (warning) => edition >= 3 || !isOutdatedAnswer(warning);
+  if (onReplay && sessions.some((session) => hasWarned({ ...session, warnings: session.warnings.filter(mustAsk) }))) {
+    return 'FAILED: a warning instead of a question';
+  }
   // Once an operator has answered --reuse, a result that cannot be reused is a question in any recipe.
   const first = sessions.find(({ args, error }) => args.includes('--reuse') || error?.code === 'RB1227');
   if (!onReplay && first && !first.args.includes('--reuse')) return 'FAILED: a question in an unattended run';
