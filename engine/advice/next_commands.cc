@@ -55,6 +55,10 @@ Suggestions steps_for_renamed(const Error& error, const std::string& run) {
   if (error.detail.contains("moved_call")) {
     same.meaning = "if the call was moved from \"" + old + "\": does not repeat it";
     other.meaning = "if it is a different call: executes it";
+  } else if (error.detail.contains("decision")) {
+    same.meaning = "if the step was renamed from \"" + old + "\": applies the " +
+                   string_field(error.detail, "decision") + " to that payment";
+    other.meaning = "if it is a new step: completes that payment";
   }
   same.is_choice = true;
   return {same.with("--same", step), other.with("--new", step)};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/journal/decided_calls.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/signed_nonce.h"
@@ -87,6 +88,9 @@ class EffectsOf {
     } else if (marked.state == State::interrupted) {
       withdraw_mark();
     }
+    if (!marked.renamed_from.empty()) {
+      apply_decisions_at_new_name(marked.renamed_from);
+    }
   }
   void operator()(const event::CallMarked& marked) {
     const CallState* call = find(marked.call);
@@ -113,6 +117,17 @@ class EffectsOf {
     for (const CallState* call : unmarked_calls_under(before_, event_.step)) {
       if (!call->said_done.value_or(false)) {
         keep_nonce(*call, SignedNonce::State::unwanted);
+      }
+    }
+  }
+  /// A rename can move an open payment to a path that was skipped or marked in advance.
+  void apply_decisions_at_new_name(const std::string& former) {
+    for (const CallState* call : open_calls_under(before_, former)) {
+      CallState moved = *call;
+      moved.step = event_.step + call->step.substr(former.size());
+      if (deciding_step(before_, *call) == nullptr && deciding_step(before_, moved) != nullptr) {
+        keep_nonce(*call, is_given_up(before_, moved) ? SignedNonce::State::unwanted
+                                                      : SignedNonce::State::left);
       }
     }
   }

@@ -14,6 +14,7 @@
 #include "engine/journal/records/value_key.h"
 #include "engine/journal/session_start.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/question_history.h"
 
@@ -154,7 +155,9 @@ class Fold {
 
   void operator()(event::CallBegun& begun) {
     StepState& step = begun_step();
-    note_progress(state_, event_.step, Progress::recorded);
+    if (!is_copy_for_mark(begun)) {  // only the recipe can show that it has handled a failure
+      note_progress(state_, event_.step, Progress::recorded);
+    }
     const auto index = static_cast<std::uint32_t>(state_.calls.size());
     CallState call{.begun = event_.sequence,
                    .begun_time = event_.time,

@@ -6,12 +6,14 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/formats/decoded_result.h"
+#include "engine/base/path.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/rewind.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/failed_command.h"
@@ -103,8 +105,15 @@ Sentence consequence_of(const std::string& run, const CallState& call, const Cal
 }
 
 std::string unreachable_text(const StepState& step, const StepState& outer) {
-  return fmt::format("would not reach {}, because the enclosing step {} has finished", step.path,
-                     outer.path);
+  return fmt::format(
+      "would not reach {}, because the enclosing step {} {}", step.path, outer.path,
+      has_operator_decision(outer) ? fmt::format("is {}", decision_text(outer)) : "has finished");
+}
+
+/// Returns an enclosing step whose result, skip or mark keeps a resume from the step, or null.
+const StepState* blocking_outer_step(const RunState& state, const StepState& step) {
+  const StepState* outer = replayed_outer_step(state, step);
+  return outer != nullptr ? outer : decided_ancestor(state, step.path);
 }
 
 /// Returns the confirmation of a mark, which promises no next attempt if there will be none.
@@ -112,22 +121,39 @@ Sentence confirmation_of(const RunState& state, const std::string& run, const St
                          const CallState& call, const CallVerdict& word) {
   const std::string marked = fmt::format("Marked {} in {} as {}: {}", call.primitive, call.step,
                                          word.done ? "done" : "not done", call_description(call));
-  const StepState* outer = call.resource.empty() ? replayed_outer_step(state, step) : nullptr;
+  const StepState* outer = call.resource.empty() ? blocking_outer_step(state, step) : nullptr;
   if (outer == nullptr) {
     return marked + consequence_of(run, call, word);
   }
   return fmt::format("{}\nA plain resume {}.", marked, unreachable_text(step, *outer));
 }
 
-std::string withdrawal_text(const StepState& step, const StepState* outer) {
+Sentence withdrawal_text(const std::string& run, const StepState& step, const StepState* outer) {
   const std::string withdrawn =
       fmt::format("{} is no longer marked {}", step.path, state_name(step.state));
+  if (outer != nullptr && has_operator_decision(*outer)) {
+    return format_sentence(
+        "{}.\nA resume {}. To withdraw that too: {}", withdrawn, unreachable_text(step, *outer),
+        CommandLine{"mark", run, {{"--reason '...'"}}, outer->path, {"not-done"}});
+  }
   if (outer != nullptr) {
     return fmt::format("{}.\nA plain resume {}. To run the step, resume with --rerun.", withdrawn,
                        unreachable_text(step, *outer));
   }
   return withdrawn +
          ": the next session runs the step. Its finished non-idempotent calls are not repeated.";
+}
+
+/// Returns the steps that a session has skipped because of this decision about their group or loop.
+std::vector<std::string> skipped_with_group(const RunState& state, const StepState& group) {
+  std::vector<std::string> paths;
+  for (const StepState& step : state.steps) {
+    if (group.attempts == 0 && step.state == State::skipped && !step.is_skipped_by_operator &&
+        step.path != group.path && is_under(step.path, group.path)) {
+      paths.push_back(step.path);
+    }
+  }
+  return paths;
 }
 
 }  // namespace
@@ -189,7 +215,8 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
                              .reason = std::move(word.reason),
                              .actor = std::move(word.actor),
                              .renamed_from = {}}},
-          withdrawal_text(step, outer)};
+          withdrawal_text(run, step, blocking_outer_step(state, step)),
+          skipped_with_group(state, step)};
 }
 
 Sentence open_call_notice(const std::string& run, const std::string& step, const CallState& call,

@@ -17,8 +17,9 @@ struct CallVerdict {
 };
 
 struct SettledCall {
-  std::vector<Payload> events;  ///< must directly follow the last event of the run
-  Sentence sentence;            ///< for who said it, on several lines
+  std::vector<Payload> events;        ///< must directly follow the last event of the run
+  Sentence sentence;                  ///< for who said it, on several lines
+  std::vector<std::string> nested{};  ///< the steps to which the events also apply
 };
 
 /// Returns the events that mark the step's first open call, or else its failed command. Without

@@ -197,8 +197,11 @@ class Steering {
     const bool done = said_.kind == Instruction::Kind::call_done;
     SettledCall settled =
         settle_call(state_, said_.run, step, {done, result(), reason(), said_.actor});
-    for (Payload& event : settled.events) {
-      add(std::move(event));
+    for (const Payload& event : settled.events) {
+      for (const std::string& path : settled.nested) {
+        add(event, path);
+      }
+      add(event);
     }
     steered_.sentence = std::move(settled.sentence);
   }
@@ -289,8 +292,9 @@ class Steering {
     const std::vector<const CallState*> unmarked = unmarked_calls_under(state_, said_.step);
     for (const CallState* call : open_calls_under(state_, said_.step)) {
       if (!call->resource.empty()) {
+        const bool is_awaited = failure.is_null() && !is_given_up(state_, *call, said_.step);
         steered_.sentence += std::ranges::count(unmarked, call) > 0
-                                 ? open_call_notice(said_.run, said_.step, *call, failure.is_null())
+                                 ? open_call_notice(said_.run, said_.step, *call, is_awaited)
                                  : open_call_notice(said_.run, call->step, *call, true);
       } else if (call->step == said_.step) {
         add(ended_by_decision(*call, how, failure));
@@ -340,10 +344,12 @@ class Steering {
     return *step;
   }
 
-  void add(Payload payload) {
-    const StepState* step = state_.find_step(said_.step);
+  void add(Payload payload) { add(std::move(payload), said_.step); }
+
+  void add(Payload payload, const std::string& path) {
+    const StepState* step = state_.find_step(path);
     Event event;
-    event.step = said_.step;
+    event.step = path;
     event.attempt = step == nullptr ? 0 : step->attempts;
     event.payload = std::move(payload);
     steered_.events.push_back(std::move(event));

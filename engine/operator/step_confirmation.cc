@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/path.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
@@ -69,12 +70,20 @@ bool StepConfirmation::is_past_until(const std::string& step) const {
   if (until_.empty() || is_under(step, until_) || is_tried_again) {
     return false;
   }
-  if (const StepState* last = state_.find_step(until_)) {
-    return is_over(state_, *last) && !is_rerun_before(step, *last);
+  if (is_rerun_before_until(step)) {
+    return false;
+  }
+  const StepState* last = state_.find_step(until_);
+  if (last != nullptr && is_decided_ahead(*last)) {
+    return has_left_outer_step(step);
+  }
+  if (last != nullptr && (last->attempts > 0 || has_result_or_failed_mark(*last))) {
+    return is_over(state_, *last);
   }
   bool has_begun = false;
   for (const StepState& other : state_.steps) {
-    if (is_under(other.path, until_)) {
+    // A group whose skip was withdrawn has a record, which never ends.
+    if (&other != last && is_under(other.path, until_)) {
       has_begun = true;
       if (!is_over(state_, other)) {
         return false;
@@ -84,23 +93,45 @@ bool StepConfirmation::is_past_until(const std::string& step) const {
   return has_begun || has_left_outer_step(step);
 }
 
-/// A --rerun keeps the result of the later step that --until names, so that result does not show
-/// that the session has passed it.
-bool StepConfirmation::is_rerun_before(const std::string& step, const StepState& last) const {
-  return last.session != state_.sessions && std::ranges::any_of(reruns_, [&](const auto& rerun) {
-           const StepState* named = state_.find_step(rerun);
-           return named != nullptr && named->index < last.index &&
-                  (is_under(step, rerun) || is_under(rerun, step));
-         });
+/// A --rerun keeps the results of the later steps that --until names, so those results do not show
+/// that the session has passed them.
+bool StepConfirmation::is_rerun_before_until(const std::string& step) const {
+  const auto first_at = [this](std::string_view path) {
+    return std::ranges::find_if(state_.steps, [path](const StepState& other) {
+      return other.attempts > 0 && is_under(other.path, path);
+    });
+  };
+  return std::ranges::any_of(reruns_, [&](const std::string& rerun) {
+    return (is_under(step, rerun) || is_under(rerun, step)) &&
+           first_at(until_) != state_.steps.end() && first_at(rerun) < first_at(until_) &&
+           !has_entered(until_);
+  });
+}
+
+/// Returns whether the step was skipped or marked in advance, and the session can still reach it.
+bool StepConfirmation::is_decided_ahead(const StepState& step) const {
+  const SessionView& view = dialog_.parts.session.view;
+  const auto has_ended_around = [&step](const StepState& outer) {
+    return outer.attempts > 0 && has_result(outer.state) && is_under(step.path, outer.path);
+  };
+  return step.attempts == 0 && has_operator_decision(step) &&
+         !view.has_requested(state_, step.path) && !view.scopes.contains(step.path) &&
+         decided_ancestor(state_, step.path) == nullptr &&
+         std::ranges::none_of(state_.steps, has_ended_around);
+}
+
+/// Returns whether this session has begun the step, or one below it.
+bool StepConfirmation::has_entered(std::string_view path) const {
+  return std::ranges::any_of(state_.steps, [&](const StepState& other) {
+    return is_under(other.path, path) && other.attempts > 0 && other.session == state_.sessions;
+  });
 }
 
 /// Returns whether this session has entered the top-level step or group of --until and `step` is
 /// outside it. The top level is sequential, so the step of --until can no longer be reached.
 bool StepConfirmation::has_left_outer_step(const std::string& step) const {
   const std::string_view outer = std::string_view(until_).substr(0, until_.find('/'));
-  return !is_under(step, outer) && std::ranges::any_of(state_.steps, [&](const StepState& other) {
-    return is_under(other.path, outer) && other.attempts > 0 && other.session == state_.sessions;
-  });
+  return !is_under(step, outer) && has_entered(outer);
 }
 
 Task<void> StepConfirmation::before_attempt(std::string step, Kind kind, CancelPtr cancel) {
@@ -229,7 +260,7 @@ Task<void> StepConfirmation::quit() {
 
 std::optional<Error> StepConfirmation::missed_until() const {
   const auto is_reached = [this](const StepState& step) {
-    return is_under(step.path, until_) && step.state != State::pending;
+    return is_under(step.path, until_) && step.state != State::pending && !is_decided_ahead(step);
   };
   if (until_.empty() || std::ranges::any_of(state_.steps, is_reached)) {
     return std::nullopt;

@@ -37,7 +37,9 @@ class StepConfirmation {
   Task<void> quit();
   bool is_wanted(const std::string& step, bool is_call) const;
   bool is_past_until(const std::string& step) const;
-  bool is_rerun_before(const std::string& step, const StepState& last) const;
+  bool is_rerun_before_until(const std::string& step) const;
+  bool is_decided_ahead(const StepState& step) const;
+  bool has_entered(std::string_view path) const;
   bool has_left_outer_step(const std::string& step) const;
 
   OperatorDialog& dialog_;

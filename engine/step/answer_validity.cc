@@ -72,6 +72,10 @@ void keep_digest_if_only_moved(const Session& session, const std::string& path,
   }
 }
 
+bool is_restricted(const event::GateOpened& asked) {
+  return !asked.by.empty() || asked.excludes_starter();
+}
+
 void forget_invalid_end(Session& session, const std::string& path, const event::GateOpened& asked) {
   const RunState& state = session.state();
   const StepState* step = state.find_step(path);
@@ -82,7 +86,7 @@ void forget_invalid_end(Session& session, const std::string& path, const event::
     if (has_result(step->state) && known->second.asked.digest != asked.digest) {
       review_changed_question(session, *step, known->second, asked);
     }
-  } else if ((!asked.by.empty() || asked.excludes_starter()) && is_ended_by_hand(state, path)) {
+  } else if (is_restricted(asked) && is_ended_by_hand(state, path)) {
     reopen_question(session, path,
                     "the step was marked or skipped in advance, but its question can only be "
                     "answered by " +

@@ -7,6 +7,9 @@
 
 namespace runbook {
 
+/// Returns whether only some people may answer. No skip or mark in advance ends such a question.
+bool is_restricted(const event::GateOpened& asked);
+
 /// Gives `asked` the recorded digest if the question differs only in the project's location.
 void keep_digest_if_only_moved(const Session& session, const std::string& path,
                                event::GateOpened& asked);

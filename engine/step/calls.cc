@@ -9,6 +9,7 @@
 #include "engine/base/text/valid_text.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/unattended.h"
+#include "engine/step/advance_decisions.h"
 #include "engine/step/deadline.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
@@ -302,6 +303,9 @@ Task<Json> make_call(Session& session, Scope& scope, CallSpec&& spec) {
   }
   if (spec.effect == Effect::once) {
     spec.recorded_fingerprint = spec.fingerprint();  // hashes the arguments only once
+  }
+  if (scope.mode == Mode::act && spec.effect != Effect::read && !session.settings.replay_only) {
+    reject_call_in_decided_group(session, scope, spec.primitive);
   }
   CallTracing tracing(session, scope, spec);
   if (std::optional<Json> earlier = tracing.start()) {

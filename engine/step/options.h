@@ -73,7 +73,8 @@ struct StepSpec {
   std::int64_t body_hash = 0;
   std::string site;  ///< "file:line"
   StepOptions options;
-  std::uint32_t items = 0;  ///< as in event::StepStarted
+  std::uint32_t items = 0;     ///< as in event::StepStarted
+  bool is_restricted = false;  ///< a question that not everybody may answer
 
   /// Returns what next_action() asks about.
   StepRequest request(const std::string& path) const {

@@ -194,6 +194,7 @@ Task<RawJson> ask_question(Session& session, Scope& outer, StepSpec spec, Questi
       (earlier != nullptr && earlier->asked.excludes_starter())) {
     asked.self_approval = false;
   }
+  spec.is_restricted = is_restricted(asked);
   keep_digest_if_only_moved(session, path, asked);
   if (may_ask) {
     forget_invalid_end(session, path, asked);

@@ -8,7 +8,7 @@
 #include <boost/asio/post.hpp>
 
 #include "engine/base/path.h"
-#include "engine/journal/given_up.h"
+#include "engine/step/advance_decisions.h"
 #include "engine/step/attempts.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
@@ -56,20 +56,6 @@ Task<void> give_loop_a_turn(Session& session) {
   }
 }
 
-/// An operator can skip a group or loop before the run knows that it is not a step. Its function
-/// still runs, so each step in it is skipped instead. Returns whether it has recorded such a skip.
-bool skip_in_skipped_group(Session& session, const std::string& path, std::uint32_t attempts) {
-  const StepState* group = decided_ancestor(session.state(), path);
-  if (group == nullptr || group->state != State::skipped || group->attempts > 0) {
-    return false;
-  }
-  session.journal.append(
-      event::StepSkipped{
-          .reason = group->path + " is skipped", .actor = {}, .value = RawJson("null")},
-      path, attempts);
-  return true;
-}
-
 /// Runs a step inside another one, to which its failure is like that of a call.
 Task<RawJson> run_nested(Session& session, const Scope& outer, const std::string& path,
                          const StepSpec& spec, const Body& body) {
@@ -108,6 +94,7 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
   for (;;) {
     Action action = next_action(session.state(), session.view, spec.request(path));
     if (const auto* replay = std::get_if<Replay>(&action)) {
+      check_former_payments(session, *replay->step, spec);
       if (replay->step->state == State::failed && spec.kind != Kind::item) {
         trace_nested_failure(session, outer, path, recorded_error(session, *replay->step));
       }
@@ -137,7 +124,7 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
       stop_at(path, std::move(refused->error));
     }
     if (const auto* execute = std::get_if<Execute>(&action)) {
-      if (skip_in_skipped_group(session, path, execute->attempt - 1)) {
+      if (!spec.is_restricted && skip_in_decided_group(session, path, execute->attempt - 1)) {
         continue;
       }
       if (execute->body_changed) {
@@ -166,8 +153,8 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
 std::optional<RawJson> replay_step(Session& session, Scope& outer, const StepSpec& spec) {
   const std::string path = join_path(outer.path, spec.segment);
   const StepState* step = session.state().find_step(path);
-  if (step == nullptr || step->state != State::ok || outer.mode == Mode::look ||
-      session.settings.collect_undos || outer.cancel->requested() ||
+  if (step == nullptr || step->state != State::ok || step->attempts == 0 ||
+      outer.mode == Mode::look || session.settings.collect_undos || outer.cancel->requested() ||
       !outer.attempt->names.insert(step, path)) {
     return std::nullopt;
   }
@@ -192,6 +179,7 @@ Scope open_group(Session& session, Scope& outer, const std::string& segment,
     }
   }
   session.view.scopes.insert(scope.path);
+  raise_failed_group(session, scope.path);
   return scope;
 }
 

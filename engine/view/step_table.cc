@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <set>
@@ -41,7 +42,9 @@ std::string step_remark(const RunState& run, const StepState& step, State state,
         !message.empty() && !step.handled && stated.find(message + "\n") != std::string_view::npos;
     text = is_stated ? string_field(error, "code") : one_line(error_text(error));
   } else if (state == State::interrupted) {
-    text = "started " + date_and_time(step.started_time) + ", no outcome recorded";
+    text = step.started_time == 0
+               ? "not started; its skip or mark was withdrawn"
+               : "started " + date_and_time(step.started_time) + ", no outcome recorded";
   }
   if (is_tolerated(run, step)) {
     return text + " (tolerated)";
@@ -97,6 +100,14 @@ const StepState* folded_item(const RunState& state, const StepState& step,
   return found;
 }
 
+/// Returns whether the record only remains from the withdrawn skip of a group or loop.
+bool is_withdrawn_group(const RunState& state, const StepState& step) {
+  return step.attempts == 0 && !has_result_or_failed_mark(step) &&
+         std::ranges::any_of(state.steps, [&step](const StepState& other) {
+           return &other != &step && is_under(other.path, step.path);
+         });
+}
+
 }  // namespace
 
 std::string step_table(const RunState& state, const RunFacts& facts, const StepTitles& titles,
@@ -107,7 +118,7 @@ std::string step_table(const RunState& state, const RunFacts& facts, const StepT
   std::set<std::string> said;
   std::string text;
   for (const StepState& step : state.steps) {
-    if (step.is_moved) {
+    if (step.is_moved || is_withdrawn_group(state, step)) {
       continue;
     }
     const StepState* item = folded_item(state, step, large);

@@ -84,6 +84,10 @@ event::CallBegun copy_for_mark(const CallState& failed) {
           .description = failed.description};
 }
 
+bool is_copy_for_mark(const event::CallBegun& begun) {
+  return begun.intent.contains(kMarkedCall);
+}
+
 const CallState& as_marked(const RunState& state, const CallState& call) {
   const StepState* step = state.find_step(call.step);
   if (call.end != CallState::End::failed || step == nullptr) {

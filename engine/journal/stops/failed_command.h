@@ -15,6 +15,7 @@ bool is_partial_load(const CallState& failed);
 /// A recorded outcome is final, so the mark of a failed call applies to a copy of that call, which
 /// begins with this event. Earlier versions read such a journal correctly.
 event::CallBegun copy_for_mark(const CallState& failed);
+bool is_copy_for_mark(const event::CallBegun& begun);
 /// Returns that copy if there is one, and otherwise the call itself.
 const CallState& as_marked(const RunState& state, const CallState& call);
 

@@ -271,3 +271,23 @@ test('mark done --result null discards the result', async (t) => {
   await project.exits(0, 'runbook mark @last a done --result null --reason x; runbook resume --approve go');
   assert.equal(project.ledger(), 'nil');
 });
+
+test('call-done does not make the failure of a later step count as handled', async (t) => {
+  const project = new RepairProject(t, 3, `step('pay', function() sh 'echo paid >>ledger; false' does 'receipt'() end)
+    step('check', function() sh { 'test -e ok', reads = true } end)`);
+  await project.run(1);
+  await project.exits(1, 'runbook skip @last pay --reason x; runbook resume');
+  await project.exits(0, 'runbook mark @last pay call-done --reason x');
+  await project.exits(0, 'touch ok; runbook resume');
+  assert.equal(project.ledger(), 'paid receipt');
+});
+
+test('--rerun of an earlier step, group or loop runs before the finished step, group or loop of --until', async (t) => {
+  const project = new RepairProject(t, 3, `step('first', does 'first') group('g', function() step('a', does 'a') end)
+    each('loop', { 'x' }, function(item) does(item)() end) step('last', does 'last') gate 'go'`);
+  await project.run(10);
+  for (const [rerun, until] of [['g', 'last'], ['first', 'loop'], ['loop', 'last'], ['g', 'loop'], ['last', 'g']]) {
+    await project.exits(0, `runbook resume --rerun ${rerun} --until ${until}`);
+  }
+  assert.equal(project.ledger(), 'first a x last a first x a');
+});

@@ -168,3 +168,11 @@ for (const fate of ['drop', 'mine', 'pool']) {
     assert.deepEqual([await project.paid(), await project.paid(BOB)], [7, 5]);
   });
 }
+
+test('the mark of an enclosing step says that a skipped payment is still cancelled', async (t) => {
+  const project = await OpenPayment.create(t, PAYOUT);
+  await project.decide('payout/alice', 'skip');
+  assert.match(await project.decide('payout', 'done'), /next session cancels its transaction/);
+  await project.minedOnceReplaced(0, 'resume');
+  assert.equal(await project.paid(), 0);
+});

@@ -112,3 +112,58 @@ test('a new step pays an equal amount after --new', async (t) => {
   await project.mined(0, 'resume', '--new', 'send');
   assert.equal(await project.paid(), 14);
 });
+
+const inEdition4 = (project) => project.write('runbook.yaml', 'edition: 4\n');
+const LATER = `step('later', function() pay(bob, 1) end)`;
+const IN_GROUP = `group('pay', function() step('alice', function() pay(alice, 7) end) end)`;
+
+/** Drops the payment of `body`, renames its first step to `transfer`, and skips that name. */
+async function skippedUnderNewName(t, body, name = `'transfer'`) {
+  const project = await OpenPayment.create(t, `${body} ${LATER}`, { prepare: inEdition4 });
+  await project.drop();
+  project.recipe(`${body.replace(/'pay(out)?'/, name)} ${LATER}`);
+  await project.decide('transfer', 'skip');
+  return project;
+}
+
+for (const [shape, body] of Object.entries({ 'a step': PAY, 'an enclosing step': PAYOUT, 'a group': IN_GROUP })) {
+  test(`a skip of the new name of ${shape} asks before the lost payment is resent`, async (t) => {
+    const project = await skippedUnderNewName(t, body);
+    assert.match(await project.mined(12, 'resume'), /RB1208[^]*open\s+payment[^]*applies the skip[^]*--same transfer[^]*completes that payment/);
+    await project.mined(0, 'resume', '--same', 'transfer');
+    assert.deepEqual(await balances(project), [0, 1]);
+  });
+}
+
+test('with renamed_from, a skip of the new name applies to the lost payment', async (t) => {
+  for (const body of [PAY, IN_GROUP]) {
+    const project = await skippedUnderNewName(t, body, `'transfer', { renamed_from = 'pay' }`);
+    await project.mined(0, 'resume');
+    assert.deepEqual(await balances(project), [0, 1]);
+  }
+});
+
+test('after --new, a skip of the new name leaves the lost payment to be resent', async (t) => {
+  const project = await skippedUnderNewName(t, PAY);
+  await project.mined(0, 'resume', '--new', 'transfer');
+  assert.deepEqual(await balances(project), [7, 1]);
+});
+
+test('after --same, withdrawing the skip of the new name pays once', async (t) => {
+  const project = await skippedUnderNewName(t, `${PAY} gate 'go'`);
+  await project.mined(10, 'resume', '--same', 'transfer');
+  await project.decide('transfer', 'not-done');
+  await project.mined(0, 'resume', '--approve', 'go');
+  assert.deepEqual(await balances(project), [7, 1]);
+});
+
+test('a skip of one item of a renamed loop applies to that item alone', async (t) => {
+  const loop = (name) => `each('${name}', { 7, 5 }, { jobs = 2 }, function(value) pay(alice, value) end)`;
+  const project = await OpenPayment.create(t, loop('old'), { count: 2, prepare: inEdition4 });
+  await project.drop();
+  project.recipe(loop('new'));
+  await project.decide('new/7', 'skip');
+  assert.match(await project.mined(12, 'resume'), /--same new\n/);
+  await project.mined(0, 'resume', '--same', 'new');
+  assert.equal(await project.paid(), 5);
+});

@@ -1,0 +1,88 @@
+// The skip of a group or loop that has not started.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { RepairProject } from './repair_project.mjs';
+
+const GROUPS = `group('notify', function() step('mail', does 'mail') step('chat', does 'chat') end)
+  each('deploy', { 'a', 'b' }, function(host) does(host)() end)`;
+
+/** Returns a run that has stopped before `groups`, and has skipped these names. */
+async function skipped(t, names, { edition = 4, groups = GROUPS } = {}) {
+  const project = new RepairProject(t, edition, `step('first', function() end) ${groups}
+    step('check', function() sh { 'test -e ok', reads = true } end) step('last', does 'last')`);
+  await project.exits(0, 'runbook run r.lua --until first');
+  for (const name of names) await project.exits(0, `runbook skip @last ${name} --reason x`);
+  return project;
+}
+
+for (const restriction of ['self_approval = false', `by = { 'nobody' }`]) {
+  for (const edition of [3, 4]) {
+    test(`edition ${edition}: a gate with ${restriction} asks although its group is skipped`, async (t) => {
+      const groups = `group('review', function() gate 'anyone' gate('second', { ${restriction} }) end)`;
+      const project = await skipped(t, ['review'], { edition, groups });
+      await project.exits(10, 'touch ok; runbook resume');
+      assert.match(await project.exits(10, 'runbook resume'), /review\/second/);
+      assert.equal(project.ledger(), '');
+    });
+  }
+}
+
+test('withdrawing the skip runs the steps that a session has skipped for it, except those skipped by name', async (t) => {
+  const project = await skipped(t, ['notify', 'deploy', 'notify/chat']);
+  await project.exits(1, 'runbook resume');
+  for (const name of ['notify', 'deploy']) await project.exits(0, `runbook mark @last ${name} not-done --reason x`);
+  await project.exits(0, 'touch ok; runbook resume --until notify');
+  assert.equal(project.ledger(), 'mail');
+  await project.exits(0, 'runbook resume');
+  assert.equal(project.ledger(), 'mail a b last');
+  assert.doesNotMatch(await project.exits(0, 'runbook status @last'), /interrupted|1970/);
+});
+
+test('withdrawing the skip of one step names the skip of its group', async (t) => {
+  const project = await skipped(t, ['notify']);
+  await project.exits(1, 'runbook resume');
+  const output = await project.exits(0, 'runbook mark @last notify/mail not-done --reason x');
+  assert.match(output, /would not reach notify\/mail, .* notify is skipped.* runbook mark \S+ notify not-done/);
+  assert.doesNotMatch(await project.exits(0, 'runbook status @last || true'), /1970/);
+  await project.exits(0, 'touch ok; runbook resume');
+  assert.equal(project.ledger(), 'a b last');
+});
+
+for (const [verdict, exit, ledger] of [['done', 0, 'last'], ['failed', 1, '']]) {
+  test(`no step acts in a skipped group or loop that is then marked ${verdict}`, async (t) => {
+    for (const [name, other] of [['notify', 'deploy'], ['deploy', 'notify']]) {
+      const project = await skipped(t, [name, other]);
+      await project.exits(0, `runbook mark @last ${name} ${verdict} --reason x`);
+      await project.exits(exit, 'touch ok; runbook resume');
+      assert.equal(project.ledger(), ledger);
+    }
+  });
+}
+
+test('a group fails if it is marked failed after a session has skipped its steps', async (t) => {
+  const project = await skipped(t, ['notify', 'deploy']);
+  await project.exits(1, 'runbook resume');
+  await project.exits(0, 'runbook mark @last notify failed --reason x');
+  assert.match(await project.exits(1, 'touch ok; runbook resume'), /RB1211/);
+  assert.equal(project.ledger(), '');
+});
+
+test('a call that is directly in a skipped group stops the run', async (t) => {
+  const groups = `step('outer', function() does 'before'() pcall(group, 'inner', does 'inner') end)`;
+  const project = await skipped(t, ['outer/inner'], { groups });
+  assert.match(await project.exits(2, 'touch ok; runbook resume'), /RB0126.* runbook mark \S+ outer\/inner not-done/);
+  assert.equal(project.ledger(), 'before');
+  await project.exits(0, 'runbook mark @last outer/inner not-done --reason x; runbook resume');
+  assert.equal(project.ledger(), 'before inner last');
+});
+
+for (const [name, ledger] of [['check', 'mail chat a b'], ['deploy', 'mail chat'], ['notify/chat', 'mail']]) {
+  test(`--until ${name}, which is skipped in advance, runs the steps before it`, async (t) => {
+    const project = await skipped(t, [name]);
+    for (let session = 0; session < 2; session++) {
+      await project.exits(0, `runbook resume --until ${name}`);
+      assert.equal(project.ledger(), ledger);
+    }
+  });
+}
