@@ -74,17 +74,6 @@ Refuse refuse_rename(const StepState& old, const StepRequest& request) {
                                          request.path, old.path))};
 }
 
-/// The old names that `renamed_from` may mean: one in the same scope, or a whole path.
-std::vector<std::string> old_paths(const StepRequest& request) {
-  std::vector<std::string> paths;
-  if (!request.renamed_from.empty()) {
-    paths = {join_path(parent_path(request.path), request.renamed_from),
-             std::string(request.renamed_from)};
-    std::erase(paths, request.path);
-  }
-  return paths;
-}
-
 const StepState* named_before(const RunState& state, const SessionView& view,
                               const StepRequest& request) {
   for (const std::string& path : old_paths(request)) {
@@ -171,6 +160,16 @@ std::optional<Sequence> first_start_under(const RunState& state, std::string_vie
 }
 
 }  // namespace
+
+std::vector<std::string> old_paths(const StepRequest& request) {
+  std::vector<std::string> paths;
+  if (!request.renamed_from.empty()) {
+    paths = {join_path(parent_path(request.path), request.renamed_from),
+             std::string(request.renamed_from)};
+    std::erase(paths, request.path);
+  }
+  return paths;
+}
 
 bool has_recorded_end(const RunState& state, const StepState& step) {
   return has_result(step.state) || is_tolerated(state, step) ||

@@ -25,6 +25,9 @@ struct StepRequest {
   std::string_view renamed_from;  ///< as written: the old name in the same scope, or a whole path
 };
 
+/// Returns the paths that `renamed_from` may mean: a name in the same scope, or a whole path.
+std::vector<std::string> old_paths(const StepRequest& request);
+
 /// Where the recipe's sources have the name of a step.
 struct NameUse {
   std::size_t places = 0;  ///< how many calls of step, group and others can use it

@@ -9,6 +9,7 @@
 
 #include <luajit-2.1/lua.hpp>
 
+#include "engine/base/advice_text.h"
 #include "engine/lua/failed_frame.h"
 #include "engine/lua/habits.h"
 #include "engine/lua/registry.h"
@@ -130,23 +131,23 @@ void explain_call(lua_State* thread, Error& error, bool is_text) {
   lua_State* L = State::of(thread).main();
   const bool is_mistyped = !take_detail(error, kMistypedArgument).empty();
   const std::string option = take_detail(error, kUnmatchedOption);
-  const bool has_default_hint = error.hint == code_info(error.code).hint;
+  const bool is_default_hint = has_default_hint(error);
   const bool is_not_data = error.code == Code::value_not_data;
   // Of the errors about a step's name, only one about its type has a signature.
   const bool is_about_name =
-      error.code == Code::step_name_invalid && (is_mistyped || !has_default_hint);
+      error.code == Code::step_name_invalid && (is_mistyped || !is_default_hint);
   if (!(is_text || is_not_data || is_about_name || is_about_options(error)) ||
       !error.path.empty()) {
     return;
   }
   // A callback, such as that of a handle's target, fails in its own thread before its caller does.
   const std::optional<std::string> earlier = remembered_advice(L, error.hint);
-  if (!has_default_hint && !earlier) {
+  if (!is_default_hint && !earlier) {
     return;
   }
   const FailedFrame frame(thread, error, is_text);
   auto [hint, has_wrong_colon] = member_call_hint(frame, error.message);
-  if (hint.empty() && has_default_hint && !is_not_data) {
+  if (hint.empty() && is_default_hint && !is_not_data) {
     hint = named_call_hint(frame, is_text ? std::string_view() : error.message);
   }
   if (hint.empty()) {

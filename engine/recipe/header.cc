@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "engine/base/advice_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/version_range.h"
@@ -41,7 +42,7 @@ std::vector<Parameter> read_parameters(const Declaration& recipe) {
         refuse_header(fmt::format("params.{}.unless must be the name of another parameter", name));
       }
     } catch (Error& error) {
-      if (error.hint == code_info(error.code).hint) {
+      if (has_default_hint(error)) {
         error.hint =
             "example: params = { version = param.string { default = '1.0' } }\ndetails: runbook "
             "explain param";

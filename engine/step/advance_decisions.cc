@@ -10,6 +10,7 @@
 #include "engine/journal/decided_calls.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/given_up.h"
+#include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/signed_nonce.h"
@@ -43,11 +44,6 @@ std::string_view counterpart_of(std::string_view path, std::string_view former) 
     former = parent_path(former);
   }
   return is_under(path, former) ? "" : former;
-}
-
-bool declares_rename(const StepState& step, const StepSpec& spec, std::string_view former) {
-  const std::string& name = spec.options.renamed_from;
-  return former == name || (!name.empty() && former == join_path(parent_path(step.path), name));
 }
 
 bool has_calls_under(const RunState& state, std::string_view path) {
@@ -122,7 +118,7 @@ void check_former_payments(Session& session, const StepState& step, const StepSp
     if (former.empty() || !is_missed_by(session, *decided, step, *call)) {
       continue;
     }
-    const bool is_declared = declares_rename(step, spec, former);
+    const bool is_declared = std::ranges::count(old_paths(spec.request(step.path)), former) > 0;
     if (!is_declared && !spec.options.renamed_from.empty()) {
       continue;
     }

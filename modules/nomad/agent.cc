@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/advice_text.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_url.h"
@@ -123,7 +124,7 @@ Task<HttpResponse> Agent::ask(std::string method, std::string path, std::string 
     error = co_await who_may_not(std::move(method), std::move(path), error);
   }
   if (error.code == Code::nomad_login && call_.has("token") &&
-      error.hint == code_info(error.code).hint) {  // it is not about Vault's or Consul's
+      has_default_hint(error)) {  // it is not about Vault's or Consul's
     error.hint = fmt::format(
         "get a new token (nomad login, or nomad acl token create), then runbook resume "
         "--may-change {}",

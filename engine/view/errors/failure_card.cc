@@ -15,6 +15,7 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/text_hints.h"
 #include "engine/advice/titled_text.h"
+#include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/first_line.h"
 #include "engine/base/text/shown_text.h"
@@ -139,7 +140,7 @@ void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
 
 /// Returns whether the hint would only repeat the message, the log's row or the next commands.
 bool has_redundant_hint(const Error& error) {
-  const bool is_default = error.hint == code_info(error.code).hint;
+  const bool is_default = has_default_hint(error);
   return error.hint.empty() || error.code == Code::items_tolerated || points_to_output(error) ||
          (is_default && (error.code == Code::recipe_failed || error.code == Code::gate_denied ||
                          error.code == Code::run_stopped));
