@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "engine/base/path.h"
-#include "engine/journal/given_up.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
@@ -54,6 +53,13 @@ StepConfirmation::StepConfirmation(OperatorDialog& dialog, const RunOptions& opt
       return before_attempt(step, kind, std::move(cancel));
     };
   }
+  if (!options.until.empty()) {
+    dialog.parts.session.on_reached = [this](const std::string& path) {
+      if (is_under(until_, path)) {
+        reached_.insert(path);
+      }
+    };
+  }
   if (options.confirm_steps) {
     dialog.parts.session.before_call = [this](const Scope& scope, std::string description) {
       return before_call(scope.attempt->path, std::move(description), scope.cancel);
@@ -61,8 +67,8 @@ StepConfirmation::StepConfirmation(OperatorDialog& dialog, const RunOptions& opt
   }
 }
 
-/// Returns whether --until has ended, the step itself or all that has begun under the prefix, and
-/// `step` lies elsewhere. What has begun in this session may be tried again.
+/// Returns whether `step` must not begin, because of --until. What has begun in this session may be
+/// tried again.
 bool StepConfirmation::is_past_until(const std::string& step) const {
   const StepState* known = state_.find_step(step);
   const bool is_tried_again =
@@ -70,68 +76,49 @@ bool StepConfirmation::is_past_until(const std::string& step) const {
   if (until_.empty() || is_under(step, until_) || is_tried_again) {
     return false;
   }
-  if (is_rerun_before_until(step)) {
-    return false;
+  // The top level is sequential, so the recipe cannot return to a step or group that it has left.
+  const std::string outer = until_.substr(0, until_.find('/'));
+  if (reached_.contains(outer) && !is_under(step, outer)) {
+    return true;
   }
+  const bool is_rerun = std::ranges::any_of(reruns_, [&step](const std::string& rerun) {
+    return is_under(step, rerun) || is_under(rerun, step);
+  });
+  return (has_arrived() || !is_rerun) && has_until_ended();
+}
+
+/// Returns whether the recipe has reached --until in this session, or has passed a step around it.
+bool StepConfirmation::has_arrived() const {
+  return reached_.contains(until_) || has_passed_outer_step();
+}
+
+bool StepConfirmation::has_passed_outer_step() const {
+  return std::ranges::any_of(reached_, [this](const std::string& path) {
+    const StepState* step = state_.find_step(path);
+    return path != until_ && step != nullptr && step->attempts > 0 && is_over(state_, *step);
+  });
+}
+
+/// Until the recipe arrives there, only steps that have run count: a skip in advance says nothing
+/// about the steps before it. Afterwards, only what this session has begun can be unfinished.
+bool StepConfirmation::has_until_ended() const {
   const StepState* last = state_.find_step(until_);
-  if (last != nullptr && is_decided_ahead(*last)) {
-    return has_left_outer_step(step);
+  if (last != nullptr && last->attempts > 0) {
+    return is_over(state_, *last) || has_passed_outer_step();
   }
-  if (last != nullptr && (last->attempts > 0 || has_result_or_failed_mark(*last))) {
-    return is_over(state_, *last);
-  }
-  bool has_begun = false;
-  for (const StepState& other : state_.steps) {
-    // A group whose skip was withdrawn has a record, which never ends.
-    if (&other != last && is_under(other.path, until_)) {
-      has_begun = true;
-      if (!is_over(state_, other)) {
-        return false;
-      }
+  const bool is_there = has_arrived();
+  bool has_steps = false;
+  for (const StepState& step : state_.steps) {
+    if (!is_under(step.path, until_)) {
+      continue;
     }
+    const bool has_run = step.attempts > 0;
+    if (has_run && !is_over(state_, step) && (!is_there || step.session == state_.sessions)) {
+      return false;
+    }
+    has_steps |= has_run || is_there;
   }
-  return has_begun || has_left_outer_step(step);
-}
-
-/// A --rerun keeps the results of the later steps that --until names, so those results do not show
-/// that the session has passed them.
-bool StepConfirmation::is_rerun_before_until(const std::string& step) const {
-  const auto first_at = [this](std::string_view path) {
-    return std::ranges::find_if(state_.steps, [path](const StepState& other) {
-      return other.attempts > 0 && is_under(other.path, path);
-    });
-  };
-  return std::ranges::any_of(reruns_, [&](const std::string& rerun) {
-    return (is_under(step, rerun) || is_under(rerun, step)) &&
-           first_at(until_) != state_.steps.end() && first_at(rerun) < first_at(until_) &&
-           !has_entered(until_);
-  });
-}
-
-/// Returns whether the step was skipped or marked in advance, and the session can still reach it.
-bool StepConfirmation::is_decided_ahead(const StepState& step) const {
-  const SessionView& view = dialog_.parts.session.view;
-  const auto has_ended_around = [&step](const StepState& outer) {
-    return outer.attempts > 0 && has_result(outer.state) && is_under(step.path, outer.path);
-  };
-  return step.attempts == 0 && has_operator_decision(step) &&
-         !view.has_requested(state_, step.path) && !view.scopes.contains(step.path) &&
-         decided_ancestor(state_, step.path) == nullptr &&
-         std::ranges::none_of(state_.steps, has_ended_around);
-}
-
-/// Returns whether this session has begun the step, or one below it.
-bool StepConfirmation::has_entered(std::string_view path) const {
-  return std::ranges::any_of(state_.steps, [&](const StepState& other) {
-    return is_under(other.path, path) && other.attempts > 0 && other.session == state_.sessions;
-  });
-}
-
-/// Returns whether this session has entered the top-level step or group of --until and `step` is
-/// outside it. The top level is sequential, so the step of --until can no longer be reached.
-bool StepConfirmation::has_left_outer_step(const std::string& step) const {
-  const std::string_view outer = std::string_view(until_).substr(0, until_.find('/'));
-  return !is_under(step, outer) && has_entered(outer);
+  return has_steps;
 }
 
 Task<void> StepConfirmation::before_attempt(std::string step, Kind kind, CancelPtr cancel) {
@@ -260,7 +247,8 @@ Task<void> StepConfirmation::quit() {
 
 std::optional<Error> StepConfirmation::missed_until() const {
   const auto is_reached = [this](const StepState& step) {
-    return is_under(step.path, until_) && step.state != State::pending && !is_decided_ahead(step);
+    return is_under(step.path, until_) && step.state != State::pending &&
+           (step.attempts > 0 || reached_.contains(until_));
   };
   if (until_.empty() || std::ranges::any_of(state_.steps, is_reached)) {
     return std::nullopt;
@@ -269,8 +257,9 @@ std::optional<Error> StepConfirmation::missed_until() const {
   if (is_until_reached_) {
     outcome = fmt::format("stopped after {}", until_.substr(0, until_.find('/')));
   }
+  const std::string near = state_.find_step(until_) == nullptr ? near_step(state_, until_) : "";
   return Error(Code::step_not_found, fmt::format("--until {}: the run has no such step, so it {}{}",
-                                                 until_, outcome, near_step(state_, until_)));
+                                                 until_, outcome, near));
 }
 
 }  // namespace runbook

@@ -37,10 +37,9 @@ class StepConfirmation {
   Task<void> quit();
   bool is_wanted(const std::string& step, bool is_call) const;
   bool is_past_until(const std::string& step) const;
-  bool is_rerun_before_until(const std::string& step) const;
-  bool is_decided_ahead(const StepState& step) const;
-  bool has_entered(std::string_view path) const;
-  bool has_left_outer_step(const std::string& step) const;
+  bool has_arrived() const;
+  bool has_passed_outer_step() const;
+  bool has_until_ended() const;
 
   OperatorDialog& dialog_;
   const RunState& state_;
@@ -50,6 +49,7 @@ class StepConfirmation {
   bool asks_before_calls_ = true;
   bool is_until_reached_ = false;
   bool is_quitting_ = false;
+  std::set<std::string> reached_;  ///< of --until and the paths above it, in this session
   std::set<std::string> confirmed_;
   std::set<std::string> unasked_;  ///< steps whose remaining calls were confirmed together
 };

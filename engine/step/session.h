@@ -133,6 +133,8 @@ struct Session {
   /// Asks at the terminal, until the question is answered or nobody is there. What is answered is
   /// recorded, and wakes the step.
   std::function<Task<void>(const std::string& path, CancelPtr cancel)> ask;
+  /// Called when the recipe reaches a step, group or loop, even one with a recorded end.
+  std::function<void(const std::string& path)> on_reached;
   /// Called before each attempt of a step: may wait, skip the step, or stop the session. `cancel`:
   /// what is around the step ends.
   std::function<Task<void>(const std::string& path, Kind kind, CancelPtr cancel)> before_attempt;

@@ -22,9 +22,15 @@ namespace {
 
 constexpr std::chrono::milliseconds kLongestTurn{5};
 
+void note_reached(const Session& session, const std::string& path) {
+  if (session.on_reached) {
+    session.on_reached(path);
+  }
+}
+
 /// Returns the path of what is requested. Throws where no step may begin, and for a name that is
 /// taken or belongs to the session itself (finally, on_fail, undo).
-std::string take_name(const RunState& state, const Scope& outer, const std::string& segment) {
+std::string take_name(const Session& session, const Scope& outer, const std::string& segment) {
   if (outer.mode == Mode::look) {
     refuse(Code::not_read_only,
            fmt::format("step \"{}\" cannot run in a read-only context", segment));
@@ -41,9 +47,10 @@ std::string take_name(const RunState& state, const Scope& outer, const std::stri
   }
   ++outer.attempt->nested_steps;
   std::string path = join_path(outer.path, segment);
-  if (!outer.attempt->names.insert(state.find_step(path), path)) {
+  if (!outer.attempt->names.insert(session.state().find_step(path), path)) {
     refuse(Code::step_name_taken, fmt::format("the name \"{}\" is used twice", path));
   }
+  note_reached(session, path);
   return path;
 }
 
@@ -80,7 +87,7 @@ Task<RawJson> run_nested(Session& session, const Scope& outer, const std::string
 }  // namespace
 
 Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body) {
-  const std::string path = take_name(session.state(), outer, spec.segment);
+  const std::string path = take_name(session, outer, spec.segment);
   if (session.dry_run != nullptr) {
     spec.options.retry.attempts = 1;
     if (spec.kind != Kind::item) {
@@ -159,13 +166,14 @@ std::optional<RawJson> replay_step(Session& session, Scope& outer, const StepSpe
     return std::nullopt;
   }
   ++outer.attempt->nested_steps;
+  note_reached(session, path);
   return recorded_end(session, *step, spec);
 }
 
 Scope open_group(Session& session, Scope& outer, const std::string& segment,
                  const std::string& renamed_from) {
   Scope scope = outer;
-  scope.path = take_name(session.state(), outer, segment);
+  scope.path = take_name(session, outer, segment);
   if (!renamed_from.empty() && !session.settings.replay_only) {
     std::optional<std::string> old;
     try {
