@@ -166,6 +166,7 @@ class Steering {
   void mark() {
     reject_mark_of_unstarted(state_, said_.step);
     const StepState& step = known_step();
+    reject_started_group(state_, said_.run, step);
     refuse_stranger();
     refuse_acting(step);
     const bool done = said_.kind == Instruction::Kind::mark_done;
@@ -211,6 +212,7 @@ class Steering {
     if (step == nullptr) {
       check_unstarted_name(state_, said_.run, said_.step);
     } else {
+      reject_started_group(state_, said_.run, *step);
       refuse_stranger();
       refuse_acting(*step);
       reject_undecided_rename(state_, said_.run, *step);
@@ -222,7 +224,7 @@ class Steering {
     if (step == nullptr) {
       const std::string near = similar_started_step(state_, said_.step);
       steered_.sentence += ", which has not started: the run has no step with this name yet";
-      steered_.sentence += near.empty() ? "." : near;
+      steered_.sentence += (near.empty() ? "." : near) + unaffected_payment_note(state_);
     } else {
       steered_.sentence += "." + result_note(state_, *step, nullptr, driven_) +
                            left_out_by_hand(state_, said_.run, *step);

@@ -11,8 +11,11 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/journal/decided_calls.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 namespace {
@@ -63,6 +66,25 @@ std::string similar_started_step(const RunState& state, const std::string& path)
   const bool has_later_items =
       size != state.loop_sizes.end() && std::cmp_less(started, size->second);
   return has_later_items ? "" : near_step(state, path);
+}
+
+void reject_started_group(const RunState& state, const std::string& run, const StepState& record) {
+  if (record.attempts == 0 && !has_operator_decision(record)) {
+    reject_group(state, run, record.path);
+  }
+}
+
+std::string unaffected_payment_note(const RunState& state) {
+  for (const CallState* call : open_calls_under(state, "")) {
+    if (is_payment(*call) && !call->said_done.has_value() && !is_given_up(state, *call) &&
+        deciding_step(state, *call) == nullptr) {
+      return fmt::format(
+          "\nThe skip does not apply to the open payment of \"{}\". If you have renamed or moved "
+          "that step, skip it under its former name.",
+          call->step);
+    }
+  }
+  return "";
 }
 
 void reject_mark_of_unstarted(const RunState& state, const std::string& path) {

@@ -27,6 +27,7 @@
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
+#include "engine/step/advance_decisions.h"
 #include "engine/step/examination.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/stored_trace.h"
@@ -170,6 +171,9 @@ Task<void> RunningSession::run_recipe() {
     co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
+    if (check_payments_before_resending(parts_.session)) {
+      co_await parts_.journal.durable();  // the store has the nonces
+    }
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);
     const std::vector<std::string> dropped =

@@ -51,13 +51,29 @@ bool has_calls_under(const RunState& state, std::string_view path) {
                              [path](const CallState& call) { return is_under(call.step, path); });
 }
 
-[[noreturn]] void ask_about_payment(const StepState& step, const StepState& decided,
-                                    std::string_view former, const CallState& call) {
+/// Returns whether a payment may still be open under a former name of this record.
+bool may_have_former_payment(const Session& session, const StepState& step) {
+  const RunState& state = session.state();
+  return step.attempts == 0 && has_strict_repairs(state) && !session.view.accept_new &&
+         !is_named(state.said_new, step.path) && !has_calls_under(state, step.path);
+}
+
+std::string_view module_of(std::string_view primitive) {
+  return primitive.substr(0, primitive.find('.'));
+}
+
+/// Gives the step the records of `former` after --same, and otherwise throws SessionStop to ask.
+void transfer_or_ask(Session& session, const StepState& step, const StepState& decided,
+                     const std::string& former, const CallState& call) {
+  if (is_named(session.state().said_same, step.path)) {
+    record_rename(session, std::string(step.path), former);
+    return;
+  }
   Error question = looks_former(
       step.path, former,
       fmt::format(R"(the new step "{}" is {}, but the removed step "{}" has an open payment: {})",
                   decided.path, decision_text(decided), call.step, call_description(call)));
-  question.detail["decision"] = decided.state == State::ok ? "mark" : "skip";
+  question.detail["decision"] = decided.state == State::skipped ? "skip" : "mark";
   stop_at(step.path, std::move(question));
 }
 
@@ -65,7 +81,15 @@ bool has_calls_under(const RunState& state, std::string_view path) {
 
 void raise_failed_group(const Session& session, std::string_view path) {
   const StepState* group = advance_decision(session.state(), path);
-  if (group != nullptr && group->state == State::failed) {
+  if (group == nullptr || group->state != State::failed) {
+    return;
+  }
+  // A replay follows the run as far as it ever got, to find the undo functions of later steps.
+  const bool was_passed =
+      !group->handled && std::ranges::any_of(session.state().steps, [group](const StepState& step) {
+        return &step != group && is_under(step.path, group->path);
+      });
+  if (!session.settings.replay_only || !was_passed) {
     throw recorded_error(session, *group);
   }
 }
@@ -104,30 +128,53 @@ void reject_call_in_decided_group(const Session& session, const Scope& scope,
 
 void check_former_payments(Session& session, const StepState& step, const StepSpec& spec) {
   const RunState& state = session.state();
-  if (step.attempts > 0 || state.open_calls.empty() || !has_strict_repairs(state) ||
-      session.view.accept_new || is_named(state.said_new, step.path)) {
+  if (state.open_calls.empty() || !may_have_former_payment(session, step)) {
     return;
   }
   const StepState* decided =
       has_operator_decision(step) ? &step : decided_ancestor(state, step.path);
-  if (decided == nullptr || has_calls_under(state, step.path)) {
-    return;
-  }
+  const std::vector<std::string> declared = old_paths(spec.request(step.path));
   for (const CallState* call : open_calls_under(state, "")) {
-    const std::string former(counterpart_of(step.path, call->step));
-    if (former.empty() || !is_missed_by(session, *decided, step, *call)) {
+    if (decided == nullptr || !is_missed_by(session, *decided, step, *call)) {
       continue;
     }
-    const bool is_declared = std::ranges::count(old_paths(spec.request(step.path)), former) > 0;
-    if (!is_declared && !spec.options.renamed_from.empty()) {
-      continue;
+    if (declared.empty()) {
+      if (const std::string_view former = counterpart_of(step.path, call->step); !former.empty()) {
+        transfer_or_ask(session, step, *decided, std::string(former), *call);
+        return;
+      }
+    } else if (const auto former = std::ranges::find_if(
+                   declared, [call](const auto& path) { return is_under(call->step, path); });
+               former != declared.end()) {
+      record_rename(session, step.path, *former);
+      return;
     }
-    if (!is_declared && !is_named(state.said_same, step.path)) {
-      ask_about_payment(step, *decided, former, *call);
-    }
-    record_rename(session, step.path, former);
-    return;
   }
+}
+
+bool check_payments_before_resending(Session& session, std::string_view primitive) {
+  const RunState& state = session.state();
+  if (!session.settings.resumed || state.edits.empty()) {
+    return false;
+  }
+  bool has_transferred = false;
+  for (const CallState* call : open_calls_under(state, "")) {
+    const bool is_resent = primitive.empty() || module_of(primitive) == module_of(call->primitive);
+    if (!is_resent || session.view.has_requested(state, call->step)) {
+      continue;
+    }
+    const auto decided = std::ranges::find_if(state.steps, [&](const StepState& step) {
+      return has_operator_decision(step) && may_have_former_payment(session, step) &&
+             is_missed_by(session, step, step, *call);
+    });
+    if (decided != state.steps.end()) {
+      const std::string_view former = counterpart_of(decided->path, call->step);
+      transfer_or_ask(session, *decided, *decided,
+                      std::string(former.empty() ? call->step : former), *call);
+      has_transferred = true;
+    }
+  }
+  return has_transferred;
 }
 
 }  // namespace runbook

@@ -97,6 +97,9 @@ Task<void> CallRunner::confirm() const {
 }
 
 Task<Json> CallRunner::run_again() {
+  if (spec.effect != Effect::read) {
+    reject_call_in_decided_group(session, scope, spec.primitive);
+  }
   if (spec.skip) {
     co_return co_await spec.skip();
   }
@@ -123,6 +126,10 @@ Task<Json> CallRunner::run_once() {
   if (const CallState* recorded = match_once_call(session, scope, spec, request, traced)) {
     session.moved_calls.note_replayed(*recorded);
     co_return co_await recorded_result(session, scope, *recorded);
+  }
+  reject_call_in_decided_group(session, scope, spec.primitive);
+  if (check_payments_before_resending(session, spec.primitive)) {
+    co_await session.journal.durable();  // the store has the nonces
   }
   if (spec.skip) {
     co_return co_await spec.skip();
@@ -303,9 +310,6 @@ Task<Json> make_call(Session& session, Scope& scope, CallSpec&& spec) {
   }
   if (spec.effect == Effect::once) {
     spec.recorded_fingerprint = spec.fingerprint();  // hashes the arguments only once
-  }
-  if (scope.mode == Mode::act && spec.effect != Effect::read && !session.settings.replay_only) {
-    reject_call_in_decided_group(session, scope, spec.primitive);
   }
   CallTracing tracing(session, scope, spec);
   if (std::optional<Json> earlier = tracing.start()) {

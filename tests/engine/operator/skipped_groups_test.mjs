@@ -86,3 +86,75 @@ for (const [name, ledger] of [['check', 'mail chat a b'], ['deploy', 'mail chat'
     }
   });
 }
+
+const ABC = `step('a', does 'a') step('b', does 'b') step('c', does 'c')`;
+const SHAPES = {
+  'a group': `group('g', function() ${ABC} end)`,
+  'a step': `step('g', function() ${ABC} end)`,
+  'a loop': `each('g', { 'a', 'b', 'c' }, function(item) does(item)() end)`,
+};
+
+for (const [shape, body] of Object.entries(SHAPES)) {
+  const groups = `step('pre', does 'pre') ${body}`;
+
+  test(`--until stops at its place in ${shape}, whatever was skipped in advance`, async (t) => {
+    for (const [name, until, ledger] of [['g/b', 'g', 'pre a c'], ['g/b', 'g/b', 'pre a'], ['g/c', 'g/c', 'pre a b'], ['g/typo', 'g', 'pre a b c']]) {
+      const project = await skipped(t, [name], { groups });
+      await project.exits(0, `touch ok; runbook resume --until ${until}`);
+      assert.equal(project.ledger(), ledger);
+    }
+  });
+
+  test(`--until stops after ${shape} if a skip in it was withdrawn, or if it lacks the step`, async (t) => {
+    const project = await skipped(t, ['g/typo'], { groups });
+    await project.exits(0, 'runbook mark @last g/typo not-done --reason x; touch ok; runbook resume --until g');
+    assert.doesNotMatch(await project.exits(2, 'runbook resume --until g/typo'), /did you mean g\/typo/);
+    await project.exits(2, 'runbook resume --until g/other');
+    assert.equal(project.ledger(), 'pre a b c');
+  });
+
+  test(`--rerun of ${shape} stops at a step of --until that has failed and was skipped`, async (t) => {
+    const project = new RepairProject(t, 4, `local works = does
+      local function does(name) return name == 'b' and function() fail 'no' end or works(name) end ${body} step('last', does 'last')`);
+    await project.run(1);
+    await project.exits(0, 'runbook skip @last g/b --reason x; runbook resume --rerun g --until g/b');
+    assert.equal(project.ledger(), 'a a');
+  });
+}
+
+test('--until of a step inside a skipped step stops after that step', async (t) => {
+  const project = await skipped(t, ['g'], { groups: SHAPES['a step'] });
+  assert.match(await project.exits(2, 'touch ok; runbook resume --until g/b'), /stopped after g/);
+  assert.equal(project.ledger(), '');
+});
+
+test('--rerun runs a step that was skipped in advance, before a finished step of --until', async (t) => {
+  const project = await skipped(t, ['a'], { groups: ABC });
+  await project.exits(1, 'runbook resume');
+  await project.exits(0, 'touch ok; runbook resume --rerun a --until b');
+  assert.equal(project.ledger(), 'b c a');
+});
+
+for (const [name, group] of [['a session has passed', SHAPES['a group']], ['the recipe has caught', `pcall(function() ${SHAPES['a group']} end)`]]) {
+  test(`undo reaches the steps after a failed group that ${name}`, async (t) => {
+    const project = await skipped(t, ['g'], { groups: `${group} step('z', { undo = does 'undone' }, does 'z')` });
+    const commands = ['runbook resume', 'runbook mark @last g failed --reason x'];
+    await project.exits(0, `${(group.startsWith('pcall') ? commands.toReversed() : commands).join('; ')}; runbook undo @last --yes`);
+    assert.equal(project.ledger(), 'z undone');
+  });
+}
+
+test('a group that has started cannot be skipped or marked, even if an earlier skip was withdrawn', async (t) => {
+  const project = await skipped(t, ['notify']);
+  await project.exits(1, 'runbook mark @last notify not-done --reason x; runbook resume');
+  for (const command of ['skip @last notify', 'mark @last notify failed']) {
+    assert.match(await project.exits(2, `runbook ${command} --reason x`), /is a group of steps/);
+  }
+});
+
+test('a call that a skipped group has already made does not stop the run', async (t) => {
+  const project = new RepairProject(t, 4, `step('outer', function() group('inner', does 'inner') sh { 'test -e ok', reads = true } end)`);
+  await project.run(1);
+  await project.exits(0, 'runbook skip @last outer/inner --reason x; touch ok; runbook resume');
+  assert.equal(project.ledger(), 'inner');
+});

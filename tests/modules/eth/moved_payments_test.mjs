@@ -167,3 +167,49 @@ test('a skip of one item of a renamed loop applies to that item alone', async (t
   await project.mined(0, 'resume', '--same', 'new');
   assert.equal(await project.paid(), 5);
 });
+
+const TRANSFER = PAY.replace(`'pay'`, `'transfer'`);
+const DECLARED = PAY.replace(`'pay'`, `'transfer', { renamed_from = 'pay' }`);
+const inGroup = (steps) => `group('g', function() ${steps} end)`;
+
+async function skippedAfterEdit(t, body, edited, name) {
+  const project = await OpenPayment.create(t, body, { prepare: inEdition4 });
+  await project.drop();
+  project.recipe(edited);
+  assert.match(await project.decide(name, 'skip'), /does not apply to the open payment of "pay/);
+  return project;
+}
+
+for (const [edit, edited, name, bob] of [
+  ['renamed and moved into a group', `${inGroup(TRANSFER)} ${LATER}`, 'g/transfer', 1],
+  ['renamed and moved into the last group', inGroup(TRANSFER), 'g', 0],
+  ['renamed and moved after another payment', `${LATER} ${TRANSFER}`, 'transfer', 1],
+  ['moved after another payment, with renamed_from', `${LATER} ${DECLARED}`, 'transfer', 1],
+]) {
+  test(`a skip of a step that was ${edit} asks before the lost payment is resent`, async (t) => {
+    const project = await skippedAfterEdit(t, PAY, edited, name);
+    assert.match(await project.mined(12, 'resume'), new RegExp(`RB1208[^]*--same ${name}\n`));
+    await project.mined(0, 'resume', '--same', name);
+    assert.deepEqual(await balances(project), [0, bob]);
+  });
+}
+
+test('with renamed_from, a skip applies to the lost payment of a step that has moved into a group', async (t) => {
+  const project = await skippedAfterEdit(t, PAY, `${inGroup(DECLARED)} ${LATER}`, 'g/transfer');
+  await project.mined(0, 'resume');
+  assert.deepEqual(await balances(project), [0, 1]);
+});
+
+test('a failed mark of a renamed group asks before the lost payment is resent', async (t) => {
+  const project = await skippedAfterEdit(t, IN_GROUP, `pcall(function() ${IN_GROUP.replace(`'pay'`, `'transfer'`)} end) ${LATER}`, 'transfer');
+  await project.decide('transfer', 'failed');
+  await project.mined(12, 'resume');
+  await project.mined(0, 'resume', '--same', 'transfer');
+  assert.deepEqual(await balances(project), [0, 1]);
+});
+
+test('a skip of another step asks nothing if the step of the lost payment is still there', async (t) => {
+  const project = await skippedAfterEdit(t, PAY, `${LATER} step('notify', function() end) ${PAY}`, 'notify');
+  await project.mined(0, 'resume');
+  assert.deepEqual(await balances(project), [7, 1]);
+});
