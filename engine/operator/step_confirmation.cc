@@ -246,11 +246,10 @@ Task<void> StepConfirmation::quit() {
 }
 
 std::optional<Error> StepConfirmation::missed_until() const {
-  const auto is_reached = [this](const StepState& step) {
-    return is_under(step.path, until_) && step.state != State::pending &&
-           (step.attempts > 0 || reached_.contains(until_));
+  const auto has_run = [this](const StepState& step) {
+    return is_under(step.path, until_) && step.state != State::pending && step.attempts > 0;
   };
-  if (until_.empty() || std::ranges::any_of(state_.steps, is_reached)) {
+  if (until_.empty() || reached_.contains(until_) || std::ranges::any_of(state_.steps, has_run)) {
     return std::nullopt;
   }
   std::string outcome = "continued to the end of the recipe";

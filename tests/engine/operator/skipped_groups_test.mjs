@@ -122,6 +122,12 @@ for (const [shape, body] of Object.entries(SHAPES)) {
   });
 }
 
+test('--until of an empty loop stops after it', async (t) => {
+  const project = await skipped(t, [], { groups: `each('none', {}, function() end)` });
+  await project.exits(0, 'touch ok; runbook resume --until none');
+  assert.equal(project.ledger(), '');
+});
+
 test('--until of a step inside a skipped step stops after that step', async (t) => {
   const project = await skipped(t, ['g'], { groups: SHAPES['a step'] });
   assert.match(await project.exits(2, 'touch ok; runbook resume --until g/b'), /stopped after g/);
