@@ -52,6 +52,13 @@ Suggestions steps_for_renamed(const Error& error, const std::string& run) {
   Suggestion same{"resume", run,
                   "if the step was renamed from \"" + old + "\": keeps its recorded work"};
   Suggestion other{"resume", run, "if it is a new step: runs it"};
+  if (const std::string& payer = string_field(error.detail, "payment_step"); !payer.empty()) {
+    Suggestion skip{"skip", run, "if \"" + step + "\" replaces that step: cancels its payment",
+                    payer};
+    skip.is_choice = true;
+    other.meaning = "otherwise: sends that payment";
+    return {skip.with("--reason '...'"), other.with("--new", step)};
+  }
   if (error.detail.contains("moved_call")) {
     same.meaning = "if the call was moved from \"" + old + "\": does not repeat it";
     other.meaning = "if it is a different call: executes it";

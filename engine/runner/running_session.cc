@@ -171,9 +171,7 @@ Task<void> RunningSession::run_recipe() {
     co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
-    if (check_payments_before_resending(parts_.session)) {
-      co_await parts_.journal.durable();  // the store has the nonces
-    }
+    check_payments_before_resending(parts_.session);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);
     const std::vector<std::string> dropped =

@@ -77,6 +77,21 @@ void transfer_or_ask(Session& session, const StepState& step, const StepState& d
   stop_at(step.path, std::move(question));
 }
 
+/// The decided path may be a group, or lie anywhere, so --same could not tell which records to
+/// transfer. The operator skips the former step instead.
+[[noreturn]] void ask_before_resending(const std::string& run, const StepState& decided,
+                                       const CallState& call) {
+  Error question = answered_error(
+      Code::step_renamed,
+      fmt::format(R"("{}" is {}, but the removed step "{}" has an open payment: {})", decided.path,
+                  decision_text(decided), call.step, call_description(call)),
+      {{"to cancel the payment", {CommandLine{"skip", run, {{"--reason '...'"}}, call.step}}},
+       {"to send it", {CommandLine{"resume", run, {{"--new", decided.path}}}}}},
+      Json{{"step", decided.path}, {"payment_step", call.step}});
+  question.effect = EffectDone::none;
+  stop_at(decided.path, std::move(question));
+}
+
 }  // namespace
 
 void raise_failed_group(const Session& session, std::string_view path) {
@@ -152,29 +167,23 @@ void check_former_payments(Session& session, const StepState& step, const StepSp
   }
 }
 
-bool check_payments_before_resending(Session& session, std::string_view primitive) {
+void check_payments_before_resending(const Session& session, std::string_view primitive) {
   const RunState& state = session.state();
   if (!session.settings.resumed || state.edits.empty()) {
-    return false;
+    return;
   }
-  bool has_transferred = false;
   for (const CallState* call : open_calls_under(state, "")) {
     const bool is_resent = primitive.empty() || module_of(primitive) == module_of(call->primitive);
     if (!is_resent || session.view.has_requested(state, call->step)) {
       continue;
     }
-    const auto decided = std::ranges::find_if(state.steps, [&](const StepState& step) {
-      return has_operator_decision(step) && may_have_former_payment(session, step) &&
-             is_missed_by(session, step, step, *call);
-    });
-    if (decided != state.steps.end()) {
-      const std::string_view former = counterpart_of(decided->path, call->step);
-      transfer_or_ask(session, *decided, *decided,
-                      std::string(former.empty() ? call->step : former), *call);
-      has_transferred = true;
+    for (const StepState& step : state.steps) {
+      if (has_operator_decision(step) && may_have_former_payment(session, step) &&
+          is_missed_by(session, step, step, *call)) {
+        ask_before_resending(session.journal.run(), step, *call);
+      }
     }
   }
-  return has_transferred;
 }
 
 }  // namespace runbook

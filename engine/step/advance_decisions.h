@@ -29,9 +29,8 @@ void reject_call_in_decided_group(const Session& session, const Scope& scope,
 /// with renamed_from, transfers the removed step's records instead.
 void check_former_payments(Session& session, const StepState& step, const StepSpec& spec);
 
-/// Does the same for all skips and marks in advance, wherever their steps are, before such a
-/// payment would be resent: by a call of `primitive` or, if that is empty, at the end of the
-/// recipe. Returns whether it has transferred records.
-bool check_payments_before_resending(Session& session, std::string_view primitive = {});
+/// Asks about all other skips and marks in advance, before such a payment would be resent: by a
+/// call of `primitive` or, if that is empty, at the end of the recipe.
+void check_payments_before_resending(const Session& session, std::string_view primitive = {});
 
 }  // namespace runbook

@@ -128,9 +128,7 @@ Task<Json> CallRunner::run_once() {
     co_return co_await recorded_result(session, scope, *recorded);
   }
   reject_call_in_decided_group(session, scope, spec.primitive);
-  if (check_payments_before_resending(session, spec.primitive)) {
-    co_await session.journal.durable();  // the store has the nonces
-  }
+  check_payments_before_resending(session, spec.primitive);
   if (spec.skip) {
     co_return co_await spec.skip();
   }

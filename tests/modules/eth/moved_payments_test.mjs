@@ -188,8 +188,9 @@ for (const [edit, edited, name, bob] of [
 ]) {
   test(`a skip of a step that was ${edit} asks before the lost payment is resent`, async (t) => {
     const project = await skippedAfterEdit(t, PAY, edited, name);
-    assert.match(await project.mined(12, 'resume'), new RegExp(`RB1208[^]*--same ${name}\n`));
-    await project.mined(0, 'resume', '--same', name);
+    assert.match(await project.mined(12, 'resume'), new RegExp(`RB1208[^]*runbook skip \\S+ pay --reason[^]*--new ${name}\n`));
+    await project.decide('pay', 'skip');
+    await project.mined(0, 'resume');
     assert.deepEqual(await balances(project), [0, bob]);
   });
 }
@@ -204,8 +205,21 @@ test('a failed mark of a renamed group asks before the lost payment is resent', 
   const project = await skippedAfterEdit(t, IN_GROUP, `pcall(function() ${IN_GROUP.replace(`'pay'`, `'transfer'`)} end) ${LATER}`, 'transfer');
   await project.decide('transfer', 'failed');
   await project.mined(12, 'resume');
-  await project.mined(0, 'resume', '--same', 'transfer');
-  assert.deepEqual(await balances(project), [0, 1]);
+  await project.mined(0, 'resume', '--new', 'transfer');
+  assert.deepEqual(await balances(project), [7, 1]);
+});
+
+test('a skip of a renamed and moved step asks about each of its lost payments', async (t) => {
+  const loop = (name) => `step('${name}', function() each('to', { 7, 5 }, { jobs = 2 }, function(value) pay(alice, value) end) end)`;
+  const project = await OpenPayment.create(t, loop('payout'), { count: 2, prepare: inEdition4 });
+  await project.drop();
+  project.recipe(inGroup(loop('payouts')));
+  await project.decide('g/payouts', 'skip');
+  for (let payment = 0; payment < 2; payment++) {
+    await project.decide(/runbook skip \S+ (\S+)/.exec(await project.mined(12, 'resume'))[1], 'skip');
+  }
+  await project.mined(0, 'resume');
+  assert.equal(await project.paid(), 0);
 });
 
 test('a skip of another step asks nothing if the step of the lost payment is still there', async (t) => {
