@@ -1,5 +1,6 @@
 // create_secret on existing Secrets, new custom types, stuck StatefulSets, and plans of kustomize directories, with a real API server.
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
@@ -11,6 +12,8 @@ test('updates', async (t) => {
   const project = new Project(t, { PATH: `${join(cache, 'bin')}:${process.env.PATH}`, CONTROL_PLANE: 'api' });
   await project.serveReal('control_plane.sh');
   project.env.KUBECONFIG = project.path('kubeconfig');
+  // An unfinished run of a failed subtest would block the runs of the later ones.
+  t.beforeEach(() => rmSync(project.path('.runbook'), { recursive: true, force: true }));
   const write = (body) => project.write('r.lua', `local k = require('kubectl').cluster { context = 'admin', namespace = 'default' }
 step('change', function() ${body} end)`);
   const live = async (name) => JSON.parse(await project.sh(`kubectl get secret ${name} -o json`));
