@@ -142,17 +142,22 @@ function transferredSkips(known, move) {
 function noteDecisions(known, { move, stderr }, before) {
   const { decision } = move;
   const named = [...move.values('--rerun', '--from', '--to'), ...(decision ? [decision.step] : [])];
-  known.decisions = known.decisions.filter(({ step, effects }) => {
+  known.decisions = known.decisions.filter(({ step, effects, isTransferred }) => {
     const names = known.isRenameOpen ? [step] : known.shape.namesOf(step, known.isEdited).slice(0, known.hasNewName ? 1 : 2);
     // `finally` is the name of all handlers together.
     const isNamed = names.some((name) => named.includes(name) || named.includes('finally') && isBelow(name, 'finally'));
     // Until --same, a renamed step's decision stays with its former name.
     const isDiscarded = named.includes(step) && stderr.includes('skips and marks are discarded');
-    const isAboutFormerStep = !isBelow(step, known.shape.editedStep);
+    const isAboutFormerStep = !isTransferred && !isBelow(step, known.shape.editedStep);
     return !isNamed && !isDiscarded && !(isAboutFormerStep && effects.some((effect) => declaredNew(known, move).includes(effect)));
   });
   known.markedDone = known.markedDone.filter((effect) => !named.some((step) => known.effectsBelow(step).includes(effect)));
   known.decisions = [...known.decisions, ...transferredSkips(known, move)];
+  // After --same, the decisions about a renamed step are about its new name, so a later --new does not end them.
+  const { editedStep } = known.shape;
+  if (move.values('--same').includes(editedStep) && known.shape.namesOf(editedStep, true).length > 1) {
+    known.decisions = known.decisions.map((one) => ({ ...one, isTransferred: true }));
+  }
   if (!decision) return;
   const effects = known.effectsDecidedBy(decision.step);
   if (['skip', 'done', 'failed'].includes(decision.kind)) known.decisions = [...known.decisions, { ...decision, effects }];

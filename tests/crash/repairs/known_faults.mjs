@@ -45,6 +45,8 @@ export const KNOWN_FAULTS = [
   'commands/flat/waiting: mark charge done; undo --yes',
   'commands/flat/waiting: skip charge; undo --yes',
   'commands/flat/killed-after: mark charge failed; cancel',
+  // The checks took --accept-new for the end of a skip that --same had transferred.
+  'commands/renamed-first/killed-before: skip payout; resume --same payouts; resume --accept-new',
   // A repeated undo omits a payment that is still open.
   'payments/flat/mined-at-signing: mark charge done; undo --except charge --yes; undo --yes',
   // A decision about a step's new name misses the payment under its former name.
