@@ -52,13 +52,6 @@ Suggestions steps_for_renamed(const Error& error, const std::string& run) {
   Suggestion same{"resume", run,
                   "if the step was renamed from \"" + old + "\": keeps its recorded work"};
   Suggestion other{"resume", run, "if it is a new step: runs it"};
-  if (const std::string& payer = string_field(error.detail, "payment_step"); !payer.empty()) {
-    Suggestion skip{"skip", run, "if \"" + step + "\" replaces that step: cancels its payment",
-                    payer};
-    skip.is_choice = true;
-    other.meaning = "otherwise: sends that payment";
-    return {skip.with("--reason '...'"), other.with("--new", step)};
-  }
   if (error.detail.contains("moved_call")) {
     same.meaning = "if the call was moved from \"" + old + "\": does not repeat it";
     other.meaning = "if it is a different call: executes it";
@@ -71,12 +64,23 @@ Suggestions steps_for_renamed(const Error& error, const std::string& run) {
   return {same.with("--same", step), other.with("--new", step)};
 }
 
+/// A step was skipped or marked in advance, and the payment of a removed step would be resent.
+Suggestions steps_for_former_payment(const Error& error, const std::string& run) {
+  const std::string& step = string_field(error.detail, "step");
+  Suggestion skip{"skip", run, "if \"" + step + "\" replaces that step: cancels its payment",
+                  string_field(error.detail, "payment_step")};
+  skip.is_choice = true;
+  Suggestion send{"resume", run, "otherwise: sends that payment"};
+  return {skip.with("--reason '...'"), send.with("--new", step)};
+}
+
 /// Returns the commands for an error that stopped the session between steps; none for others.
 Suggestions steps_for_stop(const RunState& state, const std::string& run, const Error& error) {
   const std::string& other = string_field(error.detail, "run");
   const std::string& way_on = string_field(error.detail, "way_on");
   if (error.code == Code::step_renamed && !string_field(error.detail, "step").empty()) {
-    return steps_for_renamed(error, run);
+    return error.detail.contains("payment_step") ? steps_for_former_payment(error, run)
+                                                 : steps_for_renamed(error, run);
   }
   if (error.code == Code::parameters_changed) {  // without names, the second is a duplicate
     return {continuation(state, run, "continues after you restore the old value"),

@@ -1,6 +1,7 @@
 #include "engine/journal/decided_calls.h"
 
 #include "engine/journal/given_up.h"
+#include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/edition.h"
 
 namespace runbook {
@@ -8,6 +9,11 @@ namespace runbook {
 const StepState* deciding_step(const RunState& state, const CallState& call) {
   const StepState* own = state.find_step(call.step);
   return own != nullptr && has_operator_decision(*own) ? own : decided_ancestor(state, call.step);
+}
+
+bool is_undecided_payment(const RunState& state, const CallState& call) {
+  return is_payment(call) && !call.said_done.has_value() && !is_given_up(state, call) &&
+         deciding_step(state, call) == nullptr;
 }
 
 bool is_guarded_by_decision(const RunState& state, const CallState& call) {

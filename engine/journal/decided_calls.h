@@ -9,6 +9,9 @@ namespace runbook {
 /// Returns the call's own step if it is skipped or marked, or else such a step above it, or null.
 const StepState* deciding_step(const RunState& state, const CallState& call);
 
+/// Returns whether an open call is a payment that no skip, mark, rewind or cancellation applies to.
+bool is_undecided_payment(const RunState& state, const CallState& call);
+
 /// Returns whether a decision is a reason to ask before another step makes an equal call. Before
 /// edition 4, only a step that is marked as done is.
 bool is_guarded_by_decision(const RunState& state, const CallState& call);

@@ -99,8 +99,9 @@ bool StepConfirmation::has_passed_outer_step() const {
   });
 }
 
-/// Until the recipe arrives there, only steps that have run count: a skip in advance says nothing
-/// about the steps before it. Afterwards, only what this session has begun can be unfinished.
+/// Before the recipe reaches the step of --until, only steps that have run count, because a skip in
+/// advance says nothing about earlier steps. Afterwards, only this session's steps can be
+/// unfinished.
 bool StepConfirmation::has_until_ended() const {
   const StepState* last = state_.find_step(until_);
   if (last != nullptr && last->attempts > 0) {

@@ -15,7 +15,6 @@
 #include "engine/journal/given_up.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 namespace {
@@ -76,8 +75,7 @@ void reject_started_group(const RunState& state, const std::string& run, const S
 
 std::string unaffected_payment_note(const RunState& state) {
   for (const CallState* call : open_calls_under(state, "")) {
-    if (is_payment(*call) && !call->said_done.has_value() && !is_given_up(state, *call) &&
-        deciding_step(state, *call) == nullptr) {
+    if (is_undecided_payment(state, *call)) {
       return fmt::format(
           "\nThe skip does not apply to the open payment of \"{}\". If you have renamed or moved "
           "that step, skip it under its former name.",

@@ -13,7 +13,6 @@
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/signed_nonce.h"
 #include "engine/journal/stops/edition.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/step_events.h"
@@ -31,8 +30,7 @@ const StepState* advance_decision(const RunState& state, std::string_view path) 
 bool is_missed_by(const Session& session, const StepState& decided, const StepState& requested,
                   const CallState& call) {
   const RunState& state = session.state();
-  return is_payment(call) && call.begun < decided.finished && !call.said_done.has_value() &&
-         !is_given_up(state, call) && deciding_step(state, call) == nullptr &&
+  return call.begun < decided.finished && is_undecided_payment(state, call) &&
          is_left_behind(state, session.view, *state.find_step(call.step), {requested.path});
 }
 
@@ -148,9 +146,12 @@ void check_former_payments(Session& session, const StepState& step, const StepSp
   }
   const StepState* decided =
       has_operator_decision(step) ? &step : decided_ancestor(state, step.path);
+  if (decided == nullptr) {
+    return;
+  }
   const std::vector<std::string> declared = old_paths(spec.request(step.path));
   for (const CallState* call : open_calls_under(state, "")) {
-    if (decided == nullptr || !is_missed_by(session, *decided, step, *call)) {
+    if (!is_missed_by(session, *decided, step, *call)) {
       continue;
     }
     if (declared.empty()) {
