@@ -13,7 +13,6 @@
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
 #include "modules/fs/copy.h"
-#include "modules/fs/creation_mode.h"
 #include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
@@ -56,16 +55,12 @@ Json status_of(const files::Overlay* overlay, const std::string& path) {
   return overlay != nullptr ? overlay->stat(path) : files::look(path);
 }
 
-void report_missing_header(Call& call, std::size_t address_column) {
-  const std::string problem = fmt::format(
-      "{} seems to have no header: column {} of its first row is an address, which fs.csv "
-      "reads as a column name",
-      files::project_path(call.text("path"), call.host().root), address_column);
-  const std::string hint = "add a first row with the column names, such as: address,amount";
-  if (call.host().edition >= 4) {
-    refuse(Code::encoding_invalid, problem, hint);
-  }
-  call.warn("missing_header", problem + ". That row is not in the result; " + hint);
+[[noreturn]] void reject_missing_header(Call& call, std::size_t address_column) {
+  refuse(Code::encoding_invalid,
+         fmt::format("{} seems to have no header: column {} of its first row is an address, which "
+                     "fs.csv reads as a column name",
+                     files::described_path(call, "path"), address_column),
+         "add a first row with the column names, such as: address,amount");
 }
 
 }  // namespace
@@ -130,7 +125,7 @@ Task<Json> csv(Call& call) {
   };
   Json table = co_await inspect(call, std::move(work));
   if (address_column != 0) {
-    report_missing_header(call, address_column);
+    reject_missing_header(call, address_column);
   }
   co_return table;
 }
@@ -164,7 +159,6 @@ Task<Json> file_sha256(Call& call) {
 }
 
 Task<Json> write(Call& call) {
-  files::warn_of_wider_access(call, call.text("path"));
   const std::string content = call.text("content");
   return change_path(
       call, "path",
@@ -187,20 +181,11 @@ bool remove_will_change(Call& call) {
 }
 
 Task<Json> copy(Call& call) {
-  files::TreeCopy tree(call.host().edition);
-  std::function<Json()> work = [&tree, from = call.text("from"), to = call.text("to"),
-                                parents = call.flag("parents")] {
-    tree.copy(from, to, parents);
-    return Json{{"path", to}};
-  };
-  Json result = co_await change_path(call, "to", std::move(work));
-  if (!tree.unfollowed_link().empty()) {
-    call.warn("unfollowed link",
-              "fs.copy did not follow the symbolic link " +
-                  files::project_path(tree.unfollowed_link(), call.host().root) +
-                  ", as cp would. To follow it, set edition = 2 in the recipe's header");
-  }
-  co_return result;
+  return change_path(
+      call, "to", [from = call.text("from"), to = call.text("to"), parents = call.flag("parents")] {
+        files::copy_path(from, to, parents);
+        return Json{{"path", to}};
+      });
 }
 
 Task<Json> remove(Call& call) {

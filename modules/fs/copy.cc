@@ -11,6 +11,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/file_replacement.h"
 #include "engine/base/id.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/fs/change.h"
 #include "modules/fs/look.h"
 
@@ -65,11 +66,11 @@ void set_mode(const fs::path& path, fs::perms mode) {
   }
 }
 
-}  // namespace
+void place_entry(const fs::path& from, const fs::path& to, bool parents);
 
 // An existing directory keeps its mode. A new one takes the source's before it is filled, because
 // an attempt after an interruption will find it existing.
-void TreeCopy::place_folder(const fs::path& from, const fs::path& to) {
+void place_folder(const fs::path& from, const fs::path& to) {
   std::error_code failed;
   const fs::perms mode = fs::status(from, failed).permissions();
   const bool is_new = !fs::exists(to, failed);
@@ -79,7 +80,7 @@ void TreeCopy::place_folder(const fs::path& from, const fs::path& to) {
   }
   for (fs::directory_iterator next(from, failed), end; !failed && next != end;
        next.increment(failed)) {
-    place(next->path(), to / next->path().filename(), false);
+    place_entry(next->path(), to / next->path().filename(), false);
   }
   if (failed) {
     fail(Code::file_unreadable, from, "listing", failed.value());
@@ -89,44 +90,8 @@ void TreeCopy::place_folder(const fs::path& from, const fs::path& to) {
   }
 }
 
-mode_t mode_of_replacement(mode_t source, mode_t old) {
-  const mode_t read_write = old & source & 0666U;
-  const mode_t may_execute = (old & 0444U) >> 2U | (old & 0111U);
-  return read_write | (source & may_execute) | (old & source & 07000U);
-}
-
-void refuse_copy_into_itself(const fs::path& from, const fs::path& to) {
-  const fs::path inside = to.lexically_normal().lexically_relative(from.lexically_normal());
-  if (!inside.empty() && *inside.begin() != "..") {
-    refuse(Code::option_invalid, fmt::format("fs.copy: {} is inside {}, or is the same path",
-                                             to.string(), from.string()));
-  }
-}
-
-fs::path TreeCopy::followed(const fs::path& path) {
-  if (follows_links_) {
-    return link_target(path);
-  }
-  if (std::error_code absent; fs::is_symlink(path, absent)) {
-    unfollowed_link_ = path;
-  }
-  return path;
-}
-
-void TreeCopy::copy(const fs::path& from, const fs::path& to, bool parents) {
-  const fs::path source = followed(from);
-  if (follows_links_ && from != to) {  // a link to the source would be no copy of it
-    std::error_code unresolved;
-    const fs::path real_source = fs::canonical(source, unresolved);
-    if (!unresolved) {
-      refuse_copy_into_itself(real_source, fs::weakly_canonical(to, unresolved));
-    }
-  }
-  place(source, to, parents);
-}
-
 // What cannot be copied is refused before any folder is made.
-void TreeCopy::place(const fs::path& from, const fs::path& to, bool parents) {
+void place_entry(const fs::path& from, const fs::path& to, bool parents) {
   std::error_code failed;
   const fs::file_type type = fs::symlink_status(from, failed).type();
   const bool is_folder = type == fs::file_type::directory;
@@ -145,8 +110,54 @@ void TreeCopy::place(const fs::path& from, const fs::path& to, bool parents) {
   } else if (type == fs::file_type::symlink) {
     place_link(from, to);
   } else {
-    place_file(from, followed(to));
+    place_file(from, link_target(to));
   }
+}
+
+bool are_different_links(const fs::path& from, const fs::path& to) {
+  std::error_code absent;
+  return fs::is_symlink(from, absent) && fs::is_symlink(to, absent) &&
+         (from.filename() != to.filename() ||
+          !fs::equivalent(from.parent_path(), to.parent_path(), absent));
+}
+
+}  // namespace
+
+mode_t mode_of_replacement(mode_t source, mode_t old) {
+  const mode_t read_write = old & source & 0666U;
+  const mode_t may_execute = (old & 0444U) >> 2U | (old & 0111U);
+  return read_write | (source & may_execute) | (old & source & 07000U);
+}
+
+void refuse_copy_into_itself(const fs::path& from, const fs::path& to) {
+  const fs::path inside = to.lexically_normal().lexically_relative(from.lexically_normal());
+  if (!inside.empty() && *inside.begin() != "..") {
+    refuse(Code::option_invalid, fmt::format("fs.copy: {} is inside {}, or is the same path",
+                                             to.string(), from.string()));
+  }
+}
+
+void refuse_two_links(const fs::path& from, const fs::path& to) {
+  refuse(Code::file_unwritable,
+         fmt::format("cannot copy {} to {}: both are symbolic links, so the copy would overwrite "
+                     "the target of the second",
+                     from.string(), to.string()),
+         fmt::format("if an earlier copy left that link, remove it: rm {}; then runbook resume. To "
+                     "overwrite its target, pass the target's path as the destination",
+                     shell_word(to.string())));
+}
+
+void copy_path(const fs::path& from, const fs::path& to, bool parents) {
+  const fs::path source = link_target(from);
+  std::error_code unresolved;
+  const fs::path real_source = fs::canonical(source, unresolved);
+  if (!unresolved && from != to) {  // place_entry() reports a missing source
+    if (are_different_links(from, to)) {
+      refuse_two_links(from, to);
+    }
+    refuse_copy_into_itself(real_source, fs::weakly_canonical(to, unresolved));
+  }
+  place_entry(source, to, parents);
 }
 
 }  // namespace runbook::files

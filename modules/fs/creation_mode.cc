@@ -1,7 +1,6 @@
 #include "modules/fs/creation_mode.h"
 
 #include <endian.h>
-#include <fmt/core.h>
 #include <linux/limits.h>
 #include <linux/posix_acl.h>
 #include <linux/posix_acl_xattr.h>
@@ -12,12 +11,9 @@
 #include <cstring>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
-#include <system_error>
 
 #include "engine/base/fs/file.h"
-#include "modules/fs/description.h"
 
 namespace runbook::files {
 namespace {
@@ -61,37 +57,11 @@ std::optional<int> default_acl_mode(const std::filesystem::path& directory) {
   return static_cast<int>(permissions[ACL_USER_OBJ] << 6U | group << 3U | permissions[ACL_OTHER]);
 }
 
-int cached_umask() {
-  static const int mask = read_umask();
-  return mask;
-}
-
-struct ReportedAclDirectories {
-  std::set<std::filesystem::path> paths;
-};
-
 }  // namespace
 
 int creation_mode(const std::filesystem::path& path, int requested) {
-  return requested & default_acl_mode(path.parent_path()).value_or(~cached_umask());
-}
-
-void warn_of_wider_access(Call& call, const std::filesystem::path& path) {
-  const bool is_private = path.string().starts_with(call.host().run_folder.string() + "/");
-  std::error_code reported_by_write;
-  if (call.host().edition >= 3 || call.has("mode") || is_private ||
-      std::filesystem::exists(path, reported_by_write)) {
-    return;
-  }
-  const std::filesystem::path target = link_target(path);
-  const int mode = creation_mode(target, 0666);
-  if ((mode & cached_umask()) != 0 &&
-      call.host().of_session<ReportedAclDirectories>().paths.insert(target.parent_path()).second) {
-    call.warn("default ACL",
-              fmt::format("{} gets mode {:04o} from its directory's default ACL, although the "
-                          "umask allows only {:04o}. To choose, set the call's mode option",
-                          project_path(target, call.host().root), mode, 0666 & ~cached_umask()));
-  }
+  static const int mask = read_umask();
+  return requested & default_acl_mode(path.parent_path()).value_or(~mask);
 }
 
 }  // namespace runbook::files

@@ -197,8 +197,8 @@ Function copy_function() {
       .effect = Effect::idempotent,
       .summary =
           "Copies a file, or a directory recursively. Symbolic links inside a directory are copied "
-          "as links. A link that is the source or the destination is followed. "
-          "Other files at the destination are kept.",
+          "as links. A link that is the source or the destination is followed, but the call fails "
+          "if both are links. Other files at the destination are kept.",
       .options = {as_input(path_option("from", "the source path")),
                   path_option("to", "the full path of the copy (not the directory to copy into)"),
                   kParents, diff_option()},

@@ -67,7 +67,6 @@ class FileEdit {
         root_(host.root),
         scratch_(overlay.resolve(host.run_folder, Follow::yes).path),
         now_(now),
-        copied_links_(copy_follows_links(host.edition) ? Follow::yes : Follow::no),
         changed_(changed) {}
 
   /// Returns whether the file changes.
@@ -132,11 +131,14 @@ class FileEdit {
   }
 
   void copy(const fs::path& from, const fs::path& to, bool parents, bool is_nested = false) {
-    const Resolved source = overlay_.resolve(from, is_nested ? Follow::no : copied_links_);
+    const Resolved source = overlay_.resolve(from, is_nested ? Follow::no : Follow::yes);
     const Node::Type type = source.node.type;
     if (type == Node::Type::absent || type == Node::Type::other) {
       const int reason = type == Node::Type::absent ? ENOENT : EINVAL;
       fail(Code::file_unreadable, from, "copying", source.error != 0 ? source.error : reason);
+    }
+    if (!is_nested && are_different_links(from, to)) {
+      refuse_two_links(from, to);
     }
     if (type == Node::Type::directory) {
       refuse_copy_into_itself(from, to);
@@ -176,6 +178,13 @@ class FileEdit {
  private:
   bool is_scratch(const Resolved& place) const {
     return place.error == 0 && place.path != scratch_ && lies_below(place.path, scratch_);
+  }
+
+  bool are_different_links(const fs::path& from, const fs::path& to) const {
+    const Resolved source = overlay_.resolve(from, Follow::no);
+    const Resolved place = overlay_.resolve(to, Follow::no);
+    return from.has_filename() && to.has_filename() && source.node.type == Node::Type::link &&
+           place.node.type == Node::Type::link && source.path != place.path;
   }
 
   void note_place(const Resolved& place) { touches_scratch_ |= is_scratch(place); }
@@ -270,7 +279,7 @@ class FileEdit {
       file.mode = static_cast<int>(
           mode_of_replacement(static_cast<mode_t>(file.mode), static_cast<mode_t>(old.mode)));
     }
-    replace_file(to, overlay_.resolve(to, copied_links_), std::move(file));
+    replace_file(to, overlay_.resolve(to, Follow::yes), std::move(file));
   }
 
   void copy_link(const fs::path& to, const Node& link) {
@@ -297,7 +306,6 @@ class FileEdit {
   fs::path root_;
   fs::path scratch_;
   Timestamp now_;
-  Follow copied_links_;
   std::set<fs::path>& changed_;
   bool touches_scratch_ = false;
   bool is_new_tree_ = false;

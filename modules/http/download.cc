@@ -21,7 +21,6 @@
 #include "engine/io/http/retry_after.h"
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
-#include "modules/fs/creation_mode.h"
 #include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
@@ -220,7 +219,7 @@ Task<void> receive_file(Download& download) {
     download.call.log(Stream::err,
                       fmt::format("{}; retrying after {} bytes", failure->message, part.size()));
     const std::chrono::milliseconds requested =
-        std::min(requested_backoff(*failure, download.call.host().edition), kLongestRetryDelay);
+        std::min(requested_backoff(*failure), kLongestRetryDelay);
     const std::chrono::milliseconds delay = std::max(kRetryDelay * failures, requested);
     co_await download.call.host().loop.sleep(delay, download.call.cancel());
   }
@@ -325,7 +324,6 @@ Task<Json> download_file(Call& call) {
       co_return result;
     }
   }
-  files::warn_of_wider_access(call, path);
   co_await loop.blocking([&part, &mode] { part.commit(mode); });
   co_return download_result(call, part.size(), actual, true);
 }

@@ -1,10 +1,18 @@
 -- The sh scripts that write and copy files. They run on the host or on this machine, with GNU tools or busybox.
 local files, handles = ...
 
---- Returns the argument LINKS of PACK and PLACE: whether a link that is the source or the destination is followed.
---- @return 'follow'|'keep'
-function files.link_rule()
-  return handles.edition() >= 2 and 'follow' or 'keep'
+--- Raises the error for a copy from a symbolic link to another. The destination may be a copy of the source link
+--- itself, and following it would then overwrite the source's current or previous target.
+--- @param from string
+--- @param link string the destination
+--- @param host? string where the destination is; nil for this machine
+function files.reject_two_links(from, link, host)
+  local place = host and ' on ' .. host or ''
+  handles.refuse('RB0803',
+    ('cannot copy %s to %s%s: both are symbolic links, so the copy would overwrite the target of the second')
+      :format(from, link, place),
+    ('if an earlier copy left that link, remove it%s: %s; then runbook resume. To overwrite its target, pass the '
+      .. "target's path as the destination"):format(place, handles.shell_line { 'rm', link }))
 end
 
 -- Defines `replace_file PATH MODE OWNER rename|in_place`, which every remote writer uses. PATH contains a slash, and
@@ -49,26 +57,22 @@ replace_file() (
 )
 ]]
 
--- write PATH MODE METHOD LINKS: replaces the file; for a symbolic link, its target. Unless LINKS is "follow", a link
--- that cannot be resolved is itself replaced.
+-- write PATH MODE METHOD: replaces the file; for a symbolic link, its target.
 files.WRITE = files.REPLACE .. [[set -eu
 file=$1
 case $file in /*) ;; *) file=./$file ;; esac
 if [ -L "$file" ]; then
-  if target=$(readlink -f "$file"); then file=$target
-  elif [ "${4:-}" = follow ]; then echo "$1 is a broken link" >&2; exit 1
-  fi
+  file=$(readlink -f "$file") || { echo "$1 is a broken link" >&2; exit 1; }
 fi
 umask 022
 [ -d "${file%/*}/" ] || mkdir -p "${file%/*}"
 replace_file "$file" "$2" "" "$3"]]
 
--- pack PATH LINKS: prints an archive with one top-level entry. "site/." needs its real name for that.
-files.PACK = [[path=$1 links=$2 follow=
-case $(basename -- "$path") in . | ..) links=follow ;; esac
-if [ "$links" = follow ]; then
-  if [ -d "$path" ]; then path=$(CDPATH="" cd -P -- "$path" && pwd) || exit; else follow=-h; fi
-fi
+-- pack PATH: prints a line that tells whether PATH is a symbolic link, then an archive with one top-level entry.
+-- "site/." needs its real name for that.
+files.PACK = [[path=$1 follow=
+if [ -L "${path%/}" ]; then echo link; else echo other; fi
+if [ -d "$path" ]; then path=$(CDPATH="" cd -P -- "$path" && pwd) || exit; else follow=-h; fi
 [ -z "$follow" ] || ls -L -- "$path" >/dev/null || exit
 tar -C "$(dirname -- "$path")" $follow -czf - -- "$(basename -- "$path")"]]
 
@@ -149,17 +153,24 @@ merge() (
 )
 ]]
 
--- place STAGING TO MODE OWNER LINKS: unpacks the whole archive below STAGING, then copies it over TO.
+-- place STAGING TO MODE OWNER: unpacks the whole output of PACK below STAGING, then copies it over TO. It rejects a
+-- copy from a link to a link, with a line that ssh.lua recognizes.
 files.PLACE = files.REPLACE .. PLACE_FILE .. MERGE .. [[set -eu
-new=$(mktemp -d "$1/XXXXXX") to=$2 mode=$3 owner=$4 links=$5 user=$(id -u) timestamps=--preserve=timestamps
+new=$(mktemp -d "$1/XXXXXX") to=$2 mode=$3 owner=$4 user=$(id -u) timestamps=--preserve=timestamps
 case $to in /*) ;; *) to=./$to ;; esac
 trap 'rm -rf -- "$new" "$to.runbook-$$" 2>/dev/null || { chmod -R u+rwx -- "$new"; rm -rf -- "$new"; }' EXIT
 cp --version >/dev/null 2>&1 || timestamps=
 mkdir "$new/archive"
+read -r source_type
 tar -C "$new/archive" -xzf -
 umask 022
 name=$(ls -A "$new/archive")
 staged=$new/archive/$name
+is_directory "$staged" || [ ! -d "$to" ] || to=$to/$name
+if [ "$source_type" = link ] && [ -L "$to" ]; then
+  printf '%s is a link, and so is the source\n' "$to" >&2
+  exit 1
+fi
 chown -R "$user:$(id -g)" "$new"
 [ -z "$owner" ] || chown -Rh -- "$owner" "$staged"
 [ -z "$mode" ] || find "$staged" -type f -exec chmod "$mode" {} +
@@ -174,17 +185,14 @@ if is_directory "$staged"; then
   fi
   exit
 fi
-[ ! -d "$to" ] || to=$to/$name
 [ ! -d "$to" ] || { echo "${to#./} is a folder" >&2; exit 1; }
 if ! is_file "$staged"; then
-  [ ! -L "$staged" ] || printf 'did not follow %s\n' "$name"
   cp -Pp -- "$staged" "$to.runbook-$$"
   mv -f -- "$to.runbook-$$" "$to"
-elif [ -L "$to" ] && [ "$links" = follow ]; then
+elif [ -L "$to" ]; then
   target=$(readlink -f "$to") || { echo "${to#./} is a broken link" >&2; exit 1; }
   place_file "$staged" "$target"
 else
-  [ ! -L "$to" ] || printf 'did not follow %s\n' "${to#./}"
   place_file "$staged" "$to"
 fi]]
 

@@ -8,7 +8,7 @@
 return [==[
 # Installed by runbook, which removes it when its session ends.
 #   call hello REUSED
-#   call run EFFECT text|piped|bounded|streamed|internal RECORD STEP SETTLED SUDO LIMIT any|STATUSES no|yes|pipe|LINES
+#   call run EFFECT text|piped|streamed|internal RECORD STEP SETTLED SUDO LIMIT any|STATUSES no|yes|pipe|LINES
 #     CWD COMMAND...
 #   call ask RECORD [streamed]
 #   call fetch RECORD
@@ -142,19 +142,18 @@ record_output() {
   fi
 }
 
-# await_reader PID TURNS: once the command has ended, a reader sleeps only if a daemon keeps its empty pipe open.
+# await_reader PID: once the command has ended, a reader sleeps only if a daemon keeps its empty pipe open.
 await_reader() {
   idle=0
   while inspect "$1"; do
     [ "$activity" != S ] || idle=$((idle + 1))
-    [ "$idle" -lt "$2" ] || return 0
+    [ "$idle" -lt 10 ] || return 0
     sleep 0.05
   done
   wait "$1"
 }
 
-# As record_output, but a command that opens /dev/stdout or /dev/stderr cannot truncate the files. For the kind
-# "bounded", a background process has ten seconds to complete the output.
+# As record_output, but a command that opens /dev/stdout or /dev/stderr cannot truncate the files.
 record_piped_output() {
   mkfifo "${record}out.pipe" "${record}err.pipe" 2>/dev/null || { record_output "$@"; return; }
   cat <"${record}out.pipe" >>"${record}out" &
@@ -164,17 +163,13 @@ record_piped_output() {
   execute "$@" >"${record}out.pipe" 2>"${record}err.pipe"
   status=$?
   rm -f "${record}out.pipe" "${record}err.pipe"
-  case $kind in bounded) turns=200 ;; *) turns=10 ;; esac
-  await_reader "$out_reader" "$turns" && await_reader "$err_reader" 10 || return
-  if [ "$kind" = bounded ] && inspect "$out_reader"; then
-    echo 'warning: a background process still has stdout open; stdout_file lacks its later output' >&2
-  fi
+  await_reader "$out_reader" && await_reader "$err_reader"
 }
 
 # Runs in the background, detached from the connection.
 supervise() {
   register || exit 3
-  case $kind in piped | bounded) recorder=record_piped_output ;; *) recorder=record_output ;; esac
+  case $kind in piped) recorder=record_piped_output ;; *) recorder=record_output ;; esac
   if "$recorder" "$@" 2>>"${record}err"; then
     echo "$status" >"${record}exit"
   else

@@ -1,6 +1,6 @@
 -- Previews of file changes for a dry run. They only read, both here and on the host.
 local preview, handles = ...
-local process = require 'process'
+local fs, process = require 'fs', require 'process'
 local command, files = require 'runbook.ssh.remote_command', require 'runbook.ssh.file_scripts'
 
 local MOST_DIFFS, MOST_NOTES, LARGEST_DIFFED = 20, 50, 256 * 1024
@@ -204,9 +204,8 @@ local function change_of(source, existing, host, options)
     end
     return 'replaces'
   end
-  -- A copy follows a link to its top directory, and links to files below it. From edition 2, it follows any to a file.
-  local is_followed = (existing.path == host.root) == (source.kind == 'directory')
-    or source.kind == 'file' and files.link_rule() == 'follow'
+  -- A copy follows any link to a file, but a link to a directory only at the top.
+  local is_followed = source.kind == 'file' or (existing.path == host.root) == (source.kind == 'directory')
   if source.kind ~= existing.kind or source.digest ~= existing.digest or existing.target and not is_followed then
     return 'replaces'
   elseif source.kind == 'directory' then
@@ -284,8 +283,7 @@ end
 --- @return table
 function preview.copy_to(from, to, options)
   local root = from:gsub('(.)/+%.?$', '%1')
-  local is_followed = files.link_rule() == 'follow'
-  local listed = query(nil, { 'find', is_followed and '-H' or '-P', root })
+  local listed = query(nil, { 'find', '-H', root })
   local problem = problem_of(listed)
   if problem then
     return { unknown = ('cannot list %s: %s'):format(from, problem) }
@@ -305,10 +303,9 @@ function preview.copy_to(from, to, options)
     return { unknown = ('cannot read %s: %s'):format(from, problem) }
   end
   local here, file_name = parse_tree(described.stdout), ''
-  if is_followed then
-    here.entries[''].target = nil
-  end
-  if here.entries[''].target or here.entries[''].kind ~= 'directory' then
+  local is_link = here.entries[''].target and not from:find '/%.$'
+  here.entries[''].target = nil
+  if here.entries[''].kind ~= 'directory' then
     file_name = root:match '[^/]*$'
   end
   described = query(options, { 'sh', '-c', files.DESCRIBE, 'describe', to, file_name }, input)
@@ -316,7 +313,39 @@ function preview.copy_to(from, to, options)
   if problem then
     return { unknown = 'cannot read the destination: ' .. problem }
   end
-  return compare_trees(suffixes, here, parse_tree(described.stdout), options)
+  local host = parse_tree(described.stdout)
+  if is_link and (host.entries[''] or {}).target then
+    files.reject_two_links(from, host.root, options.host)
+  end
+  return compare_trees(suffixes, here, host, options)
+end
+
+--- @param path string on this machine
+--- @return boolean
+local function is_local_link(path)
+  return not path:find '/$' and (fs.stat(path) or {}).type == 'link'
+end
+
+--- Raises the error of ssh.copy_from for two links. It connects to the host only if the destination may be a link.
+--- @param from string the remote path as the recipe gave it
+--- @param to string an absolute path
+--- @param options ssh.HostOptions
+function preview.check_download(from, to, options)
+  local source = from:gsub('/$', '')
+  local inside = to .. '/' .. source:match '[^/]*$'
+  local function source_passes(test)
+    return query(options, { 'test', test, command.remote_path(source) }).code == 0
+  end
+  if not (is_local_link(to) or is_local_link(inside)) or not source_passes '-L' then
+    return
+  end
+  local destination = to
+  if not source_passes '-d' and query(nil, { 'test', '-d', to }).code == 0 then
+    destination = inside
+  end
+  if is_local_link(destination) then
+    files.reject_two_links(from, destination)
+  end
 end
 
 return preview

@@ -123,10 +123,10 @@ end
 
 --- @param options ssh.CommandOptions|{ is_internal: boolean? } internal: a file operation of this module
 --- @param words ssh.Argument[]
---- @return 'streamed'|'bounded'|'internal'|'piped'|'text'
+--- @return 'streamed'|'internal'|'piped'|'text'
 local function kind_of_command(options, words)
   if options.stdout_file then
-    return handles.edition() >= 2 and 'streamed' or 'bounded' -- earlier recipes rely on not waiting for a daemon
+    return 'streamed'
   elseif options.is_internal then
     return 'internal'
   end
@@ -284,7 +284,7 @@ local function complete(result, options, shown)
     end
   end
   local warning = options.stdout_file and result.stderr:match 'warning: (a background process still has stdout[^\n]*)'
-  if warning then
+  if warning then -- only in a record that an earlier version left on the host
     handles.warn('open stdout', ('on %s, %s'):format(options.host, warning))
   end
   if not options.decode or not connection.is_expected(options, result.code) then

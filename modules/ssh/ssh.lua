@@ -209,8 +209,7 @@ end
 local function write_file(path, content, options)
   local method = options.in_place and 'in_place' or 'rename'
   command.run(handles.over(options, { idempotent = true, is_internal = true, stdin = content }),
-    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '', method, files.link_rule() },
-    'write ' .. path)
+    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '', method }, 'write ' .. path)
 end
 
 --- Writes a file on a host atomically: readers see either the old or the new content.
@@ -269,20 +268,24 @@ local function check_copy(from, options)
   end
 end
 
---- Warns about a link that files.PLACE has reported.
---- @param name string of the function
---- @param result table
-local function warn_of_link(name, result)
-  local link = result.stdout:match 'did not follow ([^\n]*)'
-  if link then
-    handles.warn('unfollowed link', ('%s did not follow the symbolic link %s, as scp would. To follow it, set '
-      .. "edition = 2 in the recipe's header"):format(name, link))
+--- Raises the error of a failed copy.
+--- @param problem any
+--- @param from string
+--- @param host? string where the destination is; nil for this machine
+local function fail_copy(problem, from, host)
+  local detail = type(problem) == 'table' and problem.detail or {}
+  for _, line in ipairs(detail.lines or {}) do
+    local link = line:match '^(.+) is a link, and so is the source$'
+    if link then
+      files.reject_two_links(from, link, host)
+    end
   end
+  error(problem, 0)
 end
 
 --- Copies a file or directory to a host. Links inside a directory are preserved; other files are kept.
 --- Effect: idempotent
---- Errors: RB0612 the copy failed · RB0801 · RB1404 the host cannot be reached
+--- Errors: RB0612 the copy failed · RB0801 · RB0803 both paths are links · RB1404 the host cannot be reached
 --- Input: from
 --- @param from path the local path, relative to the project root
 --- @param to string the remote path, relative to the home directory
@@ -292,10 +295,12 @@ function M.copy_to(from, to, options)
   check_copy(from, options)
   options.idempotent = true
   local place = { 'sh', '-c', files.PLACE, 'place', pool.STATE, remote_path(to) }
-  handles.joined(place, { options.mode or '', options.owner or '', files.link_rule() })
-  local result = command.pipe(options, place, ('copy %s to %s'):format(from, to),
-    { source = handles.shell_line { 'sh', '-c', files.PACK, 'pack', from, files.link_rule() } })
-  warn_of_link('ssh.copy_to', result)
+  handles.joined(place, { options.mode or '', options.owner or '' })
+  local is_done, problem = pcall(command.pipe, options, place, ('copy %s to %s'):format(from, to),
+    { source = handles.shell_line { 'sh', '-c', files.PACK, 'pack', from } })
+  if not is_done then
+    fail_copy(problem, from, options.host)
+  end
   return to
 end
 
@@ -310,22 +315,21 @@ end
 
 --- Copies a file or directory from a host. Links inside a directory are preserved; other files are kept.
 --- Effect: idempotent
---- Errors: RB0612 the copy failed · RB1404 the host cannot be reached
+--- Errors: RB0612 the copy failed · RB0803 both paths are links · RB1404 the host cannot be reached
 --- @param from string the remote path, relative to the home directory
 --- @param to path the local path, relative to the project root
 --- @param options? ssh.HostOptions
 --- @return string to
 function M.copy_from(from, to, options)
   options.idempotent = true
-  local pack = { 'sh', '-c', files.PACK, 'pack', remote_path(from), files.link_rule() }
+  local pack = { 'sh', '-c', files.PACK, 'pack', remote_path(from) }
   local folder = fs.temp()
-  local is_done, result = pcall(command.pipe, options, pack, ('copy %s to %s'):format(from, to),
-    { sink = handles.shell_line { 'sh', '-c', files.PLACE, 'place', folder, to, '', '', files.link_rule() } })
+  local is_done, problem = pcall(command.pipe, options, pack, ('copy %s to %s'):format(from, to),
+    { sink = handles.shell_line { 'sh', '-c', files.PLACE, 'place', folder, to, '', '' } })
   fs.remove(folder, { recursive = true })
   if not is_done then
-    error(result, 0)
+    fail_copy(problem, from)
   end
-  warn_of_link('ssh.copy_from', result)
   return to
 end
 
@@ -333,7 +337,8 @@ function M.describe.copy_from(from, to, options)
   return described(options, ('download %s to %s'):format(from, to))
 end
 
-function M.preview.copy_from(_, to)
+function M.preview.copy_from(from, to, options)
+  preview.check_download(from, to, options)
   return { unknown = 'a dry run does not download the files, so it cannot compare them', result = to }
 end
 
