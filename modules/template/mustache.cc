@@ -106,6 +106,7 @@ class Source {
 /// The line of a partial tag that has only whitespace around it.
 struct StandaloneLine {
   std::string indentation;
+  std::string newline;   ///< empty at the end of the text
   std::size_t last = 0;  ///< the index of the line's last component
 };
 
@@ -125,7 +126,10 @@ std::optional<StandaloneLine> standalone_line(const Source& source, const Compon
   if (!ends_line || !indentation) {
     return std::nullopt;
   }
-  return StandaloneLine{*indentation, std::min(next, parts.size() - 1)};
+  if (next == parts.size()) {
+    return StandaloneLine{*indentation, "", next - 1};
+  }
+  return StandaloneLine{*indentation, parts[next].text, next};
 }
 
 /// Returns the text with `indentation` before each line but the first. Empty lines stay empty.
@@ -189,15 +193,11 @@ class Renderer {
     for (std::size_t index = 0; index < parent.children.size(); ++index) {
       const Component& child = parent.children[index];
       const std::optional<StandaloneLine> line = standalone_line(source, parent, index);
-      if (line && options_.has_standalone_partials) {
-        standalone_partial(source, child, line->indentation);
+      if (line) {
+        standalone_partial(source, child, *line);
         index = line->last;
       } else {
         render(source, child);
-        if (line && line_.empty() && parent.children[line->last].is_newline() &&
-            options_.on_empty_line) {
-          options_.on_empty_line(child.tag.name);
-        }
       }
       check_size(source, child);
     }
@@ -298,12 +298,16 @@ class Renderer {
     render_partial(part.tag.name, indented(partial_text(source, part), starts_line ? line_ : ""));
   }
 
-  void standalone_partial(const Source& source, const Component& part,
-                          const std::string& indentation) {
-    line_.resize(line_.size() - indentation.size());
+  /// The partial replaces the tag's line. Unlike in Mustache, the line's newline stays if the
+  /// result would otherwise be joined with the next line.
+  void standalone_partial(const Source& source, const Component& part, const StandaloneLine& line) {
+    line_.resize(line_.size() - line.indentation.size());
     render_partial(part.tag.name,
-                   indented("\n" + partial_text(source, part), indentation).substr(1));
+                   indented("\n" + partial_text(source, part), line.indentation).substr(1));
     end_line("");
+    if (!out_.empty() && !out_.ends_with('\n')) {
+      out_ += line.newline;
+    }
   }
 
   void render_partial(const std::string& name, const std::string& text) {

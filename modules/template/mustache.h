@@ -1,7 +1,6 @@
 #pragma once
 // Fills in Mustache templates with JSON.
 
-#include <functional>
 #include <string>
 
 #include "engine/base/json.h"
@@ -13,10 +12,6 @@ struct MustacheOptions {
   bool html = false;           ///< escape {{name}} for HTML
   bool missing_empty = false;  ///< render missing variables as nothing
   Json partials;               ///< name → text, for {{> name}}; an object or null
-  /// A partial whose tag is alone on its line also replaces the newline, as Mustache specifies.
-  bool has_standalone_partials = false;
-  /// Otherwise, this is called with the name of each such partial that adds an empty line.
-  std::function<void(const std::string& partial)> on_empty_line{};
 };
 
 /// Returns the text that the template makes of the values. Throws Error(Code::template_invalid),

@@ -1,8 +1,5 @@
 // Mustache templates.
 
-#include <fmt/format.h>
-
-#include <set>
 #include <string>
 
 #include "engine/base/fs/text_file.h"
@@ -15,26 +12,10 @@ namespace runbook {
 
 namespace {
 
-struct ReportedPartials {
-  std::set<std::string> names;
-};
-
-void warn_of_empty_line(Call& call, const std::string& partial) {
-  if (call.host().of_session<ReportedPartials>().names.insert(partial).second) {
-    call.warn(
-        "standalone partial",
-        fmt::format("the partial \"{}\" leaves an empty line in the rendered template. To remove "
-                    "the line, as Mustache does, set edition = 3 in the recipe's header",
-                    partial));
-  }
-}
-
 templates::MustacheOptions read_options(Call& call) {
   return {.html = call.flag("html"),
           .missing_empty = call.text_or("missing", "error") == "empty",
-          .partials = call.has("partials") ? call.options().at("partials") : Json(),
-          .has_standalone_partials = call.host().edition >= 3,
-          .on_empty_line = [&call](const std::string& name) { warn_of_empty_line(call, name); }};
+          .partials = call.has("partials") ? call.options().at("partials") : Json()};
 }
 
 Json values_of(Call& call) {
