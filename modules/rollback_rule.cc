@@ -57,22 +57,16 @@ std::optional<ObjectRevision> kept_revision(const RollbackSubject& subject,
                      subject.noun, subject.history_command));
 }
 
-/// Fails from edition 4, and otherwise warns. `wanted` is empty if no change is left to revert.
-void report_foreign_revision(Call& call, const RollbackSubject& subject,
-                             const ObjectRevision& foreign, const ObjectRevision& wanted) {
+/// `wanted` is empty if no change is left to revert.
+[[noreturn]] void reject_foreign_revision(const RollbackSubject& subject,
+                                          const ObjectRevision& foreign,
+                                          const ObjectRevision& wanted) {
   const std::optional<ObjectRevision> target = kept_revision(subject, wanted);
   std::string problem = fmt::format("{} has {} {}, which this run has not recorded as its own",
                                     subject.name, subject.noun, foreign.number);
   if (target) {
     problem += fmt::format("; the run's rollback would replace it with {} {}", subject.noun,
                            target->number);
-  }
-  if (call.host().edition < 4) {
-    call.warn("foreign_revision",
-              fmt::format("{}. Before edition 4, the tool's default applies instead, which may "
-                          "restore the run's own release. Check the result with: {}",
-                          problem, subject.history_command));
-    return;
   }
   std::string hint = fmt::format("review it with: {}. To keep it, skip this step with runbook skip",
                                  subject.history_command);
@@ -276,8 +270,7 @@ std::optional<ObjectRevision> RunChanges::choose_target(const RollbackSubject& s
     }
   }
   if (std::ranges::all_of(changes_, is_without_effect) &&
-      (changes_.empty() || call_.host().edition < 4 || subject.has_unrecorded_changes ||
-       !live.is_good)) {
+      (changes_.empty() || subject.has_unrecorded_changes || !live.is_good)) {
     return std::nullopt;
   }
   settle_rollback(live);
@@ -290,8 +283,7 @@ std::optional<ObjectRevision> RunChanges::choose_target(const RollbackSubject& s
     const bool is_pruned = !target && !wanted.content.empty();
     const std::optional<ObjectRevision> foreign = foreign_revision(first, live);
     if (foreign && (!is_pruned || subject.has_unrecorded_changes)) {
-      report_foreign_revision(call_, subject, *foreign, wanted);
-      return std::nullopt;
+      reject_foreign_revision(subject, *foreign, wanted);
     }
   }
   if (!target) {

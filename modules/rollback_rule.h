@@ -69,8 +69,8 @@ class RunChanges {
   Task<void> note_without_effect(ObjectRevision live);
 
   /// Returns the revision to restore: `subject.live` if there is nothing to do, and nullopt if the
-  /// tool's default applies. Throws Error(missing_code) if the target does not exist, and from
-  /// edition 4 Error(conflict_code) if someone else has deployed. Only in prepare.
+  /// tool's default applies. Throws Error(missing_code) if the target does not exist, and
+  /// Error(conflict_code) if someone else has deployed. Only in prepare.
   std::optional<ObjectRevision> choose_target(const RollbackSubject& subject);
   /// Records a rollback to a revision that choose_target() has not chosen. Only in prepare.
   void begin_rollback(const ObjectRevision& target);

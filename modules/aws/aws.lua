@@ -371,9 +371,7 @@ function M.account(options)
   local handle = setmetatable({ name = name, options = known }, Account)
   local function make_environment()
     handle.env = handles.over({ AWS_REGION = known.region, AWS_DEFAULT_REGION = known.region }, known.env)
-    if handles.edition() >= 2 then
-      handle.env.AWS_ENDPOINT_URL = known.endpoint or handle.env.AWS_ENDPOINT_URL
-    end
+    handle.env.AWS_ENDPOINT_URL = known.endpoint or handle.env.AWS_ENDPOINT_URL
     if known.profile then -- an access key that is left in the environment would win against it
       handle.env = handles.over({
         AWS_PROFILE = known.profile, AWS_ACCESS_KEY_ID = false, AWS_SECRET_ACCESS_KEY = false,

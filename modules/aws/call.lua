@@ -57,7 +57,7 @@ end
 
 local FLAGS_OF_OPTIONS = { endpoint = '--endpoint-url', input = '--cli-input-json', profile = '--profile' }
 
---- Returns the options for command.run, with the region of the arguments. Reports other arguments that the module's
+--- Returns the options for command.run, with the region of the arguments. Rejects other arguments that the module's
 --- own flags would override.
 --- @param options aws.call.Options
 --- @return aws.Options
@@ -65,18 +65,15 @@ function call.resolve_options(options)
   for option, flag in pairs(FLAGS_OF_OPTIONS) do
     local value = command.option_value(options, flag)
     if value and options[option] and value ~= options[option] then
-      handles.fail_from_edition_2('ignored argument', {
-        code = 'RB0306', hint = ('remove the argument, and set the %s option to the intended value'):format(option),
-        message = ('aws.call: the argument %s conflicts with the %s option, which overrides it'):format(flag, option),
-      })
+      handles.refuse('RB0306',
+        ('aws.call: the argument %s conflicts with the %s option, which overrides it'):format(flag, option),
+        ('remove the argument, and set the %s option to the intended value'):format(option))
     end
   end
   local format = command.option_value(options, '--output')
   if format and format ~= 'json' then
-    handles.fail_from_edition_2('ignored argument', {
-      code = 'RB0306', message = ('aws.call always requests JSON, so --output %s has no effect'):format(format),
-      hint = "remove --output, and read the result's value field",
-    })
+    handles.refuse('RB0306', ('aws.call always requests JSON, so --output %s has no effect'):format(format),
+      "remove --output, and read the result's value field")
   end
   return handles.over(options, { region = options.region and command.option_value(options, '--region') })
 end

@@ -208,100 +208,19 @@ function M.up(options)
   return is_up and status(options) or error(problem, 0)
 end
 
---- Returns the Compose files as they are written, which needs no variables; nil if they are invalid.
-local function written_model(options)
-  local call = { 'config', '--no-interpolate', '--format', 'json', reads = true, quiet = true, decode = 'json' }
-  local is_valid, result = pcall(compose, options, call)
-  if not is_valid and result.code ~= 'RB0612' then
-    error(result, 0)
-  end
-  return is_valid and result.value or nil
-end
-
---- Whether `down` would delete an external volume if it worked from labels: one that the project once created.
-local function endangers_volume(options, model)
-  local external, volumes = {}, options.volumes and model and model.volumes or {}
-  for key, volume in pairs(volumes) do
-    if type(volume) == 'table' and volume.external then
-      external[#external + 1] = volume.name or key
-    end
-  end
-  local created = external[1] and client.run(options, {
-    'volume', 'ls', '--format', '{{.Name}} {{.Label "com.docker.compose.volume"}}',
-    '--filter', 'label=com.docker.compose.project=' .. options.project, reads = true, quiet = true,
-  }).stdout or ''
-  for name, key in created:gmatch '(%S+) (%S*)' do
-    local is_managed = volumes[key] and not (type(volumes[key]) == 'table' and volumes[key].external)
-    for _, protected in ipairs(external) do
-      if protected == name or protected:find '%$' and not is_managed then -- a variable may have any value
-        return true
-      end
-    end
-  end
-  return false
-end
-
---- Whether `down` must use the files. Labels also cover a project that was started with other files or variables, and
---- a recipe without an edition can rely on that.
-local function needs_files(options)
-  local model = handles.edition() < 2 and options.orphans ~= false and written_model(options)
-  if not model then
-    return true
-  end
-  for _, service in pairs(model.services or {}) do
-    if service.pre_stop then
-      return true
-    end
-  end
-  return endangers_volume(options, model)
-end
-
---- Returns the services of the files that Compose finds by itself, or nil if `down` has to work from labels. Fails for
---- invalid files, which `down` would silently ignore.
-local function default_services(options)
-  local is_valid, result = pcall(compose, options, {
+--- Returns the options with which `down` uses the files that Compose finds by itself, with all their profiles. If there
+--- are none, `down` works from labels. Fails for invalid files, which `down` would silently ignore.
+local function with_default_files(options)
+  local resolved = handles.over(options, { profiles = { '*' } })
+  local is_valid, problem = pcall(compose, resolved, {
     'config', '--services', reads = true, quiet = true, decode = 'lines',
   })
   if is_valid then
-    return result.value
-  elseif handles.meaning((result.detail or {}).lines or {}, { { 'no configuration file provided' } }) then
-    return nil
-  elseif result.code ~= 'RB0612' or handles.edition() >= 2 or endangers_volume(options, written_model(options)) then
-    error(result, 0)
-  end
-  handles.warn('compose files', 'compose.down ignores the Compose files, which cannot be loaded: ' .. result.message)
-  return nil
-end
-
---- Returns the names of the containers whose service is not among `services`.
-local function orphans_among(existing, services)
-  local is_defined, names = {}, {}
-  for _, service in ipairs(services) do
-    is_defined[service] = true
-  end
-  for _, container in ipairs(existing) do
-    if not is_defined[container.labels['com.docker.compose.service']] then
-      names[#names + 1] = container.name
-    end
-  end
-  return names
-end
-
---- Returns the options with which `down` uses the files that Compose finds by itself, with all their profiles.
-local function with_default_files(options, existing)
-  local resolved = handles.over(options, { profiles = { '*' } })
-  local services = default_services(resolved)
-  if not services then
+    return handles.over(resolved, { loads_default_files = true })
+  elseif handles.meaning((problem.detail or {}).lines or {}, { { 'no configuration file provided' } }) then
     return options
   end
-  resolved.loads_default_files = needs_files(resolved)
-  local orphans = orphans_among(existing, services)
-  if orphans[1] and options.orphans == nil and handles.edition() < 2 then
-    resolved.orphans = true
-    handles.warn('compose orphans', ('compose.down also removes %s, which the Compose files do not define; set '
-      .. 'orphans = true or false'):format(table.concat(orphans, ', ')))
-  end
-  return resolved.loads_default_files and resolved or options
+  error(problem, 0)
 end
 
 --- @class compose.down.Options: compose.Options
@@ -313,9 +232,10 @@ end
 --- Errors: RB0612 · RB0611 · RB0613 · RB0905
 --- @param options compose.down.Options
 function M.down(options)
-  local existing, has_files = containers_of(options), #(options.files or {}) > 0
+  containers_of(options)
+  local has_files = #(options.files or {}) > 0
   if not has_files then
-    options = with_default_files(options, existing)
+    options = with_default_files(options)
   end
   local call = joined({ 'down', idempotent = true },
     options.volumes and { '--volumes' }, options.orphans and { '--remove-orphans' })
@@ -348,10 +268,9 @@ local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }
 --- @return compose.Output
 function M.run(options)
   if options[1] == 'down' and #(options.files or {}) == 0 then
-    handles.fail_from_edition_2('compose files', {
-      code = 'RB0306', hint = 'call compose.down, or set the files option',
-      message = 'compose.run: without the files option, down ignores the hooks and external volumes of compose.yaml',
-    })
+    refuse('RB0306',
+      'compose.run: without the files option, down ignores the hooks and external volumes of compose.yaml',
+      'call compose.down, or set the files option')
   end
   if STARTS_CONTAINERS[options[1]] then
     if options.reads and situation().dry_run then

@@ -142,11 +142,9 @@ local function verify_check(key, options, index, has_value)
   if options.check == index then
     handles.step_flag(matched, true)
   elseif has_value and not handles.step_flag(matched) then
-    handles.fail_from_edition_2('check-and-set', {
-      code = 'RB0704', detail = { reason = 'changed' },
-      message = ('consul: %s already has this value, but its index is %d, not %d'):format(key, index, options.check),
-      hint = 'if it does not matter who wrote the value, compare it with consul.get first',
-    })
+    handles.refuse('RB0704',
+      ('consul: %s already has this value, but its index is %d, not %d'):format(key, index, options.check),
+      'if it does not matter who wrote the value, compare it with consul.get first', { reason = 'changed' })
   end
 end
 

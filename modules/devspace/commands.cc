@@ -8,7 +8,6 @@
 
 #include "modules/declaration.h"
 #include "modules/devspace/diagnosis.h"
-#include "modules/devspace/kubeconfig.h"
 #include "modules/devspace/output.h"
 #include "modules/devspace/project.h"
 #include "modules/interruption.h"
@@ -33,9 +32,6 @@ bool lost_container(const tool::Output& ran) {
 Task<Json> pass_through(Call& call, std::vector<std::string> arguments, std::string name) {
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, std::move(arguments));
-  if (command.name == "run") {
-    warn_of_other_context(call, command);
-  }
   command.name = name;
   tool::leave_to_recipe(call, command);
   const tool::Output ran = co_await tool::run(call, devspace, std::move(command));
@@ -118,7 +114,6 @@ Task<Json> run_other(Call& call) {
   }
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, std::move(argv));
-  warn_of_other_context(call, command);
   co_return co_await tool::pass(call, devspace, std::move(command));
 }
 

@@ -4,8 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "modules/devspace/repeatable_commands.h"
-
 namespace runbook::devspace {
 
 namespace {
@@ -54,21 +52,6 @@ bool ends_with_deploying(const Json& config, const std::string& name) {
 }
 
 }  // namespace
-
-std::string unrepeatable_work(const Json& config, const std::string& pipeline) {
-  for (const Json& hook : part_of(config, "hooks")) {
-    const Json events = part_of(hook, "events");
-    const auto event = std::find_if(events.begin(), events.end(), [](const Json& name) {
-      return name.is_string() && name.get<std::string>().find("deploy") != std::string::npos;
-    });
-    if (event != events.end() && hook.contains("command") && part_of(hook, "disabled") != true) {
-      return "its hook for " + event->get<std::string>();
-    }
-  }
-  const std::string command = first_unrepeatable_program(
-      script_of(part_of(part_of(config, "pipelines"), pipeline.c_str())));
-  return command.empty() ? command : "its command " + command;
-}
 
 std::string custom_work(const Json& config, const std::string& pipeline) {
   const Json dependencies = part_of(config, "dependencies");

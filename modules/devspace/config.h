@@ -24,10 +24,6 @@ std::vector<ExpectedRelease> expected_releases(const Json& config, const std::st
 /// create_deployments, as in the `deploy` that devspace has if `config` declares none.
 bool ends_with_releases(const Json& config, const std::string& pipeline);
 
-/// Describes a hook or a command of the pipeline that may not be safe to run twice, such as "its
-/// hook for after:deploy"; empty if there is none. Dependencies are not examined.
-std::string unrepeatable_work(const Json& config, const std::string& pipeline);
-
 /// Describes a dependency, a hook with a command, or the project's own pipeline, any of which can
 /// run arbitrary programs; empty if there is none.
 std::string custom_work(const Json& config, const std::string& pipeline);

@@ -11,11 +11,9 @@
 #include "engine/base/secrets/mask.h"
 #include "modules/declaration.h"
 #include "modules/devspace/config.h"
-#include "modules/devspace/kubeconfig.h"
 #include "modules/devspace/output.h"
 #include "modules/devspace/project.h"
 #include "modules/devspace/releases.h"
-#include "modules/devspace/repetition.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/first_install.h"
 #include "modules/helm/flags.h"
@@ -186,9 +184,6 @@ Task<Intent> prepare_deploy(Call& call) {
       {"before", to_json(before)},
       {"expected", to_json(expected)},
       {"ends_with_releases", ends_with_releases(config, pipeline)}};
-  if (const std::string work = unrepeatable_work(config, pipeline); !work.empty()) {
-    intent["unrepeatable"] = work;
-  }
   if (const std::string work = custom_work(config, pipeline); !work.empty()) {
     intent["custom"] = work;
   }
@@ -210,10 +205,6 @@ Task<Json> run_deploy(Call& call) {
   }
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, deploy_arguments(call));
-  if (call.intent().contains("custom")) {
-    warn_of_other_context(call, command);
-    warn_of_repeated_work(call);
-  }
   const tool::Output ran = co_await tool::run(call, devspace, std::move(command));
   co_return Json{{"namespace", call.text("namespace")},
                  {"deployments", deployments_told(ran.out)},
@@ -271,6 +262,14 @@ Task<std::optional<Outcome>> judge_failed(Call& call, helm::Revision release) {
           .with_effect(EffectDone::none));
 }
 
+/// Returns the outcome that leaves it to the operator whether `work` is repeated.
+Outcome ask_before_repeating(const std::string& work) {
+  Outcome unknown = Outcome::cannot_tell("devspace would run the whole pipeline again, including " +
+                                         work + ", which may have run already");
+  unknown.is_over = true;
+  return unknown;
+}
+
 /// Describes work that running the pipeline again could repeat; empty if there is none.
 Task<std::string> work_at_risk(Call& call, std::vector<helm::Revision> moved) {
   for (const helm::Revision& release : moved) {
@@ -279,7 +278,9 @@ Task<std::string> work_at_risk(Call& call, std::vector<helm::Revision> moved) {
       co_return fmt::format("the hook of the release {} ({})", release.name, hook);
     }
   }
-  co_return string_field(call.intents().back(), "unrepeatable");
+  const Json& intent = call.intents().back();
+  // An intent of an earlier version may have only "unrepeatable".
+  co_return string_field(intent, intent.contains("custom") ? "custom" : "unrepeatable");
 }
 
 /// The releases that the deploy may have touched, and those it was to make.
@@ -320,8 +321,11 @@ Task<Outcome> probe_deploy(Call& call) {
     if (release.status == "failed") {
       failed = co_await judge_failed(call, release);
     }
+    if (failed && intent.contains("custom")) {
+      co_return ask_before_repeating(string_field(intent, "custom"));
+    }
     if (failed) {
-      co_return judge_custom_work(call, *failed);
+      co_return std::move(*failed);
     }
   }
   Json deployments = all_deployed(intent, moved);
@@ -331,8 +335,7 @@ Task<Outcome> probe_deploy(Call& call) {
   }
   const std::string work = co_await work_at_risk(call, std::move(moved));
   if (work.empty()) {
-    co_return judge_custom_work(
-        call, Outcome::partly_done("devspace may have deployed a part of the project"));
+    co_return Outcome::partly_done("devspace may have deployed a part of the project");
   }
   co_return ask_before_repeating(work);
 }

@@ -51,14 +51,10 @@ KubeContexts read_contexts(Call& call, const tool::Command& command) {
   return contexts;
 }
 
-bool binds_context(Call& call) {
-  return call.options().value("bind_context", call.host().edition >= 2);
-}
-
 }  // namespace
 
 void bind_context(Call& call, tool::Command& command) {
-  if (!binds_context(call)) {
+  if (!call.options().value("bind_context", true)) {
     return;
   }
   const KubeContexts contexts = read_contexts(call, command);
@@ -79,24 +75,6 @@ void bind_context(Call& call, tool::Command& command) {
 
 void select_context(Call& call, tool::Command& command) {
   kubectl::prepend_kubeconfig(call, command, {{"current-context", call.text("context")}});
-}
-
-void warn_of_other_context(Call& call, const tool::Command& command) {
-  if (call.options().contains("bind_context") || binds_context(call)) {
-    return;
-  }
-  std::string current;
-  try {
-    current = read_contexts(call, command).current;
-  } catch (const Error& error) {
-    call.announce("note: the current context was not checked: " + error.message);
-  }
-  if (!current.empty() && current != call.text("context")) {
-    call.warn("devspace context",
-              fmt::format("kubectl and helm commands in devspace.yaml use the current context {}, "
-                          "not {}. To change that, set bind_context = true in devspace.project",
-                          current, call.text("context")));
-  }
 }
 
 }  // namespace runbook::devspace

@@ -6,16 +6,12 @@
 
 namespace runbook::devspace {
 
-/// Makes the call's context and namespace the defaults of the command's child processes, if the
-/// option `bind_context` or the edition requests it. Throws Error(Code::kubernetes_context).
+/// Makes the call's context and namespace the defaults of the command's child processes, unless the
+/// option `bind_context` is false. Throws Error(Code::kubernetes_context).
 void bind_context(Call& call, tool::Command& command);
 
 /// Makes the call's context the current one for the command. Changes to that context still go to
 /// the user's kubeconfig. Throws Error(Code::kubernetes_context).
 void select_context(Call& call, tool::Command& command);
-
-/// Warns if the command's child processes would use another context than the call, unless the
-/// recipe has set `bind_context`.
-void warn_of_other_context(Call& call, const tool::Command& command);
 
 }  // namespace runbook::devspace

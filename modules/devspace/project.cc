@@ -206,19 +206,15 @@ void check_secret_variables(Call& call, std::string_view printed) {
   const Json variables = call.options().value("vars", Json::object());
   for (const auto& [name, value] : variables.items()) {
     const std::string text = variable_value(name, value);
-    if (!call.holds_secret(text) || !prints_other_value(printed, name, text)) {
-      continue;
+    if (call.holds_secret(text) && prints_other_value(printed, name, text)) {
+      refuse(Code::option_invalid,
+             fmt::format("devspace does not use the secret in vars.{}, because devspace.yaml gives "
+                         "that variable another value, or devspace converts it to a number",
+                         name),
+             fmt::format("declare it as {}: {{ source: env }}, and avoid a numeric secret with "
+                         "leading zeros",
+                         name));
     }
-    const std::string problem = fmt::format(
-        "devspace does not use the secret in vars.{}, because devspace.yaml gives that variable "
-        "another value, or devspace converts it to a number",
-        name);
-    const std::string hint = fmt::format(
-        "declare it as {}: {{ source: env }}, and avoid a numeric secret with leading zeros", name);
-    if (call.host().edition >= 2) {
-      refuse(Code::option_invalid, problem, hint);
-    }
-    call.warn("devspace variable", fmt::format("{}; {}", problem, hint));
   }
 }
 

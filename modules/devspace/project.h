@@ -26,8 +26,8 @@ void require_cluster(const Call& call);
 tool::Command project_command(Call& call, std::vector<std::string> arguments);
 /// Returns the command line of project_command() for a plan, without the values of `vars`.
 std::string describe_project_command(const Call& call, const std::vector<std::string>& arguments);
-/// Secrets are passed as environment variables, which do not override a fixed value. Warns of that,
-/// or from edition 2 throws Error(Code::option_invalid). `printed` is from `devspace print`.
+/// Secrets are passed as environment variables, which do not override a fixed value. Throws
+/// Error(Code::option_invalid) in that case. `printed` is from `devspace print`.
 void check_secret_variables(Call& call, std::string_view printed);
 /// Returns devspace as modules/tool.h runs it, with the errors of diagnosis.h. In a dry run,
 /// abandons the step unless the recipe set `reads = true`: loading devspace.yaml has side effects.

@@ -143,7 +143,6 @@ Task<Json> run_purge(Call& call) {
   const Json earlier = saved_failures(file);
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, {"purge"});
-  warn_of_other_context(call, command);
   PurgeReport report;
   command.on_line = [&](Stream /*stream*/, std::string_view line) {
     if (report.add(tool::plain_output(std::string(line)))) {  // the pipeline may still fail

@@ -35,18 +35,14 @@ end
 function clone_flags.selected_ref(options)
   for _, flag in ipairs { '--no-checkout', '-n', '--revision' } do
     if clone_flags.has(options.flags, flag) then
-      handles.fail_from_edition_2('ignored argument', {
-        code = 'RB0306', hint = 'remove the flag, or use git.run { "clone", … }',
-        message = ('git.clone checks out the ref option or the default branch, which overrides %s'):format(flag),
-      })
+      handles.refuse('RB0306',
+        ('git.clone checks out the ref option or the default branch, which overrides %s'):format(flag),
+        'remove the flag, or use git.run { "clone", … }')
     end
   end
   local ref, branch = options.ref, branch_of(options.flags or {})
   if ref and branch and ref ~= branch and not ref:find '^%x+$' then -- a commit can be on that branch
-    handles.fail_from_edition_2('ignored argument', {
-      code = 'RB0306', message = ('git.clone: ref = "%s" overrides --branch %s'):format(ref, branch),
-      hint = 'remove one of them',
-    })
+    handles.refuse('RB0306', ('git.clone: ref = "%s" overrides --branch %s'):format(ref, branch), 'remove one of them')
   end
   return ref or branch
 end

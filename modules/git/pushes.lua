@@ -179,39 +179,15 @@ local function name_rejected_ref(problem, remote, refspecs)
   end)
 end
 
---- Reports a rejected ref whose commit the remote already contains.
+--- Raises the error for a rejected ref whose commit the remote already contains.
 --- @param failure table the error of git push
 --- @param remote string
 --- @param refspec string
-local function report_superseded(failure, remote, refspec)
-  remote = client.without_credentials(remote)
-  handles.fail_from_edition_2('rejected push', {
-    code = failure.code, detail = failure.detail,
-    message = ('git push: %s was rejected, because %s has a later commit or another tag of that name'):format(
-      refspec, remote),
-    hint = ('to overwrite it, push "+%s"; to keep it, update the local ref'):format(refspec),
-  })
-end
-
---- Reports a failed push of refs that the remote already has: an error from edition 2, and otherwise a warning.
---- @param failure table the error of git push
---- @param remote string
---- @param refspecs string[]
-local function report_needless(failure, remote, refspecs)
-  if handles.edition() >= 2 then
-    error(failure, 0)
-  end
-  handles.warn('rejected push', ('%s. The step continues, because %s already has %s; from edition 2, it fails'):format(
-    failure.message, client.without_credentials(remote), table.concat(refspecs, ', ')))
-end
-
---- Returns whether a repository is readable and has all the refs.
---- @param target git.PushTarget
---- @param refspecs string[]
---- @return boolean
-local function has_all(target, refspecs)
-  local is_known, refs = pcall(by_state, { target }, refspecs)
-  return is_known and not refs.missing[1]
+local function fail_superseded(failure, remote, refspec)
+  handles.refuse(failure.code,
+    ('git push: %s was rejected, because %s has a later commit or another tag of that name'):format(
+      refspec, client.without_credentials(remote)),
+    ('to overwrite it, push "+%s"; to keep it, update the local ref'):format(refspec), failure.detail)
 end
 
 --- Pushes the refspecs. Raises an error unless every push URL has received all of them.
@@ -220,30 +196,23 @@ end
 --- @param url string
 --- @param refspecs string[]
 function pushes.push(options, remote, url, refspecs)
-  local was_superseded = handles.edition() >= 2 and superseded_at_first(options, remote, url, refspecs)
+  local was_superseded = superseded_at_first(options, remote, url, refspecs)
   --- @type boolean, any
   local is_pushed, failure = pcall(send, options, remote, url, refspecs)
   if is_pushed then
     return
   end
-  local targets = targets_of(options, remote, url)
-  local is_known, refs = pcall(by_state, targets, refspecs)
-  local is_disabled = not is_known and #targets == 1 and targets[1].remote ~= remote -- the only push URL is unreadable
-  if is_disabled and handles.edition() < 2 and has_all({ options = options, remote = remote, url = url }, refspecs) then
-    return report_needless(failure, remote, refspecs)
-  elseif not is_known or refs.missing[1] and not refs.superseded[1] then
+  local is_known, refs = pcall(by_state, targets_of(options, remote, url), refspecs)
+  if not is_known or refs.missing[1] and not refs.superseded[1] then
     name_rejected_ref(failure, remote, refspecs)
     error(failure, 0)
   elseif not refs.superseded[1] then -- either the response was lost, or git has another objection and repeats it
-    is_pushed, failure = pcall(send, options, remote, url, refspecs)
-    if not is_pushed then
-      report_needless(failure --[[@as table]], remote, refspecs)
-    end
+    send(options, remote, url, refspecs)
     return
   end
   for _, refspec in ipairs(refs.superseded) do
-    if not was_superseded or was_superseded[refspec] then
-      report_superseded(failure, remote, refspec)
+    if was_superseded[refspec] then
+      fail_superseded(failure, remote, refspec)
     end
   end
   if refs.missing[1] then -- a superseded ref makes an atomic push fail

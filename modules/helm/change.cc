@@ -317,7 +317,7 @@ Task<Outcome> probe_change(Call& call) {
     }
     co_return co_await recover_hooks(call, change.record, std::move(change.outcome));
   }
-  if (!change.is_newest && call.host().edition >= 2) {
+  if (!change.is_newest) {
     std::optional<Outcome> question = co_await ask_if_rolled_back(call, change.record);
     if (question) {
       co_return std::move(*question);

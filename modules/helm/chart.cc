@@ -226,13 +226,10 @@ bool has_entries(const std::filesystem::path& directory) {
          !std::filesystem::is_empty(directory, failed);
 }
 
-bool omits_values(const Call& call) {
-  return !call.has("values") && !call.has("value_files") && !call.has("reuse_values") &&
-         !flag_is(call, "reuse-values", true);
-}
-
-bool reuses_values(Call& call) {
-  return call.flag("reuse_values") || (call.host().edition >= 2 && omits_values(call));
+bool reuses_values(const Call& call) {
+  const bool omits_values = !call.has("values") && !call.has("value_files") &&
+                            !call.has("reuse_values") && !flag_is(call, "reuse-values", true);
+  return call.flag("reuse_values") || omits_values;
 }
 
 bool flag_is(const Call& call, const char* name, bool value) {

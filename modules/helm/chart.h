@@ -25,11 +25,9 @@ tool::Command upgrade_command(Call& call, std::vector<std::string> more);
 tool::Command template_command(Call& call, const Json& reused_values,
                                const std::vector<std::string>& more);
 
-/// Returns whether no option or flag concerns values. Helm then keeps those of the last revision;
-/// runbook does so from edition 2.
-bool omits_values(const Call& call);
 /// Returns whether the upgrade starts from the last revision's values and the new chart's defaults.
-bool reuses_values(Call& call);
+/// As with helm, it also does so if no option or flag concerns values.
+bool reuses_values(const Call& call);
 
 /// Returns whether the option `flags` sets this flag to `value`, as a boolean or a string.
 bool flag_is(const Call& call, const char* name, bool value);

@@ -26,7 +26,6 @@
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/words.h"
-#include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
 
@@ -41,12 +40,6 @@ Task<void> note_deployed_revision(Call& call, std::vector<Revision> history, Jso
   Json record;
   if (deployed != history.end()) {
     record = co_await record_of(call, *deployed);
-  }
-  if (omits_values(call) && !reuses_values(call) && !kubectl::at_path(record, "/config").empty()) {
-    call.warn("discarded_values",
-              fmt::format("this upgrade discards the values of release {}, which `helm upgrade` "
-                          "without values would keep. Set reuse_values to true or false",
-                          call.text("release")));
   }
   co_await record_upgrade(call, std::move(history), std::move(intent), record);
   co_await begin_release_change(call, std::move(record));

@@ -183,14 +183,8 @@ void add_chosen(const Call& call, tool::Command& command) {
 /// `object` and `kind` do not restrict manifests, so more may be deleted than the recipe intends.
 void restrict_manifests(Call& call, tool::Command& command) {
   if (call.has("object") || call.has("kind")) {
-    const std::string hint =
-        "to delete only some objects of the manifests, set the selector option alone";
-    if (call.host().edition >= 2) {
-      refuse(Code::option_invalid,
-             "kubectl delete: manifests cannot be combined with object or kind", hint);
-    }
-    call.warn("ignored_selection",
-              "kubectl.delete ignores object and kind when it is given manifests; " + hint);
+    refuse(Code::option_invalid, "kubectl delete: manifests cannot be combined with object or kind",
+           "to delete only some objects of the manifests, set the selector option alone");
   }
   if (call.has("selector")) {
     command.arguments.push_back("--selector=" + call.text("selector"));

@@ -110,7 +110,7 @@ Task<void> reject_ambiguous_objects(Call& call, tool::Command command, std::stri
 
 Task<void> set_default_namespace(Call& call, tool::Command& command) {
   if (!call.flag("all_namespaces") || !call.has("namespace") ||
-      !call.host().of_session<RunDefaults>().uses_handle_namespace()) {
+      call.host().of_session<RunDefaults>().uses_context_namespace) {
     co_return;
   }
   const Json config = co_await context_configuration(call);

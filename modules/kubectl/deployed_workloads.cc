@@ -159,7 +159,7 @@ Task<void> note_kept_template(Call& call, Json workload) {
 }
 
 Task<void> note_kept_templates(Call& call, tool::Command command, Json outcome) {
-  if (call.deployments() == nullptr || call.host().edition < 4 || call.flag("dry_run") ||
+  if (call.deployments() == nullptr || call.flag("dry_run") ||
       !has_rollouts(text_at(outcome, "/kind"))) {
     co_return;
   }

@@ -29,7 +29,7 @@ Task<void> note_failed_wait(Call& call, Json object);
 
 /// Records that the call keeps the content of this live workload's pod template.
 Task<void> note_kept_template(Call& call, Json workload);
-/// From edition 4, does the same for the workloads of a command that had this `outcome`.
+/// Does the same for the workloads of a command that had this `outcome`.
 Task<void> note_kept_templates(Call& call, tool::Command command, Json outcome);
 
 /// Reads the workloads of an apply or a patch before and after its command.

@@ -216,19 +216,16 @@ Task<JobEnd> watch_job(Call& call, std::string name, std::string uid) {
   }
 }
 
-void record_job_end(Call& call, const JobEnd& end, Json& intent) {
+void record_job_end(const JobEnd& end, Json& intent) {
   if (end.has_lost_pod) {
     intent["lost_pod"] = true;
   }
-  if (end.job.is_null() || (end.has_lost_pod && call.host().edition >= 2)) {
+  if (end.job.is_null() || end.has_lost_pod) {
     intent["outcome"] = "lost";
     return;
   }
   intent["outcome"] = end.failure ? "failed" : "complete";
   intent["succeeded"] = number_at(end.job, "/status/succeeded");
-  if (end.has_lost_pod) {
-    call.warn("lost_pod", lost_job_text(intent) + ". A new attempt runs the Job again");
-  }
 }
 
 std::string lost_job_text(const Json& intent) {

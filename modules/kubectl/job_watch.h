@@ -18,9 +18,8 @@ struct JobEnd {
 /// cannot start. Both leave the Job in the cluster.
 Task<JobEnd> watch_job(Call& call, std::string name, std::string uid);
 
-/// Adds the outcome to the intent of run_job. A lost pod makes it unknown from edition 2, and
-/// otherwise causes a warning.
-void record_job_end(Call& call, const JobEnd& end, Json& intent);
+/// Adds the outcome to the intent of run_job. A lost pod makes it unknown.
+void record_job_end(const JobEnd& end, Json& intent);
 /// Returns why the outcome of this intent is unknown.
 std::string lost_job_text(const Json& intent);
 

@@ -223,7 +223,7 @@ Task<JobEnd> finish_job(Call& call) {
     }
     end = co_await watch_job(call, name, text_at(intent, "/uid"));
   }
-  record_job_end(call, end, intent);
+  record_job_end(end, intent);
   co_await call.amend(std::move(intent));
   co_return end;
 }

@@ -146,11 +146,9 @@ end
 --- @return minikube.Cluster
 function M.start(options)
   local status = status_of(options)
-  if not is_running(status) or reconfigures(options) and handles.edition() >= 2 then
+  if not is_running(status) or reconfigures(options) then
     local sizes = status.code == NO_PROFILE and flags_of(options, SIZES) or {}
     provision(options, joined({ 'start' }, sizes, flags_of(options, SETTINGS), options.flags))
-  elseif reconfigures(options) then
-    log 'the cluster is already running, so the options kubernetes and flags are not applied'
   end
   for _, addon in ipairs(options.addons or {}) do
     provision(options, { 'addons', 'enable', addon })
@@ -162,7 +160,7 @@ function M.preview.start(options)
   local result = { context = options.profile or 'minikube' }
   if not is_running(status_of(options)) then
     return { changes = true, note = 'starts the cluster, and creates it if it does not exist', result = result }
-  elseif reconfigures(options) and handles.edition() >= 2 then
+  elseif reconfigures(options) then
     return { unknown = 'the cluster is running; its version and flags are not compared', result = result }
   elseif #(options.addons or {}) > 0 then
     return { unknown = 'the cluster is running; its addons are not compared', result = result }
@@ -196,11 +194,7 @@ end
 --- @param names string[] image names, such as { "shop/api:1.4" }
 --- @param options? minikube.Options
 function M.images(names, options)
-  local missing = handles.edition() >= 2 and names or missing_of(names, options)
-  if #missing < #names then
-    log 'images whose names the cluster already has are not loaded again, even if they were rebuilt'
-  end
-  for _, name in ipairs(missing) do
+  for _, name in ipairs(names) do
     local result = minikube(options, { 'image', 'load', name, idempotent = true })
     if result.stderr:find('was not found; unable to add it to cache', 1, true) then -- the exit status is 0
       handles.refuse('RB1404', 'minikube image load: the image was not found locally or in its registry: ' .. name,
@@ -208,7 +202,7 @@ function M.images(names, options)
     end
   end
   -- It ends with 0 also where the cluster is stopped, or could not take the image.
-  for _, name in ipairs(missing[1] and missing_of(missing, options) or {}) do
+  for _, name in ipairs(names[1] and missing_of(names, options) or {}) do
     if not name:find '@' and not name:find '%.t[ag][rz]' then -- a digest or an archive is never listed so
       handles.refuse('RB1404', ('minikube image load: %s was not loaded into the cluster'):format(name),
         'check that the cluster is running (minikube status) and has disk space (minikube ssh df), then runbook resume')

@@ -46,8 +46,8 @@ std::set<std::string> differing_job_fields(const Json& left, const Json& right) 
   return paths;
 }
 
-void report_ambiguous_files(Call& call, const std::filesystem::path& file,
-                            const std::string& source) {
+[[noreturn]] void reject_ambiguous_files(const std::filesystem::path& file,
+                                         const std::string& source) {
   const std::string problem = fmt::format(
       "{} reads a relative path that has different contents in {} and in the project "
       "root",
@@ -58,12 +58,7 @@ void report_ambiguous_files(Call& call, const std::filesystem::path& file,
           : fmt::format(
                 R"(rename one of the files, or write the paths from the project root, as in file("{}/NAME"))",
                 file.parent_path().string());
-  if (call.host().edition >= 2) {
-    refuse(Code::nomad_job_invalid, problem, hint);
-  }
-  call.warn(
-      "ambiguous_path",
-      fmt::format("{}. runbook uses the first, and `nomad job run` the second; {}", problem, hint));
+  refuse(Code::nomad_job_invalid, problem, hint);
 }
 
 std::vector<std::string> literal_file_arguments(const std::string& source) {
@@ -161,8 +156,7 @@ Task<Json> read_with_included_files(Call& call, std::string source, std::string 
       co_return beside.job;
     }
   }
-  report_ambiguous_files(call, name, source);
-  co_return beside.job;
+  reject_ambiguous_files(name, source);
 }
 
 }  // namespace runbook::nomad

@@ -17,8 +17,8 @@ bool hides_file_errors(const std::string& source);
 bool includes_existing_file(Call& call, const std::string& source);
 
 /// Parses the job in the job file's directory, or else in the project root, which is where
-/// `nomad job run` looks. If both work and the jobs differ, throws Error(nomad_job_invalid) from
-/// edition 2, and otherwise warns. Also throws as read_by_program().
+/// `nomad job run` looks. If both work and the jobs differ, throws Error(nomad_job_invalid).
+/// Also throws as read_by_program().
 Task<Json> read_with_included_files(Call& call, std::string source, std::string variables);
 
 /// An InputExpansion. Returns the job file, and the files that it reads by a literal path.

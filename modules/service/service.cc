@@ -23,6 +23,8 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::size_t kLinesInError = 20;
+/// The grace that service.start was given, however short.
+constexpr std::chrono::milliseconds kGraceOfStart = own_grace(std::chrono::milliseconds{1});
 
 Services& services_of(Call& call) {
   RB_CHECK(call.host().services != nullptr);
@@ -84,18 +86,6 @@ Error not_ready(Call& call, Code code, const std::string& what) {
       .with_effect(EffectDone::none);
 }
 
-/// Fails from edition 4, and otherwise warns.
-void report_taken_port(Call& call, int port) {
-  const std::string problem =
-      fmt::format("port {} is already in use, so another program may be taken for service {}", port,
-                  call.text("name"));
-  const char* remedy = "stop that program, or give the service another port, or port = \"auto\"";
-  if (call.host().edition >= 4) {
-    refuse(Code::service_not_ready, problem, remedy);
-  }
-  call.warn("port_in_use", fmt::format("{}; {}", problem, remedy));
-}
-
 // Everything that start does not leave to chance: where its log begins, and which port it gets.
 Task<Intent> prepare(Call& call) {
   const std::string name = call.text("name");
@@ -106,7 +96,10 @@ Task<Intent> prepare(Call& call) {
   refuse_secrets(call, spec.argv);
   const bool is_taken = co_await ready::is_port_taken(call, rule, port);
   if (is_taken && !services_of(call).status(name).supervised) {  // otherwise start() rejects it
-    report_taken_port(call, port);
+    refuse(Code::service_not_ready,
+           fmt::format("port {} is already in use, so another program may be taken for service {}",
+                       port, name),
+           "stop that program, or give the service another port, or port = \"auto\"");
   }
   std::error_code absent;  // a first life: its log begins at 0
   const auto size = std::filesystem::file_size(services_of(call).log_path(name), absent);
@@ -132,7 +125,7 @@ Task<void> wait_until_ready(Call& call, const ready::Rule& rule) {
               ? not_ready(call, Code::service_not_ready,
                           fmt::format("was not ready within {}", format_duration(rule.timeout)))
               : not_ready(call, Code::service_exited, "exited before it was ready");
-      co_await services_of(call).stop(name, service::default_grace(call));
+      co_await services_of(call).stop(name, kGraceOfStart);
       throw error;
     }
     co_await call.host().loop.sleep(rule.every, call.cancel());
@@ -140,7 +133,6 @@ Task<void> wait_until_ready(Call& call, const ready::Rule& rule) {
 }
 
 Task<Json> start(Call& call) {
-  service::warn_of_false_variables(call);
   const int port = call.intent().at("port").get<int>();
   const ready::Rule rule = rule_of(call, port);
   const ServiceStatus status = co_await services_of(call).start(service::spec_of(call, port));
@@ -205,7 +197,7 @@ Task<Json> stop(Call& call) {
   const std::string name = call.text("name");
   Services& owner = service::owner_of(call);
   const bool runs = owner.status(name).supervised;
-  co_await owner.stop(name, call.duration_or("grace", service::default_grace(call)));
+  co_await owner.stop(name, call.duration_or("grace", kGraceOfStart));
   Json result = ending(owner.status(name));
   result["stopped"] = runs;
   co_return result;

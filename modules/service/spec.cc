@@ -1,7 +1,5 @@
 #include "modules/service/spec.h"
 
-#include <fmt/core.h>
-
 #include <string>
 
 #include "modules/service/port.h"
@@ -23,7 +21,7 @@ ServiceSpec spec_of(Call& call, int port) {
   spec.grace = call.duration_or("grace", spec.grace);
   const Json environment = call.options().value("env", Json::object());
   for (const auto& [name, value] : environment.items()) {
-    if (value == false && call.host().edition >= 2) {
+    if (value == false) {
       spec.unset.push_back(name);
       continue;
     }
@@ -31,22 +29,6 @@ ServiceSpec spec_of(Call& call, int port) {
         name, value.is_string() ? with_port(value.get<std::string>(), port) : value.dump());
   }
   return spec;
-}
-
-void warn_of_false_variables(Call& call) {
-  const Json environment = call.options().value("env", Json::object());
-  for (const auto& [name, value] : environment.items()) {
-    if (value == false && call.host().edition < 2) {
-      call.warn("false variable",
-                fmt::format("service.start sets {} to \"false\". To keep that, write the value as "
-                            "a string; from edition 2, false unsets the variable",
-                            name));
-    }
-  }
-}
-
-std::chrono::milliseconds default_grace(Call& call) {
-  return call.host().edition >= 2 ? own_grace(std::chrono::milliseconds{1}) : own_grace();
 }
 
 }  // namespace runbook::service

@@ -204,20 +204,18 @@ end
 
 local NO_RULE = { { 'no matching creation rules' }, { 'not defined: -filename-override' } }
 
---- Returns the ciphertext of a new file. From edition 2, the options replace only the keys of a creation rule.
+--- Returns the ciphertext of a new file. The options replace only the keys of a creation rule.
 local function encrypt_new(file, data, options)
   local keys = {}
   for _, flag in ipairs { 'kms', 'age' } do
     local value = options[flag]
     joined(keys, value and { '--' .. flag, type(value) == 'table' and table.concat(value, ',') or value })
   end
-  if #keys == 0 or handles.edition() >= 2 then
-    local is_encrypted, result = pcall(encrypt_with, file, data, options, joined({ '--filename-override', file }, keys))
-    if is_encrypted then
-      return result
-    elseif #keys == 0 or not handles.meaning((result.detail or {}).lines or {}, NO_RULE) then
-      error(result, 0)
-    end
+  local is_encrypted, result = pcall(encrypt_with, file, data, options, joined({ '--filename-override', file }, keys))
+  if is_encrypted then
+    return result
+  elseif #keys == 0 or not handles.meaning((result.detail or {}).lines or {}, NO_RULE) then
+    error(result, 0)
   end
   return encrypt_with(file, data, options, joined(keys, { '--config', '/dev/null' }))
 end
@@ -251,10 +249,8 @@ local function existing_text(file, options)
   elseif options.recipients == 'file' and not ABSENT_OR_BINARY[result.code] then
     error(result, 0)
   elseif not options.recipients and not ABSENT_OR_BINARY[result.code] then
-    handles.fail_from_edition_2('sops recipients', {
-      code = result.code, message = 'sops.encrypt cannot compare the recipients: ' .. result.message,
-      hint = 'make the file readable, or remove it first',
-    })
+    handles.refuse(result.code, 'sops.encrypt cannot compare the recipients: ' .. result.message,
+      'make the file readable, or remove it first')
   end
   return ''
 end
@@ -283,24 +279,20 @@ local function encrypt_existing(file, data, options, old)
   local encrypted = encrypt_new(file, data, options)
   local new = assert(metadata.read(encrypted, type_of(file, options)), 'the output of sops has no metadata')
   if new.recipients ~= old.recipients and not names_keys(options) then
-    handles.fail_from_edition_2('sops recipients', {
-      code = 'RB0306', hint = 'set recipients = "file" to keep the keys, or recipients = "rule" to replace them',
-      message = ('sops.encrypt: .sops.yaml changes the recipients of %s from %s to %s'):format(
+    handles.refuse('RB0306',
+      ('sops.encrypt: .sops.yaml changes the recipients of %s from %s to %s'):format(
         file, old.recipients, new.recipients),
-    })
+      'set recipients = "file" to keep the keys, or recipients = "rule" to replace them')
   end
   local before, after = json.encode(old.settings), json.encode(new.settings)
-  if before ~= after and handles.edition() >= 2 then
-    if next(old.settings) and next(new.settings) then -- the rule may cover a new secret, and the file's settings not
-      handles.warn('sops settings', ('sops.encrypt keeps the settings %s of %s, but .sops.yaml has %s, so values may '
-        .. 'stay unencrypted; choose with recipients = "file" or "rule"'):format(before, file, after))
-    end
-    return encrypt_configured(file, data, options, metadata.configuration(new, old.settings))
-  elseif before ~= after then
-    handles.warn('sops settings', ('sops.encrypt changes the settings of %s from %s to %s; a recipe with edition = 2 '
-      .. 'keeps them'):format(file, before, after))
+  if before == after then
+    return encrypted
   end
-  return encrypted
+  if next(old.settings) and next(new.settings) then -- the rule may cover a new secret, and the file's settings not
+    handles.warn('sops settings', ('sops.encrypt keeps the settings %s of %s, but .sops.yaml has %s, so values may '
+      .. 'stay unencrypted; choose with recipients = "file" or "rule"'):format(before, file, after))
+  end
+  return encrypt_configured(file, data, options, metadata.configuration(new, old.settings))
 end
 
 --- Writes an encrypted file atomically. The plaintext is never written to disk.

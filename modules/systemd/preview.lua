@@ -1,5 +1,5 @@
 -- The preview of systemd.unit for a dry run.
-local preview, handles = ...
+local preview = ...
 
 --- Returns what systemd.unit would do. It mirrors the conditions of that function's script.
 --- @param text string the new unit
@@ -28,7 +28,7 @@ local function actions_of(text, properties, options)
   if options.enable ~= false and (is_disabled or properties.NeedsEnable) then
     actions[#actions + 1] = has_install and 'enables the unit' or 'disables the unit'
   end
-  if options.start == false or options.start == nil and properties.IsJob and handles.edition() >= 2 then
+  if options.start == false or options.start == nil and properties.IsJob then
     return actions
   end
   if is_pending and properties.ActiveState == 'active' then

@@ -153,8 +153,7 @@ restart_once() {
 }
 ]]
 
--- A template has no state, and only its instances can be started. `start` is yes, no, or what to do with a job:
--- skip_job or report_job.
+-- A template has no state, and only its instances can be started. `start` is yes, no or skip_job.
 scripts.UNIT = table.concat { COMMON, REPLACE, HEALTH, LAUNCH, VERIFY, DECISIONS, RESTART_ONCE, [[
 enable=$3 start=$4 checked=$5
 work=$(mktemp -d)
@@ -185,12 +184,11 @@ if [ "$enable" = yes ]; then
   fi
   rm -f "$install_mark"
 fi
-case $start in *_job)
-  if { [ -e "$mark" ] || needs_start; } && is_job; then
-    echo IsJob=yes
-    if [ "$start" = skip_job ]; then rm -f "$mark"; start=no; fi
-  fi
-esac
+if [ "$start" = skip_job ] && { [ -e "$mark" ] || needs_start; } && is_job; then
+  echo IsJob=yes
+  rm -f "$mark"
+  start=no
+fi
 if [ "$start" != no ]; then
   if [ -e "$mark" ]; then restart_once
   elif needs_start; then launch start

@@ -203,18 +203,7 @@ local function start_rule(options)
   if options.start ~= nil then
     return options.start and 'yes' or 'no'
   end
-  return handles.edition() >= 2 and 'skip_job' or 'report_job'
-end
-
---- @param name string of a unit that is meant to be started by a timer
---- @param start string the result of start_rule
-local function report_job(name, start)
-  if start == 'skip_job' then
-    log(name .. ' is a job, so it was not started. To run it now, set start = true')
-  else
-    handles.warn('started job', name .. ' is a job, and installing it has also run it. Set start = false to leave '
-      .. 'that to its timer, or start = true if this is intended')
-  end
+  return 'skip_job'
 end
 
 --- Verifies, installs, enables and starts a unit, and restarts it if the unit file has changed. Does nothing if the
@@ -232,7 +221,7 @@ function M.unit(name, text, options)
   local verify = options.verify == false and 'no' or 'yes'
   local result = run(options, name, scripts.UNIT, { enable, start, verify, stdin = text, idempotent = true })
   if result.stdout:find 'IsJob=yes' then
-    report_job(name, start)
+    log(name .. ' is a job, so it was not started. To run it now, set start = true')
   end
   return read_change(name, result.stdout)
 end

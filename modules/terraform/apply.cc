@@ -11,7 +11,6 @@
 #include "modules/terraform/apply_intent.h"
 #include "modules/terraform/apply_probe.h"
 #include "modules/terraform/approval.h"
-#include "modules/terraform/empty_plan.h"
 #include "modules/terraform/known_state.h"
 #include "modules/terraform/lineage.h"
 #include "modules/terraform/plan.h"
@@ -91,6 +90,13 @@ Task<void> refuse_former_paths(Call& call, const SavedPlan& plan) {
                     root, fmt::join(users, ", ")),
         plan);
   }
+}
+
+/// A dry run reports an empty plan as no change. A real run applies it, which saves the state with
+/// refreshed attributes, and encrypts it with the current key.
+bool is_skipped(Call& call, const SavedPlan& plan) {
+  return call.is_dry_run() && plan.shown().at("empty") == true &&
+         !plan.about.value("uncounted_outputs", false);
 }
 
 /// `applied`: the plan that terraform is given, unless it is skipped; null: there is none.

@@ -52,15 +52,11 @@ Task<Json> peek_at_state(Call& call) {
   co_return Json::parse(read_file(file, kLargestLocalState), nullptr, false);
 }
 
-void report_unmoved_state(Call& call, const std::string& source) {
+[[noreturn]] void reject_unmoved_state(Call& call, const std::string& source) {
   const std::string problem = fmt::format(
       "init did not move the state from \"{}\": \"{}\" is still empty. A state is "
       "migrated only from the backend for which the data directory was initialised",
       source, backend_of(call));
-  if (call.flag("create") && call.host().edition < 2) {  // the recipe may intend a second state
-    call.warn("unmoved_state", problem);
-    return;
-  }
   refuse(Code::terraform_workspace, problem,
          fmt::format(
              "if these are separate states, remove -migrate-state and -force-copy\n"
@@ -131,7 +127,7 @@ Task<void> require_migrated_state(Call& call) {
       source == backend_of(call) &&
       call.recall(Memory::run, lineage_key(call)) == string_field(state, "lineage");
   if (source.is_string() && !is_source && !has_state_content(state)) {
-    report_unmoved_state(call, source.get<std::string>());
+    reject_unmoved_state(call, source.get<std::string>());
   }
   co_await record_lineage(call, state);
 }

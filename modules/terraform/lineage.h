@@ -19,7 +19,7 @@ bool has_recorded_lineage(Call& call);
 Task<std::string> lineage_difference(Call& call);
 
 /// Throws Error(terraform_workspace) if the backend has no state, although the run has seen one for
-/// this directory and workspace. With `create` and no edition, it only warns.
+/// this directory and workspace.
 /// REQUIRES: a migration has just succeeded.
 Task<void> require_migrated_state(Call& call);
 

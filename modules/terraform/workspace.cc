@@ -8,6 +8,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_url.h"
+#include "engine/module/run_defaults.h"
 #include "modules/declaration.h"
 #include "modules/terraform/diagnosis.h"
 #include "modules/terraform/hints.h"
@@ -156,7 +157,8 @@ fs::path data_folder(Call& call) {
     return folder_of(call) / ".terraform" / ("runbook-" + hash);
   }
   const Json chosen = call.options().value(Json::json_pointer("/env/TF_DATA_DIR"), Json());
-  if (chosen.is_string() && call.host().edition >= 2) {  // it changes the recorded target
+  // The directory selects the backend, whose name a run has recorded as its target.
+  if (chosen.is_string() && !call.host().of_session<RunDefaults>().ignores_terraform_data_dir) {
     return folder_of(call) / chosen.get<std::string>();
   }
   const char* own = std::getenv("TF_DATA_DIR");

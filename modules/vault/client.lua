@@ -187,11 +187,9 @@ end
 function client.verify_unchanged(options, path, version)
   local is_outdated = options.check and (options.check == 0 or options.check ~= version)
   if is_outdated and not handles.step_flag(matched_key(options, path)) then
-    handles.fail_from_edition_2('check-and-set', {
-      code = 'RB0704', detail = { reason = 'changed' },
-      message = ('vault: %s already has this data, but does not match check = %d'):format(path, options.check),
-      hint = 'if it does not matter who wrote the data, compare it with vault.get first',
-    })
+    handles.refuse('RB0704',
+      ('vault: %s already has this data, but does not match check = %d'):format(path, options.check),
+      'if it does not matter who wrote the data, compare it with vault.get first', { reason = 'changed' })
   end
 end
 

@@ -36,10 +36,7 @@ Json set_yaml_value(Call& call) {
     document = call.integer_or("document", 1);
   }
   const Json& options = call.options();
-  // The text may be an argument of a once call, which an unfinished run has recorded.
-  const bool keeps_layout = call.host().edition >= 3;
-  return set_in_yaml(call.text("text"), options.at("path"), options.at("value"), document,
-                     keeps_layout);
+  return set_in_yaml(call.text("text"), options.at("path"), options.at("value"), document);
 }
 
 const Option kText = positional({"text", Type::string, Required::yes,

@@ -235,12 +235,6 @@ return function(declared, in_lua, module_name)
     return host.session()
   end
 
-  --- Returns the edition with which the run started. It selects the defaults of modules.
-  --- @return integer
-  function M.edition()
-    return host.edition and host.edition() or 1 -- there is no run while a recipe's header is read
-  end
-
   --- Logs a warning, and records it for `runbook status`, reports and the last lines of the run. A step records only
   --- its first warning of each kind.
   --- @param kind string such as "safe adoption"
@@ -248,57 +242,6 @@ return function(declared, in_lua, module_name)
   function M.warn(kind, text)
     host.log('warning: ' .. text)
     host.record_warning(kind, text)
-  end
-
-  --- Raises an error from edition 2. In earlier editions it is a warning, and the call continues.
-  --- @param kind string as for `warn`
-  --- @param problem { code: string, message: string, hint: string, detail?: table }
-  function M.fail_from_edition_2(kind, problem)
-    if M.edition() >= 2 then
-      error(problem, 0)
-    end
-    M.warn(kind, ('%s; %s'):format(problem.message, problem.hint))
-  end
-
-  --- Fails if the run started with edition 3 or later, and otherwise warns. Call it inside a step.
-  --- @param kind string as for `warn`
-  --- @param failure table the argument of `fail`, or an error that `pcall` has caught
-  --- @param warning? string default: the failure's message
-  function M.fail_from_edition_3(kind, failure, warning)
-    local message = failure.message or failure[1]
-    if M.edition() < 3 then
-      if not pcall(fail, message) then -- in a dry run, fail returns if a skipped change may be the cause
-        M.warn(kind, warning or message)
-      end
-    elseif failure.code then
-      error(failure, 0)
-    else
-      fail(failure)
-    end
-  end
-
-  local function was_asked(template)
-    local pattern = '^' .. template:gsub('%p', '%%%0'):gsub('%%%%s', '.-')
-    for _, question in ipairs(host.asked_questions()) do
-      local matches = question.text:find(pattern)
-      for _, field in pairs(question.fields or {}) do
-        matches = matches or (field.help or ''):find(pattern)
-      end
-      if matches then
-        return true
-      end
-    end
-    return false
-  end
-
-  --- Returns a function that formats the new wording of a prompt. A run that has already asked in the former wording
-  --- gets that instead, because another text would discard its answer.
-  --- @param former string the start of a question's text or of a field's help. Both wordings have the same `%s` values
-  --- @return fun(current: string, ...: any): string
-  function M.reworded(former)
-    return function(current, ...)
-      return (was_asked(former) and former or current):format(...)
-    end
   end
 
   --- Returns a flag that this or an earlier attempt of the step has recorded, or nil.

@@ -61,7 +61,7 @@ std::string_view rest_of_source_line(std::string_view text, std::size_t at) {
 }
 
 TextSplice append_in_brackets(std::string_view text, const SourceNode& parent,
-                              const std::string& entry, bool keeps_comments) {
+                              const std::string& entry) {
   if (parent.children.empty()) {
     return {parent.begin + 1, parent.begin + 1, entry};
   }
@@ -69,7 +69,7 @@ TextSplice append_in_brackets(std::string_view text, const SourceNode& parent,
   const std::string indent = own_line_indent(text, last);
   const std::string rest(rest_of_source_line(text, last.end));
   const std::size_t next = rest.find_first_not_of(" \t,");
-  if (keeps_comments && !indent.empty() && next != std::string::npos && rest[next] == '#') {
+  if (!indent.empty() && next != std::string::npos && rest[next] == '#') {
     const bool has_comma = rest.find(',') < next;
     return {last.end, last.end + rest.size(),
             has_comma ? rest + "\n" + entry + "," : "," + rest + "\n" + entry, indent};
@@ -107,14 +107,13 @@ std::string yaml_text_like(std::string_view old, const Json& value) {
   return text;
 }
 
-TextSplice append_yaml_entry(std::string_view text, const EditPlace& place, bool keeps_comments) {
+TextSplice append_yaml_entry(std::string_view text, const EditPlace& place) {
   const SourceNode& parent = *place.parent;
   Json entry;
   (parent.kind == SourceNode::Kind::map ? entry[place.key] : entry[0]) = place.value;
   if (parent.is_flow) {
     const std::string bracketed = yaml_flow_text(entry);
-    return append_in_brackets(text, parent, bracketed.substr(1, bracketed.size() - 2),
-                              keeps_comments);
+    return append_in_brackets(text, parent, bracketed.substr(1, bracketed.size() - 2));
   }
   const std::size_t end = source_line_end(text, parent.end);
   const std::size_t column = line_before_entry(text, parent.children.front()).size();
@@ -182,13 +181,13 @@ std::optional<TextSplice> replace_block_scalar(std::string_view text, const Edit
   return TextSplice{node.begin, node.end, node.end == text.size() ? block + "\n" : block};
 }
 
-TextSplice replace_yaml_value(std::string_view text, const EditPlace& place, bool keeps_comments) {
+TextSplice replace_yaml_value(std::string_view text, const EditPlace& place) {
   const SourceNode& node = *place.node;
   const bool becomes_block = !node.is_flow && !place.parent->is_flow &&
                              place.value.is_structured() && !place.value.empty();
   if (!becomes_block && !is_block_collection(node) && node.tag.empty() && node.begin < node.end) {
     const std::string header_comment =
-        keeps_comments && is_block_scalar(text, node) ? yaml_comment_after(text, node.begin) : "";
+        is_block_scalar(text, node) ? yaml_comment_after(text, node.begin) : "";
     return {node.begin, node.end,
             yaml_text_like(text.substr(node.begin), place.value) + header_comment};
   }
@@ -196,9 +195,8 @@ TextSplice replace_yaml_value(std::string_view text, const EditPlace& place, boo
   if (place.parent->is_flow) {
     return {node.slot, node.end, anchor + " " + yaml_flow_text(place.value)};
   }
-  const std::string comment = keeps_comments ? yaml_entry_comment(text, node) : "";
-  const std::size_t end =
-      node.end + (keeps_comments ? yaml_comment_after(text, node.end).size() : 0);
+  const std::string comment = yaml_entry_comment(text, node);
+  const std::size_t end = node.end + yaml_comment_after(text, node.end).size();
   if (!becomes_block) {
     return {node.slot, end, anchor + " " + yaml_flow_text(place.value) + comment};
   }
@@ -218,12 +216,12 @@ void check_replaced_tag(const EditPlace& place, const Json& path) {
   }
 }
 
-TextSplice yaml_splice(std::string_view text, const EditPlace& place, bool keeps_comments) {
+TextSplice yaml_splice(std::string_view text, const EditPlace& place) {
   if (place.node == nullptr) {
-    return append_yaml_entry(text, place, keeps_comments);
+    return append_yaml_entry(text, place);
   }
   if (place.parent != nullptr) {
-    return replace_yaml_value(text, place, keeps_comments);
+    return replace_yaml_value(text, place);
   }
   const SourceNode& empty_root = *place.node;
   const bool starts_line = empty_root.begin == 0 || text[empty_root.begin - 1] == '\n';
@@ -312,13 +310,13 @@ TextSplice json_splice(std::string_view text, const SourceNode& root, const Edit
   const std::string value = parent.children.empty()
                                 ? dump_json(place.value)
                                 : json_text_like(text, root, parent.children.back(), place.value);
-  return append_in_brackets(text, parent, key + value, false);
+  return append_in_brackets(text, parent, key + value);
 }
 
 }  // namespace
 
 std::string set_in_yaml(std::string_view text, const Json& path, const Json& value,
-                        std::optional<std::int64_t> document, bool keeps_layout) {
+                        std::optional<std::int64_t> document) {
   std::vector<Json> decoded = parse_yaml_documents(text, "text", YamlRules::any_tag);
   const std::string mark = take_order_mark(text);
   std::vector<SourceNode> trees = yaml_source_trees(text);
@@ -330,13 +328,13 @@ std::string set_in_yaml(std::string_view text, const Json& path, const Json& val
   const EditPlace place = find_edit_place(trees.at(index), decoded.at(index), path, value);
   check_replaced_tag(place, path);
   // Unlike a quoted string, a block can absorb the blank lines and comments that follow it.
-  if (const auto block = keeps_layout ? replace_block_scalar(text, place) : std::nullopt) {
+  if (const auto block = replace_block_scalar(text, place)) {
     const std::string with_block = apply_splice(text, *block);
     if (yaml_edit_problem(trees, with_block, index, place).empty()) {
       return mark + with_block;
     }
   }
-  const std::string edited = apply_splice(text, yaml_splice(text, place, keeps_layout));
+  const std::string edited = apply_splice(text, yaml_splice(text, place));
   if (const std::string problem = yaml_edit_problem(trees, edited, index, place);
       !problem.empty()) {
     refuse(Code::yaml_invalid, fmt::format("cannot set {}: {}", dump_json(path), problem),

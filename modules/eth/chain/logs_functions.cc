@@ -80,25 +80,20 @@ Task<std::uint64_t> number_of(Call& call, ChainClient& client, Json block) {
   co_return found.is_object() ? node_number(node_text(found, "number")) : 0;
 }
 
-void check_alternatives(Call& call, const std::string& name, const Json& value) {
-  if (!value.is_array() || !value.empty()) {
-    return;
+void check_alternatives(const std::string& name, const Json& value) {
+  if (value.is_array() && value.empty()) {
+    refuse(
+        Code::option_invalid,
+        fmt::format("eth.logs: {} is an empty list, which nodes treat as matching every log", name),
+        fmt::format("skip the call if the list is empty, or omit {} to accept any value", name));
   }
-  const std::string problem =
-      fmt::format("eth.logs: {} is an empty list, which nodes treat as matching every log", name);
-  const std::string hint =
-      fmt::format("skip the call if the list is empty, or omit {} to accept any value", name);
-  if (call.host().edition >= 3) {
-    refuse(Code::option_invalid, problem, hint);
-  }
-  call.warn("empty log filter", fmt::format("{}; {}", problem, hint));
 }
 
 void check_empty_lists(Call& call) {
-  check_alternatives(call, "address", call.options().value("address", Json()));
+  check_alternatives("address", call.options().value("address", Json()));
   const Json where = call.options().value("where", Json::object());
   for (const auto& [name, value] : where.items()) {
-    check_alternatives(call, "where." + name, value);
+    check_alternatives("where." + name, value);
   }
 }
 
