@@ -239,13 +239,4 @@ std::optional<Timestamp> next_tick_time(const ClusterContext& context,
   return found.at("next").get<Timestamp>() * 1000;
 }
 
-void warn_of_missing_tick_table(const ClusterContext& context) {
-  if (!context.store.shared()->list_ticks({.job = "-"})) {  // no job has this name
-    context.warn(
-        "unrecorded_ticks",
-        format_sentence("skipped ticks are not recorded until the database's owner runs: {}",
-                        CommandLine{"store init"}));
-  }
-}
-
 }  // namespace runbook

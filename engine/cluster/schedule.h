@@ -53,6 +53,4 @@ ScheduleSettings recorded_settings(const Json& schedule);
 std::optional<Timestamp> next_tick_time(const ClusterContext& context,
                                         const ScheduleSettings& settings, Timestamp after);
 
-void warn_of_missing_tick_table(const ClusterContext& context);
-
 }  // namespace runbook

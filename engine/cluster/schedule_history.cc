@@ -83,7 +83,7 @@ std::vector<Tick> ticks_without_run(Store& store, const TickFilter& filter, Time
   if (store.shared() == nullptr) {
     return {};
   }
-  std::vector<Tick> ticks = store.shared()->list_ticks(filter).value_or(std::vector<Tick>());
+  std::vector<Tick> ticks = store.shared()->list_ticks(filter);
   for (Tick& tick : ticks) {
     if (tick.state == "queued" && now > tick.deadline + kClockTolerance) {
       tick.state = "skipped";

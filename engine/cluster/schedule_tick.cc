@@ -194,15 +194,11 @@ std::optional<std::string> start_scheduled_run(const ClusterContext& context, co
   }
 }
 
-bool record_missed_tick(const ClusterContext& context, Tick tick, const Error& cause) {
+void record_missed_tick(const ClusterContext& context, Tick tick, const Error& cause) {
   tick.state = is_run_conflict(cause) ? "skipped" : "failed";
   tick.reason = fmt::format("{} ({})", cause.message, code_text(cause.code));
   tick.blocked_by = string_field(cause.detail, "run");
-  if (context.store.shared()->put_tick(tick)) {
-    return true;
-  }
-  warn_of_missing_tick_table(context);
-  return is_run_conflict(cause);
+  context.store.shared()->put_tick(tick);
 }
 
 }  // namespace runbook

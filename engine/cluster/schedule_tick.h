@@ -33,8 +33,7 @@ std::string tick_time_text(Timestamp time);
 std::optional<std::string> start_scheduled_run(const ClusterContext& context, const Json& schedule,
                                                const Tick& tick, const std::string& job);
 
-/// Records that the tick was skipped or has failed. Returns false if it has failed, and the
-/// database cannot record that.
-bool record_missed_tick(const ClusterContext& context, Tick tick, const Error& cause);
+/// Records that the tick was skipped or has failed.
+void record_missed_tick(const ClusterContext& context, Tick tick, const Error& cause);
 
 }  // namespace runbook

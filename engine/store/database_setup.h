@@ -16,10 +16,11 @@ struct InitOutcome {
   std::string database;
   bool had_schema = false;
   bool had_role = false;
+  bool was_migrated = false;  ///< the schema had an earlier format
 };
 
 /// Creates or migrates the schema in one transaction, and grants it to the group `role`, which is
-/// created if necessary and gains the `members`.
+/// created if necessary and gains the `members`. Earlier group roles keep their access.
 /// Throws Error(store_unreachable | store_not_initialized | store_too_new).
 InitOutcome init_database(const SharedStoreSettings& settings, const std::string& role,
                           const std::vector<std::string>& members);

@@ -81,11 +81,10 @@ class SharedStore {
       const std::string& run,
       const std::map<std::string, std::optional<std::string>>& contents) = 0;
 
-  /// Adds or updates a tick, also if the store is open for reading. Returns false if the database
-  /// needs `store init` for that.
-  virtual bool put_tick(const Tick& tick) = 0;
-  /// Returns the ticks that still have no run, the newest first; nullopt likewise.
-  virtual std::optional<std::vector<Tick>> list_ticks(const TickFilter& filter) = 0;
+  /// Adds or updates a tick, also if the store is open for reading.
+  virtual void put_tick(const Tick& tick) = 0;
+  /// Returns the ticks that still have no run, the newest first.
+  virtual std::vector<Tick> list_ticks(const TickFilter& filter) = 0;
 
   // See lost_events.h.
   virtual std::optional<LostEvents> find_lost_events(const std::string& run) = 0;

@@ -126,23 +126,14 @@ class FinishedCalls {
   std::map<std::int64_t, Begun> begun_;
 };
 
-std::int64_t format_of(Database& database) {
-  Rows rows = database.query("PRAGMA user_version");
-  rows.next();
-  return rows.integer(0);
-}
-
-}  // namespace
-
-const char* const kNonceTable = R"sql(
+constexpr const char* kNonceTable = R"sql(
 CREATE TABLE nonce (
   id INTEGER PRIMARY KEY, account TEXT NOT NULL, nonce INTEGER NOT NULL, run TEXT NOT NULL,
   call INTEGER NOT NULL, state INTEGER NOT NULL, step TEXT NOT NULL, intent TEXT NOT NULL);
 CREATE UNIQUE INDEX nonce_by_account ON nonce (account, nonce, run, call);
 )sql";
 
-// The defaults let an older runbook finish the session that it is executing.
-const char* const kToFormat3 = R"sql(
+constexpr const char* kToFormat3 = R"sql(
 ALTER TABLE run ADD COLUMN child_locks TEXT NOT NULL DEFAULT '[]';
 ALTER TABLE run ADD COLUMN once_for TEXT NOT NULL DEFAULT '';
 CREATE TABLE pruned (
@@ -153,9 +144,18 @@ CREATE INDEX pruned_by_id ON pruned (id);
 PRAGMA user_version = 3;
 )sql";
 
+}  // namespace
+
+std::int64_t read_format(Database& database) {
+  Rows rows = database.query("PRAGMA user_version");
+  rows.next();
+  return rows.integer(0);
+}
+
+// The steps only add to the schema, so an earlier version can finish the session that it is
+// executing.
 void migrate_schema(Database& database) {
-  Transaction transaction(database);
-  if (format_of(database) == 1) {
+  if (read_format(database) == 1) {
     database.execute(kNonceTable);
     {
       FinishedCalls calls(database);
@@ -168,11 +168,13 @@ void migrate_schema(Database& database) {
     give_up_intents(database);
     database.execute("PRAGMA user_version = 2");
   }
-  if (format_of(database) == 2) {
+  if (read_format(database) == 2) {
     database.execute(kToFormat3);
   }
-  create_run_indexes(database);
-  transaction.commit();
+  if (read_format(database) == 3) {
+    create_run_indexes(database);
+    database.execute("PRAGMA user_version = 4");
+  }
 }
 
 }  // namespace runbook

@@ -9,19 +9,21 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/store/database_url.h"
+#include "engine/store/sqlite_migration.h"
+#include "engine/store/store_formats.h"
 
 namespace runbook {
 namespace {
 
-constexpr std::int64_t kMovedFormat = 1'000'003;  // format 3, closed
+constexpr std::int64_t kMovedOffset = 1'000'000;  // added to the format of a closed store
 constexpr std::array kClosedTables = {"run", "intent", "nonce", "message", "state", "lease"};
 constexpr std::array kClosedOperations = {"INSERT", "UPDATE", "DELETE"};
 
 }  // namespace
 
 std::optional<MoveMark> read_move_mark(Database& database) {
-  Rows format = database.query("SELECT user_version FROM pragma_user_version");
-  if (!format.next() || format.integer(0) != kMovedFormat) {
+  const std::int64_t format = read_format(database) - kMovedOffset;
+  if (format < 3 || format > kSqliteFormat) {
     return std::nullopt;
   }
   Rows rows = database.query("SELECT id, url, project, is_finished FROM moved");
@@ -37,7 +39,7 @@ void write_move_mark(Database& database, const MoveMark& mark) {
   std::string sql = fmt::format(
       "PRAGMA user_version = {}; CREATE TABLE IF NOT EXISTS moved (id TEXT PRIMARY KEY,"
       " url TEXT NOT NULL, project TEXT NOT NULL, is_finished INTEGER NOT NULL);",
-      kMovedFormat);
+      kMovedOffset + read_format(database) % kMovedOffset);
   for (const char* table : kClosedTables) {
     for (const char* operation : kClosedOperations) {
       sql += fmt::format(
@@ -52,7 +54,8 @@ void write_move_mark(Database& database, const MoveMark& mark) {
 }
 
 void remove_move_mark(Database& database) {
-  std::string sql = "PRAGMA user_version = 3; DROP TABLE moved;";
+  std::string sql = fmt::format("PRAGMA user_version = {}; DROP TABLE moved;",
+                                read_format(database) - kMovedOffset);
   for (const char* table : kClosedTables) {
     for (const char* operation : kClosedOperations) {
       sql += fmt::format("DROP TRIGGER moved_{}_{};", table, operation);

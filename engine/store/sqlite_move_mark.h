@@ -19,9 +19,10 @@ struct MoveMark {
 
 /// Returns nullopt unless the store is closed.
 std::optional<MoveMark> read_move_mark(Database& database);
-/// Closes the store, or updates its mark. REQUIRES: a transaction, and format 3 or a mark.
+/// Closes the store, or updates its mark. REQUIRES: a transaction, and the current format or a
+/// mark.
 void write_move_mark(Database& database, const MoveMark& mark);
-/// Opens the store again. REQUIRES: a transaction, and a mark.
+/// Opens the store again, with the format that it had. REQUIRES: a transaction, and a mark.
 void remove_move_mark(Database& database);
 
 /// Returns the Error(store_moved) for the database file at `path`.

@@ -36,7 +36,7 @@ class MoveSource {
     return folder_ / "runs" / run;
   }
 
-  /// Migrates the store to format 3, and keeps all writers out until write_mark() or destruction.
+  /// Migrates the store if necessary, and keeps all writers out until write_mark() or destruction.
   /// Throws Error(store_not_movable) unless every run is idle. REQUIRES: there is no mark.
   void freeze();
   /// Closes the store durably, or updates its mark. REQUIRES: freeze(), or a mark.

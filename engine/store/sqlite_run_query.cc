@@ -15,8 +15,7 @@
 namespace runbook {
 namespace {
 
-// The last component of `recipe`: rtrim() removes everything after the last slash. As an
-// expression, it is also indexed for the rows that an older runbook inserts.
+// The last component of `recipe`: rtrim() removes everything after the last slash.
 constexpr std::string_view kFileNameOfRecipe =
     "substr(recipe, length(rtrim(recipe, replace(recipe, '/', ''))) + 1)";
 
@@ -67,10 +66,6 @@ void create_run_indexes(Database& database) {
       "CREATE INDEX IF NOT EXISTS run_by_once_for ON run (once_for) WHERE once_for <> '';",
       kFileNameOfRecipe);
   database.execute(sql.c_str());
-}
-
-bool has_run_indexes(Database& database) {
-  return database.query("SELECT 1 FROM sqlite_schema WHERE name = 'run_by_once_for'").next();
 }
 
 std::string where_clause(const RunFilter& filter) {

@@ -19,11 +19,9 @@ inline constexpr std::string_view kOlderRunColumns =
 /// Returns the run in the current row. Throws Error(journal_corrupt).
 RunRow read_run(const Rows& rows);
 
-/// Adds the indexes that are missing. They are optional in format 3: without them, queries are only
-/// slower. REQUIRES: format 3.
+/// Adds the indexes that are missing. A store of format 3 may have them already. REQUIRES: the
+/// columns of format 3.
 void create_run_indexes(Database& database);
-/// Returns whether create_run_indexes() has nothing to do.
-bool has_run_indexes(Database& database);
 
 /// Returns the WHERE clause for a filter, without its limit. The parameters are ?1: id_prefix,
 /// ?2: file_name, ?3 and ?4: after.

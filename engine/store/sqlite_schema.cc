@@ -1,4 +1,4 @@
-// state.db, format 3 (PRAGMA user_version). Column names and meanings are frozen; a later format
+// state.db, format 4 (PRAGMA user_version). Column names and meanings are frozen; a later format
 // adds its step to sqlite_migration.cc, and keeps reading the older ones.
 //
 //   run      one row a run; head and head_hash: sequence and chain hash of its last event
@@ -27,7 +27,6 @@
 #include "engine/base/error.h"
 #include "engine/store/sqlite_migration.h"
 #include "engine/store/sqlite_move_mark.h"
-#include "engine/store/sqlite_run_query.h"
 #include "engine/store/store_formats.h"
 
 namespace runbook {
@@ -35,7 +34,8 @@ namespace {
 
 constexpr std::int64_t kApplication = 0x726e626b;  // "rnbk", tells file(1) and us whose it is
 
-constexpr const char* kSchema = R"sql(
+// A new store starts with format 1, and is migrated like an old one.
+constexpr const char* kFormat1 = R"sql(
 CREATE TABLE run (
   number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, recipe TEXT NOT NULL, name TEXT NOT NULL,
   created INTEGER NOT NULL, updated INTEGER NOT NULL, state INTEGER NOT NULL,
@@ -62,6 +62,7 @@ CREATE VIEW journal AS
          attempt, body, link, step, payload
   FROM event JOIN run ON run.number = event.id >> 40;
 PRAGMA application_id = 0x726e626b;
+PRAGMA user_version = 1;
 )sql";
 
 std::int64_t number(Database& database, const char* sql) {
@@ -72,14 +73,11 @@ std::int64_t number(Database& database, const char* sql) {
 
 }  // namespace
 
-SchemaState check_schema(Database& database) {
-  const std::int64_t format = number(database, "PRAGMA user_version");
+std::int64_t check_schema(Database& database) {
+  const std::int64_t format = read_format(database);
   const std::int64_t application = number(database, "PRAGMA application_id");
-  if (format == kSqliteFormat && application == kApplication) {
-    return SchemaState::current;
-  }
-  if ((format == 1 || format == 2) && application == kApplication) {
-    return format == 1 ? SchemaState::format_1 : SchemaState::format_2;
+  if (format >= 1 && format <= kSqliteFormat && application == kApplication) {
+    return format;
   }
   if (format > kSqliteFormat && application == kApplication) {
     if (const std::optional<MoveMark> mark = read_move_mark(database)) {
@@ -94,28 +92,24 @@ SchemaState check_schema(Database& database) {
     throw Error(Code::store_unreadable,
                 fmt::format("{} is not a runbook database", database.path()));
   }
-  return SchemaState::empty;
+  return 0;
 }
 
 void create_schema(Database& database) {
   // The mode is a property of the file, and cannot change inside a transaction.
   database.execute("PRAGMA journal_mode = WAL");
   Transaction transaction(database);
-  if (number(database, "PRAGMA user_version") == 0) {
-    database.execute(kSchema);
-    database.execute(kNonceTable);
-    database.execute(kToFormat3);
-    create_run_indexes(database);
+  if (read_format(database) == 0) {
+    database.execute(kFormat1);
   }
+  migrate_schema(database);
   transaction.commit();
 }
 
 std::string empty_database() {
   Database database(":memory:", Database::Access::read_write, nullptr);
-  database.execute(kSchema);
-  database.execute(kNonceTable);
-  database.execute(kToFormat3);
-  create_run_indexes(database);
+  database.execute(kFormat1);
+  migrate_schema(database);
   std::string bytes = database.serialize();
   // The format's "file format write version" and "read version": 2 stands for WAL.
   constexpr std::size_t kWriteVersion = 18;

@@ -1,10 +1,11 @@
 #include "engine/store/sqlite_shared.h"
 
+#include <cstdint>
 #include <utility>
 
 #include "engine/store/sqlite_migration.h"
-#include "engine/store/sqlite_run_query.h"
 #include "engine/store/sqlite_schema.h"
+#include "engine/store/store_formats.h"
 
 namespace runbook {
 namespace {
@@ -42,18 +43,21 @@ SqliteShared::SqliteShared(std::string path, Database::Access access, const char
 
 bool SqliteShared::prepare(OpenMode mode) {
   database_.keep_wal();
-  const SchemaState found = check_schema(database_);
-  if (found == SchemaState::empty && mode == OpenMode::read_only) {
-    return false;
-  }
-  is_old_ = found == SchemaState::format_1 && mode == OpenMode::read_only;
-  has_format_3_ = found == SchemaState::current || mode != OpenMode::read_only;
-  if (found == SchemaState::empty) {
+  const std::int64_t format = check_schema(database_);
+  if (mode == OpenMode::read_only) {
+    if (format == 0) {
+      return false;
+    }
+    is_old_ = format == 1;
+    has_format_3_ = format >= 3;
+  } else if (format == 0) {
     create_schema(database_);
-  } else if (mode != OpenMode::read_only) {
+  } else {
     database_.execute("PRAGMA journal_mode = WAL");  // one restored from a dump is not
-    if (found != SchemaState::current || !has_run_indexes(database_)) {
+    if (format < kSqliteFormat) {
+      Transaction transaction(database_);
       migrate_schema(database_);
+      transaction.commit();
     }
   }
   // Any limit makes SQLite empty the WAL when the store is closed: the next one to open it need not

@@ -39,7 +39,7 @@ class SqliteShared : public Store {
   void change_shared(const Append& append);
 
   Database database_;
-  bool has_format_3_ = true;  ///< false for an older store that is only read
+  bool has_format_3_ = true;  ///< false for a store of format 1 or 2 that is only read
 
  private:
   void insert_nonce(const SignedNonce& nonce);  ///< keep_nonce(), inside a transaction

@@ -3,7 +3,7 @@
 
 namespace runbook {
 
-inline constexpr int kSqliteFormat = 3;
-inline constexpr int kPostgresFormat = 1;
+inline constexpr int kSqliteFormat = 4;
+inline constexpr int kPostgresFormat = 2;
 
 }  // namespace runbook

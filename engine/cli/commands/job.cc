@@ -111,12 +111,10 @@ int execute_job(Context& context, const std::string& run, std::uint32_t number) 
 int report_missed_tick(Context& context, const ClusterContext& cluster, const Json& schedule,
                        const Tick& tick, const Error& cause) {
   context.err.write(error_lines(cause, {}));
-  const bool is_reported = record_missed_tick(cluster, tick, cause);
+  record_missed_tick(cluster, tick, cause);
   notify_missed_tick(context, cluster, schedule, tick, cause);
   // Each retry would send the notification again.
-  return is_reported && context.arguments.has("exit-zero")
-             ? 0
-             : exit_without_retry(code_info(cause.code).exit);
+  return context.arguments.has("exit-zero") ? 0 : exit_without_retry(code_info(cause.code).exit);
 }
 
 /// A store cannot be opened with a malformed key. Removes such a key, and returns its error.

@@ -140,19 +140,12 @@ int print_schedules(Context& context, const ClusterContext& cluster, const Sched
     if (is_selected) {
       listed["changed_files"] = files_changed_in_checkout(cluster, schedule.definition);
     }
-    if (schedule.version() == "0.1.0") {
-      cluster.print(
-          fmt::format("note: {} was created by runbook 0.1.0; an image with that version does not "
-                      "record skipped ticks",
-                      schedule.name()));
-    }
   }
   for (const Error& error : list.errors) {
     result["errors"].push_back(
         {{"code", code_text(error.code)}, {"message", error.message}, {"hint", error.hint}});
     context.err.write(error_lines(error, context.state_option));
   }
-  warn_of_missing_tick_table(cluster);
   context.out.write(is_json ? dump_json(result) + "\n"
                             : schedule_page(result.at("schedules"), is_selected));
   return list.errors.empty() ? 0 : code_info(list.errors.front().code).exit;

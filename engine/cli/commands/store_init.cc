@@ -19,6 +19,7 @@
 #include "engine/recipe/project_store.h"
 #include "engine/store/database_setup.h"
 #include "engine/store/database_url.h"
+#include "engine/store/store_formats.h"
 
 namespace runbook {
 namespace {
@@ -57,6 +58,13 @@ std::string init_summary(const InitOutcome& outcome, const std::string& role,
       outcome.had_schema
           ? fmt::format("The schema runbook in database {} is up to date.\n", outcome.database)
           : fmt::format("Created the schema runbook in database {}.\n", outcome.database);
+  if (outcome.was_migrated) {
+    text = fmt::format(
+        "Migrated the schema runbook in database {} to format {}.\n"
+        "Earlier versions of runbook now reject it, so create each schedule again with an upgraded "
+        "image.\n",
+        outcome.database, kPostgresFormat);
+  }
   text += fmt::format("Members of the {}role {} can use it{}{}.\n", outcome.had_role ? "" : "new ",
                       role, members.empty() ? "" : ", including ", fmt::join(members, ", "));
   return text +

@@ -85,7 +85,6 @@ void apply_schedule(Context& context, const ClusterContext& cluster, const RunOp
   Json job = record_schedule(cluster, launcher, options, settings);
   const std::string job_name = job.at("name");
   const std::string record = job.at("arguments").back();
-  warn_of_missing_tick_table(cluster);
   if (context.arguments.has("print")) {
     context.out.write(string_field(launcher.call("render", job), "text"));
     return;

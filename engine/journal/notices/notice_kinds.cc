@@ -143,7 +143,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"schedule", printed, always},
     {"tick_overrun", printed, always},
     {"unchecked_cluster", printed, always},
-    {"unrecorded_ticks", printed, always},
     {"unsent_notification", printed, always},
 
     // Modules

@@ -8,8 +8,6 @@
 #include <optional>
 #include <utility>
 
-#include "engine/base/advice.h"
-#include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/store/postgres/connection.h"
@@ -20,9 +18,8 @@
 namespace runbook {
 namespace {
 
-// The queries are not functions of the schema, so that doctor works before `store init` has added
-// those. `header` is the start of a ciphertext, which has the key's ID. A nonce outlives its run,
-// and after `store move` even the record of the pruned run can be missing.
+// `header` is the start of a ciphertext, which has the key's ID. A nonce outlives its run, and
+// after `store move` even the record of the pruned run can be missing.
 constexpr const char* kRekeyableRows = R"sql(
 WITH executing AS (
   SELECT r.id FROM runbook.run r JOIN runbook.run_lease l ON l.run = r.id
@@ -80,12 +77,8 @@ class PostgresKeyRotation final : public KeyRotation {
  public:
   explicit PostgresKeyRotation(const SharedStoreSettings& settings) : connection_(settings) {
     postgres::require_schema(connection_);
-    postgres::Result opened = first_row(
-        "SELECT runbook.open_project($1, false, '{}'), to_regclass('runbook.retired_key') IS NOT "
-        "NULL",
-        settings.project);
-    project_ = opened.integer(0);
-    can_retire_ = opened.integer(1) != 0;
+    project_ =
+        first_row("SELECT runbook.open_project($1, false, '{}')", settings.project).integer(0);
     connection_.policy.timeout = std::chrono::minutes(10);  // queries read the whole project
   }
 
@@ -96,11 +89,10 @@ class PostgresKeyRotation final : public KeyRotation {
         found.push_back({.id = rows.text(0), .is_retired = is_retired});
       }
     };
-    if (can_retire_) {  // `store init --replace-key` can bring a retired key back
-      add("SELECT k.id FROM runbook.retired_key k JOIN runbook.project p ON p.id = k.project"
-          " WHERE p.id = $1 AND k.id <> ALL (p.key_ids) ORDER BY 1",
-          true);
-    }
+    // `store init --replace-key` can bring a retired key back.
+    add("SELECT k.id FROM runbook.retired_key k JOIN runbook.project p ON p.id = k.project"
+        " WHERE p.id = $1 AND k.id <> ALL (p.key_ids) ORDER BY 1",
+        true);
     add("SELECT unnest(key_ids) FROM runbook.project WHERE id = $1", false);
     return found;
   }
@@ -123,11 +115,6 @@ class PostgresKeyRotation final : public KeyRotation {
   }
 
   ReencryptedData reencrypt() override {
-    if (!can_retire_) {
-      refuse_with_advice(
-          Code::store_not_initialized, "the database's schema is too old for store rekey",
-          format_advice("as the owner of the schema, update it: {}", CommandLine{"store init"}));
-    }
     connection_.query("SELECT runbook.begin_rekey($1, $2)", project_, new_key());
     postgres::Array old_keys = postgres::Array::of_texts();
     for (const std::string& id : keys_.ids()) {
@@ -198,7 +185,6 @@ class PostgresKeyRotation final : public KeyRotation {
   const StateKeys keys_ = StateKeys::from_environment();
   postgres::Connection connection_;
   std::int64_t project_ = 0;
-  bool can_retire_ = false;  ///< the schema has the table and the functions
   std::string stamp_;
 };
 

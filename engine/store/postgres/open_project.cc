@@ -223,11 +223,11 @@ std::shared_ptr<RunLease> OpenProject::take_lease(const std::string& run, const 
     const milliseconds requested = time_since_boot();
     // The key may have been retired since the store was opened.
     Result taken = connection_->query(
-        "SELECT runbook.take_run($1, $2, $3, $4, $5, $6, $7, $8, $9),"
-        " runbook.open_project($10, false, $11)",
+        "SELECT runbook.take_run($1, $2, $3, $4, $5, $6, $7, $8, $9, $10),"
+        " runbook.open_project($11, false, $12)",
         run, owner, Bytea{name}, Bytea{host_name()}, machine_boot(), directory, getpid(),
         times.duration.count(), (times.duration + times.outage + times.grace).count(),
-        settings_.project, key_ids_);
+        kSchemaFormat, settings_.project, key_ids_);
     taken.next();
     const auto token = static_cast<std::uint64_t>(taken.integer(0));
     if (token != 0 && time_since_boot() < requested + times.duration) {

@@ -71,8 +71,8 @@ class OpenProject final : public SharedStore {
   void write_stored_files(
       const std::string& run,
       const std::map<std::string, std::optional<std::string>>& contents) override;
-  bool put_tick(const Tick& tick) override { return write_tick(connection(), id_, tick); }
-  std::optional<std::vector<Tick>> list_ticks(const TickFilter& filter) override {
+  void put_tick(const Tick& tick) override { write_tick(connection(), id_, tick); }
+  std::vector<Tick> list_ticks(const TickFilter& filter) override {
     return read_ticks(connection(), id_, filter);
   }
   std::optional<LostEvents> find_lost_events(const std::string& run) override {

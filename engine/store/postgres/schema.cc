@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <span>
 
+#include "engine/base/advice.h"
+#include "engine/base/advice_text.h"
 #include "engine/base/embedded.h"
 #include "engine/base/error.h"
 
@@ -26,11 +28,21 @@ void require_schema(Connection& connection) {
   Result version = connection.query("SELECT max(format) FROM runbook.version");
   version.next();
   const std::int64_t format = version.integer(0);
-  if (format != kSchemaFormat) {
-    throw Error(format > kSchemaFormat ? Code::store_too_new : Code::store_not_initialized,
-                fmt::format("{} has format {}, but this version of runbook uses format {}",
-                            connection.url(), format, kSchemaFormat));
+  if (format == kSchemaFormat) {
+    return;
   }
+  const std::string message =
+      fmt::format("{} has format {}, but this version of runbook uses format {}", connection.url(),
+                  format, kSchemaFormat);
+  if (format > kSchemaFormat) {
+    throw Error(Code::store_too_new, message);
+  }
+  refuse_with_advice(
+      Code::store_not_initialized, message,
+      format_advice("first upgrade every machine and image that uses the database, because earlier "
+                    "versions reject the new format. Then, as the owner of the schema and with the "
+                    "--role of the first setup, run: {}",
+                    CommandLine{"store init"}));
 }
 
 }  // namespace postgres

@@ -10,8 +10,8 @@ namespace runbook::postgres {
 
 inline constexpr int kSchemaFormat = kPostgresFormat;
 
-/// Returns the statements that create the tables and functions, without grants. They are
-/// idempotent.
+/// Returns the statements that create the tables and functions, or migrate those of an earlier
+/// format, without grants. They are idempotent.
 std::string schema_statements();
 
 /// Throws Error(store_not_initialized | store_too_new) unless the database has this format and the

@@ -76,6 +76,7 @@ constexpr const char* kAfterSchema = R"sql(
 REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA runbook FROM PUBLIC;
 DO $$
 DECLARE
+  group_role name;
   signature regprocedure;
 BEGIN
   IF NOT EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = '{role}') THEN
@@ -90,11 +91,16 @@ BEGIN
             'runbook store init --role %s', '{role}', current_user, current_user);
     END;
   END IF;
-  GRANT USAGE ON SCHEMA runbook TO "{role}";
-  GRANT SELECT ON ALL TABLES IN SCHEMA runbook TO "{role}";
-  FOR signature IN SELECT oid FROM pg_catalog.pg_proc
-      WHERE pronamespace = 'runbook'::regnamespace AND prosecdef LOOP
-    EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO "{role}"', signature);
+  -- The group roles of earlier setups also need the tables and functions that a migration adds.
+  FOR group_role IN SELECT '{role}'::name UNION
+      SELECT r.rolname FROM pg_catalog.pg_proc p, aclexplode(p.proacl) a, pg_catalog.pg_roles r
+      WHERE p.oid = 'runbook.append'::regproc AND r.oid = a.grantee AND r.oid <> p.proowner LOOP
+    EXECUTE format('GRANT USAGE ON SCHEMA runbook TO %I', group_role);
+    EXECUTE format('GRANT SELECT ON ALL TABLES IN SCHEMA runbook TO %I', group_role);
+    FOR signature IN SELECT oid FROM pg_catalog.pg_proc
+        WHERE pronamespace = 'runbook'::regnamespace AND prosecdef LOOP
+      EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO %I', signature, group_role);
+    END LOOP;
   END LOOP;
 END $$;
 )sql";
@@ -170,11 +176,18 @@ InitOutcome init_database(const SharedStoreSettings& settings, const std::string
   postgres::Result before = connection.query(
       "SELECT current_database(),"
       " EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'runbook'),"
-      " EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = $1)",
+      " EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = $1),"
+      " EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'runbook'"
+      "  AND tablename = 'version' AND pg_has_role(tableowner, 'USAGE'))",
       role);
   before.next();
+  // For any role but the owner, the statements report the better error.
+  const bool migrates =
+      before.integer(3) != 0 &&
+      connection.query("SELECT FROM runbook.version WHERE format < $1", postgres::kSchemaFormat)
+          .next();
   connection.execute_script(statements);
-  return {before.text(0), before.integer(1) != 0, before.integer(2) != 0};
+  return {before.text(0), before.integer(1) != 0, before.integer(2) != 0, migrates};
 }
 
 KeyUsage read_key_usage(const SharedStoreSettings& settings) {

@@ -193,13 +193,9 @@ void Staging::copy(MoveOutcome& outcome) {
 }
 
 void Staging::publish(const std::string& move_id) {
-  // In a schema of version 0.1.0, only check_merge sees a run that is admitted at the last moment.
-  const char* statement =
-      connection_.query("SELECT WHERE to_regproc('runbook.publish_if_unchanged') IS NULL").next()
-          ? "SELECT true FROM runbook.publish_move($1, $2, $3, $4, $5)"
-          : "SELECT runbook.publish_if_unchanged($1, $2, $3, $4, $5, $6)";
   for (bool is_published = false; !is_published;) {
-    Result result = connection_.query(statement, move_id, id_, target_.project, open_calls_.text(),
+    Result result = connection_.query("SELECT runbook.publish_if_unchanged($1, $2, $3, $4, $5, $6)",
+                                      move_id, id_, target_.project, open_calls_.text(),
                                       open_calls_.contents(), check_runs());
     is_published = result.next() && result.integer(0) != 0;
   }

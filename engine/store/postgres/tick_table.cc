@@ -12,28 +12,16 @@ WHERE project = $1 AND $2 IN ('', job) AND $3 IN ('', blocked_by)
     AND p.once_for = t.once_for AND p.recipe = t.recipe)
 ORDER BY time DESC)sql";
 
-bool has_tick_table(Connection& connection) {
-  return connection.query("SELECT WHERE has_table_privilege(to_regclass('runbook.tick'), 'SELECT')")
-      .next();
-}
-
 }  // namespace
 
-bool write_tick(Connection& connection, std::int64_t project, const Tick& tick) {
-  if (!has_tick_table(connection)) {
-    return false;
-  }
+void write_tick(Connection& connection, std::int64_t project, const Tick& tick) {
   connection.query("SELECT runbook.put_tick($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)", project,
                    tick.job, tick.schedule, Bytea{tick.recipe}, Bytea{tick.once_for}, tick.time,
                    tick.state, Bytea{tick.reason}, tick.blocked_by, tick.deadline);
-  return true;
 }
 
-std::optional<std::vector<Tick>> read_ticks(Connection& connection, std::int64_t project,
-                                            const TickFilter& filter) {
-  if (!has_tick_table(connection)) {
-    return std::nullopt;
-  }
+std::vector<Tick> read_ticks(Connection& connection, std::int64_t project,
+                             const TickFilter& filter) {
   std::vector<Tick> ticks;
   Result rows = connection.query(kReadTicks, project, filter.job, filter.blocked_by);
   while (rows.next()) {

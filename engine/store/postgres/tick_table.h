@@ -2,7 +2,6 @@
 // Implements SharedStore::put_tick() and list_ticks().
 
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 #include "engine/store/postgres/connection.h"
@@ -10,8 +9,8 @@
 
 namespace runbook::postgres {
 
-bool write_tick(Connection& connection, std::int64_t project, const Tick& tick);
-std::optional<std::vector<Tick>> read_ticks(Connection& connection, std::int64_t project,
-                                            const TickFilter& filter);
+void write_tick(Connection& connection, std::int64_t project, const Tick& tick);
+std::vector<Tick> read_ticks(Connection& connection, std::int64_t project,
+                             const TickFilter& filter);
 
 }  // namespace runbook::postgres

@@ -110,9 +110,9 @@ TEST_CASE("version prints one line", "[cli]") {
 
 TEST_CASE("version prints the store formats on stderr, or as JSON", "[cli]") {
   const Folder folder;
-  CHECK(run_runbook({"version"}, folder.path()).err == "store formats: SQLite 3, PostgreSQL 1\n");
+  CHECK(run_runbook({"version"}, folder.path()).err == "store formats: SQLite 4, PostgreSQL 2\n");
   const Ran json = run_runbook({"version", "--output", "json"}, folder.path());
-  CHECK(json.out == R"({"v":1,"version":"0.7.0","store_formats":{"sqlite":3,"postgresql":1}})"
+  CHECK(json.out == R"({"v":1,"version":"0.7.0","store_formats":{"sqlite":4,"postgresql":2}})"
                     "\n");
   CHECK(json.err.empty());
 }

@@ -351,15 +351,4 @@ test('schedules on Kubernetes', async (t) => {
       await waitUntil(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0, { every: 1 });
     });
   }
-
-  await t.test('schedules work in a database without the table of ticks', async (t) => {
-    await cluster.db.sql('DROP TABLE runbook.tick; DROP FUNCTION runbook.put_tick');
-    const team = cluster.team(t);
-    const alice = await team.checkout(RECIPE);
-    await expectExit(alice.runbook(...named('gated')), 0, /runbook store init/);
-    await expectExit(tick(team, 'gated', 1), 10);
-    await expectExit(tick(team, 'gated', 2), 12, /RB0106/, /runbook store init/);
-    await expectExit(alice.runbook('schedule', 'list'), 0, /last .* waiting/, /runbook store init/);
-    await expectExit(alice.runbook('status', 'r.lua'), 0);
-  });
 });

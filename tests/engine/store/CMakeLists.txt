@@ -4,5 +4,5 @@ target_link_libraries(store_testing PUBLIC dependency_sqlite)
 
 runbook_test(test_store
   SOURCES store_contract.cc lease_contract.cc sqlite_store_test.cc power_loss_test.cc pruner_test.cc run_selection_test.cc
-    postgres/ownership_test.cc postgres/contents_test.cc
+    sqlite_format_test.cc postgres/ownership_test.cc postgres/contents_test.cc
   LINK store_testing)

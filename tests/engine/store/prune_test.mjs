@@ -1,4 +1,4 @@
-// Which runs `runbook prune` removes and keeps, and the migration to format 3.
+// Which runs `runbook prune` removes and keeps, and the migration of formats 1 and 2.
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
@@ -160,7 +160,7 @@ for (const [format, file] of [[1, '../journal/fixtures/format_1.sql'], [2, 'fixt
     assert.equal((await project.prune('--keep', '0', '--dry-run')).removed.length, format - 1);
     assert.deepEqual(bytes(), before);
     await project.prune('--keep', '9');
-    assert.deepEqual(project.query('PRAGMA user_version'), [[[3]]]);
+    assert.deepEqual(project.query('PRAGMA user_version'), [[[4]]]);
     assert.deepEqual(await listed(), runs);
     assert.equal((await project.prune('--keep', '0')).removed.length, format - 1);
     if (format === 2) {

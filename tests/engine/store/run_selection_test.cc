@@ -49,21 +49,6 @@ TEST_CASE("A new run draws IDs until one is free", "[store]") {
   CHECK(id != store.drawn.front());
 }
 
-TEST_CASE("A store without indexes is read as it is, and gets them when opened for writing",
-          "[store]") {
-  const TemporaryFolder folder;
-  open_store(folder.path(), OpenMode::create)->create_run(run_row("a"));
-  Database database(database_file(folder.path()).string(), Database::Access::read_write, nullptr);
-  REQUIRE(has_run_indexes(database));
-  for (const std::string name : {"time", "state", "file", "file_and_state", "once_for"}) {
-    database.execute(("DROP INDEX run_by_" + name).c_str());
-  }
-  CHECK(open_store(folder.path(), OpenMode::read_only)->count_runs({.with_empty = true}) == 1);
-  CHECK_FALSE(has_run_indexes(database));
-  CHECK(open_store(folder.path(), OpenMode::read_write)->count_runs({.with_empty = true}) == 1);
-  CHECK(has_run_indexes(database));
-}
-
 TEST_CASE("SQLite searches an index for each filter", "[store]") {
   const TemporaryFolder folder;
   open_store(folder.path(), OpenMode::create);

@@ -128,15 +128,6 @@ TEST_CASE("A store in which nothing was ever written reads as empty", "[store]")
   CHECK(open_store(folder.path(), OpenMode::read_only)->find_run("a"));
 }
 
-TEST_CASE("A store of a newer format is refused by name", "[store]") {
-  const TemporaryFolder folder;
-  open_store(folder.path(), OpenMode::create);
-  run_sql(folder.path(), "PRAGMA user_version = 4");
-  const Error error =
-      expect_error(Code::store_too_new, [&] { open_store(folder.path(), OpenMode::read_only); });
-  CHECK_THAT(error.message, ContainsSubstring("format 4"));
-}
-
 TEST_CASE("A damaged event in a store of format 1 is a damaged journal", "[store]") {
   const TemporaryFolder folder;
   open_store(folder.path(), OpenMode::create);

@@ -33,10 +33,11 @@ CREATE OR REPLACE FUNCTION runbook.after_ms(milliseconds bigint) RETURNS timesta
 $$;
 
 -- Returns the new token, or 0 if another owner's lease is valid. The caller has locked its
--- directory, so an owner that used the same directory is dead.
+-- directory, so an owner that used the same directory is dead. `caller_format` rejects a process
+-- that opened the store before a migration. Programs of format 1 do not pass it.
 CREATE OR REPLACE FUNCTION runbook.take_run(
   run_id text, new_owner text, new_name bytea, new_host bytea, new_boot text, new_directory text,
-  new_pid bigint, duration bigint, stop_after bigint)
+  new_pid bigint, duration bigint, stop_after bigint, caller_format bigint DEFAULT 1)
 RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   held runbook.run_lease;
@@ -44,6 +45,10 @@ DECLARE
 BEGIN
   PERFORM runbook.begin_write(run_id, 0);
   INSERT INTO runbook.run_lease (run) VALUES (run_id) ON CONFLICT DO NOTHING;
+  IF caller_format < (SELECT max(format) FROM runbook.version) THEN
+    PERFORM runbook.fail('5003', 'the database has just been migrated for a newer version of runbook',
+      'upgrade runbook, then repeat the command');
+  END IF;
   SELECT * INTO STRICT held FROM runbook.run_lease WHERE run = run_id FOR UPDATE;
   IF held.owner = new_owner THEN  -- a retry
     PERFORM runbook.renew_run(run_id, held.token, duration, stop_after, false);

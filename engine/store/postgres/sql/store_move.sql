@@ -1,5 +1,5 @@
 -- `runbook store move` copies a local store into a hidden staging project, and then publishes it in
--- one transaction. Finished runs have state 6, 7 or 8.
+-- one transaction.
 
 -- The outcome of each move whose source has been closed. A move is published at most once, and
 -- never after it has been abandoned.
@@ -101,9 +101,8 @@ EXCEPTION WHEN unique_violation THEN
     'wait for the other runbook store move to end, then repeat the command');
 END $$;
 
--- Raises RB5012 unless the staged rows can be added to those that the project already has. The
--- commands in the hints refer to the local store. The checks of runs are frozen: version 0.1.0 relies
--- on them, while later versions first apply the rules of run_conflicts.h.
+-- Raises RB5012 unless the staged project state can be added to that of the project. The command in
+-- the hint refers to the local store. merged_runs.h checks the runs.
 CREATE OR REPLACE FUNCTION runbook.check_merge(staging_id bigint, project_name text)
 RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -119,50 +118,14 @@ BEGIN
       format('the state key "%s" has a different value in project %s, or was removed there', encode(c.key, 'escape'), project_name),
       format('to discard the local value, first run: runbook state remove %L', encode(c.key, 'escape')));
   END IF;
-  SELECT staged.id AS here, target.id AS there INTO c FROM runbook.run staged, runbook.run target
-    WHERE staged.project = staging_id AND staged.state NOT IN (6, 7, 8) AND staged.head > 0
-      AND target.project = target_id AND target.state NOT IN (6, 7, 8) AND target.head > 0
-      AND array_remove(staged.child_locks || staged.lock, '') && (target.child_locks || target.lock) LIMIT 1;
-  IF FOUND THEN
-    PERFORM runbook.fail('5012',
-      format('run %s and run %s of project %s are both unfinished, and hold the same lock', c.here, c.there, project_name),
-      format('finish or cancel one of them first: runbook cancel %s', c.here));
-  END IF;
-  WITH once AS (
-    SELECT id, project, recipe, once_for, state FROM runbook.run WHERE once_for <> ''
-    UNION ALL SELECT id, project, recipe, once_for, state FROM runbook.pruned WHERE once_for <> '')
-  SELECT staged.id AS here, target.id AS there, staged.state IN (6, 7, 8) AS is_finished INTO c
-    FROM once staged JOIN once target USING (recipe, once_for)
-    WHERE staged.project = staging_id AND target.project = target_id AND staged.state NOT IN (6, 8)
-      AND target.state NOT IN (6, 8) AND (staged.state <> 7 OR target.state <> 7) LIMIT 1;
-  IF FOUND THEN
-    PERFORM runbook.fail('5012',
-      format('run %s and run %s of project %s have the same --once-for value', c.here, c.there, project_name),
-      CASE WHEN c.is_finished THEN format('first cancel run %s in the database', c.there)
-        ELSE format('cancel the local run first: runbook cancel %s', c.here) END);
-  END IF;
-  -- A newer run of a recipe supersedes an unfinished one, whose work --continue would then repeat.
-  SELECT older.id, older.project = staging_id AS is_local INTO c FROM runbook.run older
-    WHERE older.project IN (staging_id, target_id) AND older.state NOT IN (6, 7, 8) AND older.head > 0
-      AND older.lock = '' AND older.once_for = ''
-      AND NOT EXISTS (SELECT FROM runbook.run r WHERE r.project = older.project AND r.state IN (6, 7, 8)
-        AND r.file_name = older.file_name AND r.recipe = older.recipe AND r.created > older.created)
-      AND EXISTS (SELECT FROM runbook.run r WHERE r.project IN (staging_id, target_id) AND r.project <> older.project
-        AND r.file_name = older.file_name AND r.recipe = older.recipe AND r.created >= older.created AND r.head > 0)
-    ORDER BY older.created DESC LIMIT 1;
-  IF FOUND THEN
-    PERFORM runbook.fail('5012',
-      format('run %s is unfinished, and a newer run of its recipe in the other store would supersede it', c.id),
-      CASE WHEN c.is_local THEN format('first finish it (runbook resume %s), or cancel it: runbook cancel %1$s', c.id)
-        ELSE format('first finish or cancel run %s in the database', c.id) END);
-  END IF;
 END $$;
 
 -- Makes the staged rows part of the project. `changes` has the open calls and nonces, which cannot
--- be staged because all projects see them.
-CREATE OR REPLACE FUNCTION runbook.publish_move(
-  move_id text, staging_id bigint, project_name text, changes text, contents bytea[])
-RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+-- be staged because all projects see them. Returns false, and changes nothing, if the project has
+-- admitted a run since the caller read `seen_admissions`.
+CREATE OR REPLACE FUNCTION runbook.publish_if_unchanged(
+  move_id text, staging_id bigint, project_name text, changes text, contents bytea[], seen_admissions bigint)
+RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   staging runbook.project;
   target_id bigint;
@@ -173,12 +136,15 @@ BEGIN
     IF NOT (SELECT is_published FROM runbook.move WHERE id = move_id) THEN
       PERFORM runbook.fail('5012', 'this move has been abandoned', 'repeat the command');
     END IF;
-    RETURN;
+    RETURN true;
   END IF;
   staging := runbook.lock_staging(staging_id);
   target_id := runbook.open_project(project_name, true, staging.key_ids);
   UPDATE runbook.project SET admissions = admissions + 1 WHERE id = target_id;
   PERFORM runbook.check_merge(staging_id, project_name);
+  IF (SELECT admissions FROM runbook.project WHERE id = target_id) <> seen_admissions + 1 THEN
+    RAISE object_in_use;
+  END IF;
   -- The staged files have token 1, so the next lease must have a greater one.
   INSERT INTO runbook.run_lease (run, token) SELECT id, 1 FROM runbook.run WHERE project = staging_id
     ON CONFLICT DO NOTHING;
@@ -194,21 +160,6 @@ BEGIN
     WHERE project = staging_id AND NOT EXISTS (SELECT FROM runbook.state WHERE project = target_id AND key = s.key);
   PERFORM runbook.apply_changes(target_id, '', 0, nullif(changes, '')::jsonb, contents);
   PERFORM runbook.discard_staging(staging_id);
-END $$;
-
--- Like publish_move, but returns false and changes nothing if the project has admitted a run since
--- the caller read `seen_admissions`.
-CREATE OR REPLACE FUNCTION runbook.publish_if_unchanged(
-  move_id text, staging_id bigint, project_name text, changes text, contents bytea[], seen_admissions bigint)
-RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  IF NOT EXISTS (SELECT FROM runbook.move WHERE id = move_id AND is_published) THEN
-    -- This locks the project's row, and counts as one admission.
-    PERFORM runbook.publish_move(move_id, staging_id, project_name, changes, contents);
-    IF (SELECT admissions FROM runbook.project WHERE name = project_name) <> seen_admissions + 1 THEN
-      RAISE object_in_use;
-    END IF;
-  END IF;
   RETURN true;
 EXCEPTION WHEN object_in_use THEN
   RETURN false;

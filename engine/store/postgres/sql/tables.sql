@@ -1,8 +1,13 @@
--- The tables of format 1. Users' text is bytea, because it may contain NUL or invalid UTF-8 and is
+-- The tables of format 2. Users' text is bytea, because it may contain NUL or invalid UTF-8 and is
 -- covered by hashes. Times that runbook records are milliseconds since 1970.
 
 CREATE TABLE IF NOT EXISTS runbook.version (format integer PRIMARY KEY);
-INSERT INTO runbook.version SELECT 1 WHERE NOT EXISTS (SELECT FROM runbook.version);
+DELETE FROM runbook.version WHERE format < 2;
+INSERT INTO runbook.version VALUES (2) ON CONFLICT DO NOTHING;
+
+-- Functions of format 1 that no statement replaces.
+DROP FUNCTION IF EXISTS runbook.take_run(text, text, bytea, bytea, text, text, bigint, bigint, bigint),
+  runbook.publish_move(text, bigint, text, text, bytea[]);
 
 -- admissions: grows whenever a run is admitted. key_ids: the IDs of the keys that have been used.
 CREATE TABLE IF NOT EXISTS runbook.project (

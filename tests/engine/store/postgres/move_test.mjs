@@ -6,7 +6,6 @@ import { runbook } from '../../../support/project.mjs';
 import { waitUntil } from '../../../support/wait.mjs';
 import { fundAccount, rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
-import { isFormat2Release, olderProgram } from '../../../support/released.mjs';
 import { JOB } from '../prune_project.mjs';
 import { SLOW, listRuns, localProject, lockingAddress, sharedProject } from './administered_project.mjs';
 
@@ -216,32 +215,17 @@ test('merges into a project that has runs, once the suggested commands have remo
   await shared.exits(0, 'doctor');
 });
 
-const lacksSharedRelease = !fs.existsSync(olderProgram) || isFormat2Release;
-for (const schema of ['current', 'released']) {
-  test(`two spellings of a lock conflict (${schema} schema)`, { skip: schema === 'released' && lacksSharedRelease }, async (t) => {
-    const own = await db.database(`spellings_${schema}`);
-    const [local, shared] = [localProject(t, 'spellings'), sharedProject(t, own, 'spellings', 'bob')];
-    if (schema === 'released') {
-      await own.sql('DROP SCHEMA runbook CASCADE');
-      assert.equal((await local.start(olderProgram, 'store', 'init', '--state', own.url('postgres')).ended).code, 0);
-    }
-    local.write('pay.lua', lockingAddress('ab'));
-    shared.write('pay.lua', lockingAddress('AB'));
-    const [ours, theirs] = [await local.run(10, 'pay.lua'), await shared.run(10, 'pay.lua')];
-    assert.match(await move(local, 50, own), new RegExp(`RB5012.*run ${ours} and run ${theirs} .*hold the same lock`));
-    await shared.exits(0, 'resume', '--approve', 'go');
-    await move(local, 0, own);
-    local.env.RUNBOOK_STATE = own.url();
-    await local.exits(0, 'resume', '--approve', 'go');
-    await local.exits(0, 'doctor');
-  });
-}
-
-test('the last release moves a store into the current schema', { skip: lacksSharedRelease }, async (t) => {
-  const project = localProject(t, 'old-mover');
-  const run = await put(project, 'a', '1');
-  assert.match((await project.start(olderProgram, 'store', 'move', '--to', db.url()).ended).output, /Moved 1 run/);
-  assert.deepEqual(await listRuns(sharedProject(t, db, 'old-mover')), [[run, 'ok']]);
+test('two spellings of a lock conflict', async (t) => {
+  const [local, shared] = [localProject(t, 'spellings'), sharedProject(t, db, 'spellings', 'bob')];
+  local.write('pay.lua', lockingAddress('ab'));
+  shared.write('pay.lua', lockingAddress('AB'));
+  const [ours, theirs] = [await local.run(10, 'pay.lua'), await shared.run(10, 'pay.lua')];
+  assert.match(await move(local, 50), new RegExp(`RB5012.*run ${ours} and run ${theirs} .*hold the same lock`));
+  await shared.exits(0, 'resume', '--approve', 'go');
+  await move(local);
+  local.env.RUNBOOK_STATE = db.url();
+  await local.exits(0, 'resume', '--approve', 'go');
+  await local.exits(0, 'doctor');
 });
 
 test('a store in another directory moves only with the runs of one project', async (t) => {
@@ -273,18 +257,6 @@ test('the temporary files of a store in another directory follow their run', asy
   project.env.RUNBOOK_STATE = db.url();
   await project.exits(0, 'resume', '--approve', 'go');
   assert.equal(project.read('copy'), 'rows');
-});
-
-test('the last release rejects a moved store', { skip: !fs.existsSync(olderProgram) }, async (t) => {
-  const project = localProject(t, 'released');
-  project.write('wait.lua', "step('once', function() require('process').run { 'sh', '-c', 'echo x >> done' } end)\ngate('go')");
-  const old = (...args) => project.start(olderProgram, ...args).ended;
-  assert.equal((await old('run', 'wait.lua')).code, 10);
-  await move(project);
-  assert.match((await old('resume', '--approve', 'go')).output, isFormat2Release ? /RB5003/ : /RB5011/);
-  project.env.RUNBOOK_STATE = db.url();
-  await project.exits(0, 'resume', '--approve', 'go');
-  assert.deepEqual(project.lines('done'), ['x']);
 });
 
 test('a copy that is ahead of the moved store names the runs that the database lacks', async (t) => {
