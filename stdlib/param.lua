@@ -37,7 +37,6 @@ local types = {
 --- Errors: RB0103 · RB0203
 --- ```lua
 --- local p = recipe {
----   edition = 4,
 ---   params = {
 ---     host = param.string { env = 'SITE_HOST', default = 'localhost' },
 ---     stage = param.enum { 'dev', 'prod', default = 'dev' },

@@ -17,7 +17,6 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
@@ -247,11 +246,6 @@ std::optional<Suggestion> repair_of_error(const RunState& state, const std::stri
 void add_alternatives(Suggestions& steps, const RunState& state, const std::string& run,
                       const StepState& failed) {
   for (const Rollback& rollback : open_rollbacks(state)) {
-    // Without an edition, an unattended resume only warns of the rollback.
-    if (rollback.question.empty() && !rollback.is_certain && recorded_edition(state) == 1 &&
-        !std::exchange(steps.front().is_choice, true)) {
-      steps.front().meaning.insert(0, "if nothing was rolled back: ");
-    }
     steps.push_back(
         rewind_suggestion(state, run, rollback.restart, "if the change was rolled back"));
   }
@@ -370,10 +364,10 @@ Suggestions steps_after_failure(const RunState& state, const std::string& run) {
   }
   const Suggestions marks = marks_with_result(state, run);
   steps.insert(steps.begin(), marks.begin(), marks.end());
-  if (is_being_undone(state)) {
-    steps.push_back(
-        Suggestion{"undo", run, "continues with a corrected recipe instead of its stored copy"}
-            .with("--accept-changes"));
+  if (state.cancel || is_being_undone(state)) {
+    steps.push_back(Suggestion{state.cancel ? "cancel" : "undo", run,
+                               "continues with a corrected recipe instead of its stored copy"}
+                        .with("--accept-changes"));
   }
   if (failed != nullptr && is_of_recipe) {
     add_alternatives(steps, state, run, *failed);
@@ -385,8 +379,8 @@ Suggestions steps_after_failure(const RunState& state, const std::string& run) {
     add_undo(steps, state, run);
     add_steps_for_changed_files(steps, state, run);
   }
-  const bool may_be_done = failed != nullptr && failed->marked && has_strict_repairs(state) &&
-                           has_uncertain_call(state, *failed);
+  const bool may_be_done =
+      failed != nullptr && failed->marked && has_uncertain_call(state, *failed);
   if (may_be_done || (failed != nullptr && is_of_recipe && offers_call_done(state, *failed))) {
     steps.push_back(call_done_suggestion(run, *failed));
   }

@@ -14,7 +14,6 @@
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
 
@@ -44,11 +43,8 @@ Suggestions start_over(const RunState& state, const std::string& run, const Open
   return {std::move(answer)};
 }
 
-/// From edition 3, one question covers all outdated steps.
+/// One question covers all outdated steps.
 void keep_all_outdated_steps(const RunState& state, Suggestion& reuse) {
-  if (recorded_edition(state) < 3) {
-    return;
-  }
   if (auto options = options_to_keep_work(state); !options.empty()) {
     reuse.options = std::move(options);
   }

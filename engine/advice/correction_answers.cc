@@ -16,7 +16,6 @@
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/repeated_work.h"
-#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -55,12 +54,6 @@ bool does_rerun_suffice(const RunState& state, const OutdatedSteps& work, const 
                                rerun.options.size() <= kMostOptions);
 }
 
-/// Before edition 3, only a declared input has the check for an item with a corrected key.
-bool may_repeat_renamed_item(const RunState& state, const OutdatedSteps& work) {
-  return recorded_edition(state) < 3 && !work.has_consumers() && !work.later().empty() &&
-         work.changes().front().cause != InputChange::Cause::declared;
-}
-
 /// Returns the command without the options of its answer.
 Suggestion without_answer(const RunState& state, const Suggestion& answer) {
   Suggestion resume{.command = "resume", .run = answer.run};
@@ -95,9 +88,7 @@ Suggestion answer_from_step(const RunState& state, Suggestion resume, const std:
     from.condition = "after you mark the interrupted call: ";
     from.is_blocked = true;
   }
-  if (confirms_risky_rewinds(state)) {  // without --yes, it only lists them
-    from.repeats_calls = from.overwrites_files = false;
-  }
+  from.repeats_calls = from.overwrites_files = false;  // without --yes, it only lists them
   return from;
 }
 
@@ -113,21 +104,14 @@ Suggestions applying_answers(const RunState& state, const RunState& outdated,
     return described_answer(outdated, std::move(answer));
   };
   Suggestion rerun = rerun_answer(work.has_consumers());
-  // Edition 4 compares the new result, and asks again about the steps that have used the old one.
+  // The session compares the new result, and asks again about the steps that have used the old one.
   const bool only_reads_list =
       !rerun.is_recommended && work.has_consumers() && work.corrects_list();
   if (only_reads_list) {
     rerun = rerun_answer(false);
-    rerun.is_recommended = rerun.is_recommended && compares_new_results(state);
   }
-  if (compares_new_results(state) && work.corrects_list() &&
-      (only_reads_list || !work.has_consumers())) {
+  if (work.corrects_list() && (only_reads_list || !work.has_consumers())) {
     rerun.meaning += "; asks again if the new list affects that work";
-  }
-  if (may_repeat_renamed_item(state, work)) {
-    rerun.meaning += "; a finished item whose key has changed runs again";
-    rerun.is_recommended = false;
-    rerun.is_choice = true;
   }
   if (!is_permitted(state, RunCommand::rewind)) {
     return {rerun};
@@ -140,9 +124,7 @@ Suggestions applying_answers(const RunState& state, const RunState& outdated,
     return {rerun, from.ranked(Suggestion::Rank::unlisted)};
   }
   rerun.is_recommended = false;
-  const bool is_rerun_useful =
-      from.is_blocked || only_reads_list || may_repeat_renamed_item(state, work);
-  return is_rerun_useful ? Suggestions{from, rerun} : Suggestions{from};
+  return from.is_blocked || only_reads_list ? Suggestions{from, rerun} : Suggestions{from};
 }
 
 Suggestions with_change_applied_first(const RunState& state, Suggestions answers) {
@@ -167,12 +149,6 @@ Suggestions with_change_applied_first(const RunState& state, Suggestions answers
   }
   answers.insert(position, std::next(applying.begin()), applying.end());
   return answers;
-}
-
-Suggestions answers_for_reader(const RunState& state, Suggestions answers, bool is_attended) {
-  return is_attended || confirms_risky_rewinds(state)
-             ? with_change_applied_first(state, std::move(answers))
-             : with_from_answer(state, std::move(answers));
 }
 
 }  // namespace runbook

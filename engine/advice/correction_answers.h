@@ -1,6 +1,6 @@
 #pragma once
 // The answers to the question about a correction, in the order in which people see them: the one
-// that applies the change is first. input_answers.h has the order of earlier editions' scripts.
+// that applies the change is first.
 
 #include <string>
 
@@ -21,8 +21,5 @@ Suggestions applying_answers(const RunState& state, const RunState& outdated,
 /// Replaces the --rerun answers to a correction with those, and puts the first of them first.
 /// Other lists are returned as they are.
 Suggestions with_change_applied_first(const RunState& state, Suggestions answers);
-
-/// Returns the answers in the order that this session's reader gets.
-Suggestions answers_for_reader(const RunState& state, Suggestions answers, bool is_attended);
 
 }  // namespace runbook

@@ -225,14 +225,13 @@ void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
   const InputChange& change = work.changes().front();
   const Suggestion resume = continuation(state, run);
   for (Suggestion& answer : answers) {
-    if (answer.command == "resume") {  // the next session only warns, so --reuse is not needed
-      std::erase_if(answer.options, [](const auto& option) { return option.flag == "--reuse"; });
+    if (answer.command == "resume") {
       answer.options = resume.with(answer.options).options;
       answer = with_repeated_work(state, answer);
     }
   }
   answers.front().meaning += fmt::format(" ({})", change.text());
-  // Nor would it stop for a renamed item, so nothing is called recommended.
+  // The failure may have another cause, so no answer is recommended.
   bool is_first = std::exchange(answers.front().is_recommended, false);
   if (is_first && !work.later().empty() && change.cause != InputChange::Cause::declared) {
     answers.front().meaning += "; a finished item whose key has changed runs again";

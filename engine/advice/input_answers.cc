@@ -18,7 +18,6 @@
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/result_users.h"
-#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -121,12 +120,11 @@ class InputAdvisor {
     return options;
   }
 
-  /// Before edition 3, the name of a loop would also answer for its unfinished items.
   Options reuse_options(const std::set<std::string_view>& repeated) const {
     Options options;
     std::set<std::string_view> named;
     for (const StepState* step : work_.outdated()) {
-      const StepState* item = recorded_edition(state_) >= 3 ? item_around(state_, step) : nullptr;
+      const StepState* item = item_around(state_, step);
       const std::string_view name =
           item == nullptr ? std::string_view(step->path) : parent_path(item->path);
       if (has_result(step->state) && !is_under_any(step->path, repeated) &&
@@ -238,59 +236,6 @@ Options options_to_rerun(const RunState& state, const std::vector<std::string>& 
   Steps steps = advisor.everything();
   std::erase_if(steps, [&](const StepState* step) { return !is_under_any(step->path, selected); });
   return advisor.rerun_options(steps);
-}
-
-Suggestions with_from_answer(const RunState& state, Suggestions answers) {
-  const auto rerun = std::ranges::find_if(answers, is_correcting);
-  if (rerun == answers.end() || !state.open_calls.empty()) {  // a rewind rejects an open call
-    return answers;
-  }
-  const OutdatedSteps work(state);
-  Suggestion from = rerun->command == "resume" ? *rerun : continuation(state, rerun->run);
-  std::erase_if(from.options,
-                [](const auto& o) { return o.flag == "--rerun" || o.flag == "--reuse"; });
-  from = {.command = "resume",
-          .run = from.run,
-          .options = from.options,
-          .rank = from.rank,
-          .name = "--from"};
-  from = with_repeated_work(state, from.with("--from", rewind_target(state, work.outdated())));
-  const bool has_long_lists =
-      work.outdated().size() > 3 &&
-      std::ranges::count(answers, "--rerun-all-outdated-steps", &Suggestion::name) > 0;
-  const auto repeated = with_finished_work(state, restarted_steps(state, from));
-  const auto does_the_same = [&](const Suggestion& one) {
-    return is_correcting(one) && with_finished_work(state, restarted_steps(state, one)) == repeated;
-  };
-  for (Suggestion& one : answers) {
-    if (!one.keeps_outdated_work) {
-      continue;
-    }
-    for (const std::string& read : reads_for_gates(state, restarted_steps(state, one))) {
-      one = one.with("--rerun", read);
-    }
-    one.keeps_outdated_work = !does_the_same(one);
-    one = with_repeated_work(state, one);
-  }
-  std::erase_if(answers, [&](const Suggestion& one) {
-    return is_correcting(one) && &one != answers.data() &&
-           (one.name == "--rerun-with-later-steps" || one.name == "--rerun-everything" ||
-            (one.name == "--rerun" && has_long_lists) || one.command == "rewind" ||
-            (one.options.size() > 6 && does_the_same(one)));
-  });
-  for (const Suggestion& one : with_stops_answered(state, from.run, {from})) {
-    if (one.has("--from") && std::ranges::none_of(answers, does_the_same)) {
-      const auto last = std::find_if(answers.rbegin(), answers.rend() - 1, is_correcting);
-      answers.insert(last.base(), one);
-    }
-  }
-  if (answers.size() > 1 && answers[0].has("--reuse") && !is_correcting(answers[0]) &&
-      !answers[1].repeats_calls && !rereading_step(state, work.changes()).empty()) {
-    answers.erase(answers.begin());
-    answers[0].is_recommended = work.later().empty() && work.outdated().size() == 1;
-    answers[0].is_choice = !answers[0].is_recommended;
-  }
-  return answers;
 }
 
 }  // namespace runbook

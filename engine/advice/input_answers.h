@@ -19,8 +19,6 @@ inline bool is_correcting(const Suggestion& answer) {
 /// Returns one resume with --rerun for the outdated steps, for the gates and their reads, and with
 /// `repeats_later` for the later steps.
 Suggestion rerun_of_outdated(const RunState& state, const std::string& run, bool repeats_later);
-/// Replaces the combinations of --rerun among the answers to a correction with one --from.
-Suggestions with_from_answer(const RunState& state, Suggestions answers);
 /// Returns --reuse for all outdated steps.
 std::vector<Suggestion::Option> options_to_keep_work(const RunState& state);
 CorrectionList correction_list(const RunState& state);

@@ -23,7 +23,7 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
     {CommandUse::plain, "rewind", "* --mocks"},
     {CommandUse::plain, "", "*"},
     // A cancel rejects most options of the command that has started it.
-    {CommandUse::repeat, "cancel", "--may-change --mocks *"},
+    {CommandUse::repeat, "cancel", "--may-change --accept-changes --mocks *"},
     {CommandUse::repeat, "",
      "--approve --step --until --paths --timeout --grace --cancel-on-failure --rerun --reuse "
      "--repeat --limit --retry-failed --accept-new --host-gone --accept-files --restore-files "

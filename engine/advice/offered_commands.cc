@@ -154,52 +154,12 @@ void add_repeated_questions(Suggestions& steps, const RunState& state, const std
   }
 }
 
-RunState without_edited_values(RunState state) {
-  for (const auto& entry : records::kEditedValues.all(state)) {
-    Event event;
-    event.sequence = state.last + 1;
-    event.step = entry.scope;
-    event.payload = records::kEditedValues.event(EditedValues());
-    apply(state, std::move(event));
-  }
-  return state;
-}
-
-/// If edited values alone have caused a stop, only their corrections can answer it.
-bool has_optional_corrections(const RunState& state) {
-  if (state.finished || records::kEditedValues.all(state).empty()) {
-    return false;
-  }
-  const auto is_correction = [&state](const OpenConflict& conflict) {
-    return asks_about_correction(state, conflict);
-  };
-  const auto is_value = [](const InputChange& change) {
-    return change.cause == InputChange::Cause::value;
-  };
-  return std::ranges::none_of(unanswered_conflicts(state), is_correction) ||
-         !std::ranges::all_of(input_changes(state, InputHistory(state)), is_value);
-}
-
-/// Returns whether the last session failed before it acted, and none has warned of a changed input.
-bool has_failed_before_comparing(const RunState& state) {
-  const auto has_acted = [&state](const StepState& step) {
-    return step.started > state.starts.back() && !is_ending(step.path);
-  };
-  const auto is_of_input = [](const ReplayWarning& warning) {
-    return warning.kind == stop_name(StopKind::changed_input) ||
-           warning.recorded_kind() == stop_name(StopKind::changed_command_input);
-  };
-  return state.phase == RunPhase::failed && state.starts.size() > 1 &&
-         std::ranges::none_of(state.steps, has_acted) &&
-         std::ranges::none_of(replay_warnings(state), is_of_input);
-}
-
 /// An answer that applies a correction lists its repetitions first.
 bool needs_yes(const RunState& state, const Suggestion& step) {
-  if (step.has("--from") && confirms_risky_rewinds(state)) {
+  if (step.has("--from")) {
     return !step.applies_change && !repetition_risks(state, step).is_harmless();
   }
-  return (step.has("--from") || step.has("--restart")) &&
+  return step.has("--restart") &&
          (step.repeats_calls || step.overwrites_files || !open_requests(state).empty());
 }
 
@@ -218,7 +178,7 @@ Suggestions offered_steps(const RunState& state, const std::string& run, Suggest
     steps.insert(steps.begin(), with_kept_options({"cancel", run, "ends the run, as the hint says"},
                                                   kept_options(state, run)));
   }
-  steps = answers_for_reader(state, std::move(steps), !confirms);
+  steps = with_change_applied_first(state, std::move(steps));
   add_rewind_to_kept_step(steps, state, run);
   add_rerun_of_read(steps, state, run);
   add_repeated_questions(steps, state, run);
@@ -239,25 +199,6 @@ Suggestions offered_steps(const RunState& state, const std::string& run, Suggest
     }
     if (confirms && &step != steps.data() && needs_yes(state, step)) {
       step.options = with_confirmation(std::move(step.options));
-    }
-  }
-  return steps;
-}
-
-Suggestions steps_for_scripts(const RunState& state,
-                              const std::function<Suggestions(const RunState&)>& advise) {
-  const Suggestions all = advise(state);
-  if (confirms_risky_rewinds(state)) {
-    return with_change_applied_first(state, all);
-  }
-  Suggestions steps = has_optional_corrections(state) ? advise(without_edited_values(state)) : all;
-  if (has_failed_before_comparing(state)) {
-    std::erase_if(steps, is_correcting);
-  }
-  for (const Suggestion& step : all) {
-    const auto is_same = [&step](const Suggestion& other) { return other.is_same_command(step); };
-    if (!step.has("--yes") && std::ranges::none_of(steps, is_same)) {
-      steps.push_back(step);
     }
   }
   return steps;

@@ -1,7 +1,6 @@
 #pragma once
-// Adapts the commands of engine/advice for people, and for scripts.
+// Adapts the commands of engine/advice for people.
 
-#include <functional>
 #include <string>
 
 #include "engine/advice/suggestion.h"
@@ -13,10 +12,6 @@ namespace runbook {
 /// With `confirms`, each command but the first has the --yes that it needs without a terminal.
 Suggestions offered_steps(const RunState& state, const std::string& run, Suggestions steps,
                           bool confirms);
-/// Returns the commands of `advise` in the order on which released scripts rely. Corrections of
-/// edited values, and those found only after a failure between steps, follow all others.
-Suggestions steps_for_scripts(const RunState& state,
-                              const std::function<Suggestions(const RunState&)>& advise);
 /// Returns those of the offered commands that a stop prints. `status` prints all.
 Suggestions printed_steps(Suggestions steps);
 

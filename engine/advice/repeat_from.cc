@@ -41,17 +41,6 @@ CommandLine::Options rerun_options_from(const RunState& state, const std::string
   return options;
 }
 
-std::optional<CommandLine> repeating_resume(const std::string& run, CommandLine::Options options,
-                                            const std::string& names) {
-  if (options.empty()) {
-    return std::nullopt;
-  }
-  return CommandLine{.command = "resume",
-                     .run = run,
-                     .options = std::move(options),
-                     .comment = names.empty() ? "" : "repeats " + names};
-}
-
 }  // namespace
 
 std::optional<CommandLine> command_to_repeat_from(const RunState& state, const std::string& run,
@@ -63,34 +52,16 @@ std::optional<CommandLine> command_to_repeat_from(const RunState& state, const s
   }
   const std::vector<std::string> paths = forgotten_by_rewind(state, step);
   const std::string names = once_steps_text(state, repeated_by_rewind(state, step, paths));
-  return repeating_resume(run,
-                          has_succeeded ? rerun_options_from(state, step, paths)
-                                        : with_confirmation({{"--from", shown_step(state, step)}}),
-                          names);
-}
-
-std::optional<CommandLine> command_to_repeat_kept_steps(const RunState& state,
-                                                        const std::string& run,
-                                                        const std::vector<std::string>& reruns) {
-  const std::set<std::string_view> repeated(reruns.begin(), reruns.end());
-  const auto first = std::ranges::find_if(
-      state.steps, [&](const StepState& step) { return is_under_any(step.path, repeated); });
-  if (first == state.steps.end() || is_ending(first->path)) {
-    return {};
+  CommandLine::Options options = has_succeeded
+                                     ? rerun_options_from(state, step, paths)
+                                     : with_confirmation({{"--from", shown_step(state, step)}});
+  if (options.empty()) {
+    return std::nullopt;
   }
-  std::vector<std::string> paths = forgotten_by_rewind(state, first->path);
-  std::erase_if(paths, [&](const std::string& path) {
-    const StepState* step = state.find_step(path);
-    return step == nullptr || is_ending(path) || is_inserted_before(state, path, *first) ||
-           (!has_result(step->state) && !is_under_any(path, repeated));
-  });
-  const auto is_kept = [&](const std::string& path) {
-    return !is_under_any(path, repeated) &&
-           std::ranges::none_of(reruns, [&](const auto& rerun) { return is_under(rerun, path); });
-  };
-  paths.erase(paths.begin(), std::ranges::find_if(paths, is_kept));
-  const std::string names = once_steps_text(state, repeated_by_rewind(state, first->path, paths));
-  return repeating_resume(run, rerun_options_from(state, first->path, paths), names);
+  return CommandLine{.command = "resume",
+                     .run = run,
+                     .options = std::move(options),
+                     .comment = names.empty() ? "" : "repeats " + names};
 }
 
 std::optional<CommandLine> command_for_new_commit(const RunState& state, std::string_view kind,

@@ -25,13 +25,6 @@ inline constexpr const char* kUseNewCommit =
 std::optional<CommandLine> command_to_repeat_from(const RunState& state, const std::string& run,
                                                   const std::string& step);
 
-/// Returns a resume with a --rerun for the first finished step that these reruns leave behind them,
-/// and for all later ones, with the same comment. Unlike a rewind, it also works after the run has
-/// succeeded. Nothing if there is no such step.
-std::optional<CommandLine> command_to_repeat_kept_steps(const RunState& state,
-                                                        const std::string& run,
-                                                        const std::vector<std::string>& reruns);
-
 /// Returns command_to_repeat_from(), without a run, for a warning of one of those two kinds.
 std::optional<CommandLine> command_for_new_commit(const RunState& state, std::string_view kind,
                                                   const std::string& step);

@@ -142,11 +142,9 @@ Suggestion rewind_suggestion(const RunState& state, const std::string& run, cons
     return bare.with("--to STEP");
   }
   Suggestion rewind = with_repeated_work(state, bare.with("--to", to));
-  if (confirms_risky_rewinds(state)) {
-    rewind.preparation = tag_removal(repetition_risks(state, rewind));
-  }
-  if (!rewind.repeats_calls && !rewind.overwrites_files &&
-      (!confirms_risky_rewinds(state) || repetition_risks(state, rewind).is_harmless())) {
+  const RepetitionRisks risks = repetition_risks(state, rewind);
+  rewind.preparation = tag_removal(risks);
+  if (!rewind.repeats_calls && !rewind.overwrites_files && risks.is_harmless()) {
     rewind.options = with_confirmation(std::move(rewind.options));
   }
   return rewind;

@@ -33,8 +33,7 @@ std::string new_run_repeats(const RunState& state, const char* prefix = "; a new
 Suggestion rerun_suggestion(const RunState& state, const std::string& run,
                             const std::vector<std::string>& steps, std::string meaning,
                             const IsLostCall& is_lost = nullptr);
-/// The command has --yes only if it repeats no once call and overwrites no file, and from edition 4
-/// only if it is harmless.
+/// The command has --yes only if it is harmless.
 Suggestion rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
                              std::string meaning);
 

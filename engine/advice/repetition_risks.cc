@@ -24,7 +24,6 @@
 #include "engine/journal/records/result_users.h"
 #include "engine/journal/repeated_work.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/waits/open_requests.h"
 
 namespace runbook {
@@ -263,9 +262,6 @@ std::string tag_removal(const RepetitionRisks& risks) {
 }
 
 std::string risky_idempotent_work(const RunState& state) {
-  if (!has_strict_repairs(state)) {
-    return {};
-  }
   const InputHistory history(state);
   const RiskFinder finder(state);
   const std::set<std::string> random = scopes_with_random_values(state);
@@ -298,14 +294,6 @@ std::string risky_idempotent_work(const RunState& state) {
 bool confirms_new_run(const RunState& state) {
   return !once_steps_text(state, repeated_by_new_run(state)).empty() ||
          !risky_idempotent_work(state).empty();
-}
-
-bool compares_new_results(const RunState& state) {
-  return recorded_edition(state) >= 4;
-}
-
-bool confirms_risky_rewinds(const RunState& state) {
-  return recorded_edition(state) >= 4;
 }
 
 }  // namespace runbook

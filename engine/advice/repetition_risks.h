@@ -1,6 +1,6 @@
 #pragma once
 // The one test of whether it is harmless to run finished steps again. It decides recommendations
-// and, from edition 4, whether --from needs a confirmation.
+// and whether --from needs a confirmation.
 
 #include <string>
 #include <vector>
@@ -31,18 +31,10 @@ std::string renewed_keys_text(const RunState& state, const Suggestion& command);
 std::string tag_removal(const RepetitionRisks& risks);
 
 /// Names the idempotent work that a new run must not repeat unasked, because it would renew an
-/// idempotency key or overwrite a backup. Returns nothing before edition 4.
+/// idempotency key or overwrite a backup.
 std::string risky_idempotent_work(const RunState& state);
 
 /// Returns whether a new run in place of this one needs a confirmation.
 bool confirms_new_run(const RunState& state);
-
-/// Returns whether a session compares the new result of a --rerun with what finished steps have
-/// used, even if the recipe was not edited.
-bool compares_new_results(const RunState& state);
-
-/// Returns whether an unattended --from needs --yes unless it is harmless. A command that lacks
-/// --yes is then safe to suggest first.
-bool confirms_risky_rewinds(const RunState& state);
 
 }  // namespace runbook

@@ -13,7 +13,6 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/possible_changes.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
@@ -94,8 +93,8 @@ std::vector<Notice> final_warnings(const RunState& state, bool is_quiet) {
   }
   for (const ReplayWarning& warning : replay_warnings(state)) {
     const NoticeKind kind = recorded_notice_kind(warning.kind);
-    const bool is_omitted = kind.lifetime == NoticeKind::Lifetime::noted ||
-                            (is_quiet && !kind.is_in_quiet_output(recorded_edition(state)));
+    const bool is_omitted =
+        kind.lifetime == NoticeKind::Lifetime::noted || (is_quiet && !kind.is_in_quiet_output);
     if (warning.kind != stop_name(StopKind::rollback) && !is_omitted) {
       const Sentence text = ForeignText{plain_text(warning.line())};
       warnings.push_back(Notice::warning(

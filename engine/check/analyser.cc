@@ -189,8 +189,6 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
   lua_setfield(L, -2, "global_habit");
   lua_pushcfunction(L, lua_habit_hint<lua::Habit::member>);
   lua_setfield(L, -2, "member_habit");
-  lua_pushinteger(L, program.edition);
-  lua_setfield(L, -2, "edition");
   lua_pushboolean(L, program.is_limited ? 1 : 0);
   lua_setfield(L, -2, "is_limited");
   set_text(L, "recipe", program.recipe);

@@ -27,7 +27,6 @@ struct ProgramText {
   std::set<std::string> modules;              ///< what could be required
   std::map<std::string, std::string> absent;  ///< lua::absent_globals()
   DeclaredEffects effects;
-  int edition = 1;
   bool is_limited = false;  ///< the analysis fails at a limit of CPU time and memory
   /// Comments of libraries that declare what cannot be. For the caller: analyse() ignores them.
   std::vector<Mistake> undeclared;

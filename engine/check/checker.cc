@@ -217,18 +217,13 @@ struct Checker::Impl {
     }
   }
 
-  /// Adds the parameters and the edition. Returns the error if the header cannot be read.
+  /// Adds the parameters. Returns the error if the header cannot be read.
   std::optional<Error> read_header(ProgramText& program, const std::filesystem::path& recipe,
                                    std::map<std::string, std::string>& loaded) {
     try {
       RecipeFile header = read_recipe_file(root, recipe, modules);
       loaded = std::move(header.sources);
       program.parameters = header.header ? annotations_of(header.header->parameters) : "";
-      const std::optional<int> of_project = read_project_edition(root);
-      program.edition = header.edition().value_or(of_project.value_or(1));
-      if ((header.asks || header.header) && !header.edition() && !of_project) {
-        without_edition.insert(program.recipe);
-      }
       return std::nullopt;
     } catch (const Error& error) {
       return error;
@@ -266,7 +261,7 @@ struct Checker::Impl {
   Annotations annotations;
   std::map<std::string, std::string> annotated;
   lua::ReadSource source;
-  std::set<std::string> warnings, without_edition;
+  std::set<std::string> warnings;
   std::set<StepWarning> step_warnings;
   NeighbourWords neighbours;
   Analyser analyser;
@@ -318,10 +313,6 @@ const std::set<std::string>& Checker::warnings() const {
 
 const std::set<StepWarning>& Checker::step_warnings() const {
   return impl_->step_warnings;
-}
-
-const std::set<std::string>& Checker::without_edition() const {
-  return impl_->without_edition;
 }
 
 std::string Mistake::sentence() const {

@@ -69,8 +69,6 @@ class Checker {
   /// Returns the findings that a run shows as warnings. Executes no library that the header does
   /// not need. Throws likewise.
   std::set<StepWarning> check_before_run(const std::filesystem::path& recipe);
-  /// Returns the checked recipes that have no edition, not even from runbook.yaml.
-  const std::set<std::string>& without_edition() const;
   /// Returns the side effects of the recipe's steps, without its handlers. Throws likewise, and
   /// with `is_limited` also if the analysis exceeds the limits of check_before_run().
   std::vector<EffectSite> effect_sites(const std::filesystem::path& recipe,

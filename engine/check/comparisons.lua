@@ -1,5 +1,5 @@
 -- Finds texts that are compared with what can never be equal: a word that a parameter, a result or a function of the
--- program does not have, and that is nearly one that it has. Likewise numbers of errors.
+-- program does not have, and that is nearly one that it has. Likewise numbers of errors, and null fields.
 
 local near = require 'check.near'
 local shapes = require 'check.shapes'
@@ -27,6 +27,17 @@ local function check_codes(program)
   end
 end
 
+--- Reports fields that are compared with `data.null`, because a null field reads as nil.
+local function check_nulls(program)
+  local data = program.modules.data
+  for _, comparison in ipairs(program.nulls) do
+    if data and shapes.root(comparison.owner) == shapes.root(data) then
+      program:report(comparison.file, comparison.tree, 'RB0206',
+        'a null field reads as nil, and never equals data.null; use data.is_null(VALUE)')
+    end
+  end
+end
+
 --- The word that was meant: one that is near, or the same in other letters.
 local function meant_by(word, words)
   for known in pairs(words) do
@@ -41,6 +52,7 @@ return {
   --- @param program Program
   check = function(program)
     check_codes(program)
+    check_nulls(program)
     for _, comparison in ipairs(program.comparisons) do
       local shape, word = shapes.root(comparison.shape), comparison.tree[1]
       local is_known = shape.words and not (shape.loose or shape.unknown or shape.caught or shape.keyed)

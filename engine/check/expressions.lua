@@ -101,6 +101,7 @@ end
 function expressions.Index(walker, tree)
   local base, key = walker:expression(tree[1]), tree[2]
   if key.tag == 'String' then
+    tree.base = key[1] == 'null' and base or nil
     return read(walker, base, key, 'field')
   end
   local key_shape = walker:expression(key)
@@ -160,6 +161,17 @@ expressions.Invoke = expressions.Call
 local COMPARES = { eq = true, ne = true }
 local COMPUTES = { add = true, sub = true, mul = true, div = true, mod = true, pow = true, unm = true }
 
+local function field_name(tree)
+  return tree.tag == 'Index' and tree[2].tag == 'String' and tree[2][1] or nil
+end
+
+--- Notes a comparison of a named field with `OWNER.null`.
+local function note_null_comparison(walker, field, null)
+  if field_name(field) and field_name(null) == 'null' then
+    walker.program:note('nulls', { owner = null.base, tree = field[2], file = walker.file })
+  end
+end
+
 function expressions.Op(walker, tree)
   local operator = tree[1]
   local left = walker:expression(tree[2])
@@ -172,6 +184,8 @@ function expressions.Op(walker, tree)
   elseif operator == 'concat' then
     return { text = true, loose = true }
   elseif COMPARES[operator] then
+    note_null_comparison(walker, tree[2], tree[3])
+    note_null_comparison(walker, tree[3], tree[2])
     local word = tree[3].tag == 'String' and tree[3] or tree[2].tag == 'String' and tree[2]
     if word then
       walker.program:note('comparisons', { shape = word == tree[3] and left or right, tree = word, file = walker.file })

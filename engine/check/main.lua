@@ -39,7 +39,6 @@ local files = {}
 --- @field global_habit fun(name: string): string what to write instead of this global, or ''
 --- @field member_habit fun(name: string): string the same for a field or method
 --- @field recipe string
---- @field edition integer
 --- @field files table<string, string> texts by path
 --- @field libraries table<string, string> paths by the name that is required
 --- @field annotations table<string, string> by module; '' has those of the globals

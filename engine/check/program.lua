@@ -275,7 +275,8 @@ end
 function Program.new(host, vocabulary)
   local program = {
     host = host, vocabulary = vocabulary, reads = {}, writes = {}, calls = {}, parts = {}, lookups = {},
-    copies = {}, sums = {}, comparisons = {}, texts = {}, routines = {}, findings = {}, files = {}, modules = {},
+    copies = {}, sums = {}, comparisons = {}, texts = {}, nulls = {}, routines = {}, findings = {}, files = {},
+    modules = {},
   }
   setmetatable(program, Program)
   program.walker = new_walker(program)

@@ -179,8 +179,9 @@ void apply_request(RunOptions& options, const RunState& state, const StateKeys& 
     expire_session_options(options);
   }
   if (is_job_session(state.session)) {
-    // Between jobs, only --update changes the sources. An undo uses the stored copy by default.
-    options.accept_changes = options.accept_changes || options.purpose != Purpose::undo;
+    // Between jobs, only --update changes the sources. A cancel or an undo uses the stored
+    // copy by default.
+    options.accept_changes = options.accept_changes || options.purpose == Purpose::run;
     if (options.paths.empty() && state.places.back().root != options.root) {
       options.paths = "new";  // a path in the previous job's directory is in the project
     }

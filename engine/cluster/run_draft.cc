@@ -15,7 +15,6 @@
 #include "engine/base/fs/temporary_directory.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_value.h"
@@ -61,7 +60,7 @@ std::string secret_advice(const ClusterSettings& cluster, const Parameter& param
 
 /// Checks only the values of -p and -P.
 CheckedParameters check_typed(const ClusterSettings& cluster, std::vector<Parameter> declared,
-                              const RunOptions& options, int edition) {
+                              const RunOptions& options) {
   for (Parameter& parameter : declared) {
     remove_implicit_sources(parameter);
   }
@@ -69,7 +68,6 @@ CheckedParameters check_typed(const ClusterSettings& cluster, std::vector<Parame
   given.arguments = options.parameters;
   given.files = options.parameter_files;
   given.directory = options.directory;
-  given.edition = edition;
   CheckedParameters checked = check_parameters(declared, given, options.root);
   for (const Parameter& parameter : declared) {
     if (parameter.type == ParameterType::secret && checked.values.contains(parameter.name)) {
@@ -80,13 +78,6 @@ CheckedParameters check_typed(const ClusterSettings& cluster, std::vector<Parame
     }
   }
   return checked;
-}
-
-void warn_of_parameter_files(const ClusterContext& context,
-                             const std::vector<std::string>& warnings) {
-  for (const std::string& warning : warnings) {
-    context.warn("parameter_file", warning);
-  }
 }
 
 void check_secret_source(const ClusterContext& context, const ClusterSettings& cluster,
@@ -110,8 +101,8 @@ void check_secret_source(const ClusterContext& context, const ClusterSettings& c
 /// Returns the parameters whose values this machine decides.
 Inputs submitted_inputs(const ClusterContext& context, const ClusterSettings& cluster,
                         Header header, const RunOptions& options, const Profile* profile,
-                        SecretVault& vault, int edition) {
-  const Json typed = check_typed(cluster, header.parameters, options, edition).values;
+                        SecretVault& vault) {
+  const Json typed = check_typed(cluster, header.parameters, options).values;
   for (Parameter& parameter : header.parameters) {
     const bool is_secret = parameter.type == ParameterType::secret;
     const bool is_profile_secret = profile != nullptr && profile->secrets.contains(parameter.name);
@@ -124,7 +115,7 @@ Inputs submitted_inputs(const ClusterContext& context, const ClusterSettings& cl
       parameter.env.clear();
     }
   }
-  return first_inputs(header, options, vault, edition);
+  return first_inputs(header, options, vault);
 }
 
 /// A lock function may need the job's tools or secrets. The job takes the lock in any case.
@@ -229,14 +220,11 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
   RunObserver observer;
   OpenedRun run{.id = unused_run_id(context.store),
                 .file = read_recipe_file(options.root, options.recipe, context.modules)};
-  run.edition = configured_edition(options, run.file);
   check_limit_applies(options, context.modules);
   run.vault = std::make_unique<SecretVault>(run.id, *observer.redactor);
   mask_store_secrets(context.store.shared(), *run.vault, *observer.redactor);
   const Header header = run.file.header.value_or(Header());
-  run.inputs = submitted_inputs(context, cluster, header, local, options.profile.get(), *run.vault,
-                                run.edition.value_or(1));
-  warn_of_parameter_files(context, run.inputs->warnings);
+  run.inputs = submitted_inputs(context, cluster, header, local, options.profile.get(), *run.vault);
   for (const Sentence& notice : run.inputs->notices) {
     context.print("note: " + redacted(*observer.redactor, notice));
   }
@@ -262,9 +250,7 @@ Json typed_parameters(const ClusterContext& context, const ClusterSettings& clus
   const Header header =
       read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
   const RunState state = read_run_state(context.store, options.run);
-  CheckedParameters checked =
-      check_typed(cluster, header.parameters, options, recorded_edition(state, kDefaultsEdition));
-  warn_of_parameter_files(context, checked.warnings);
+  CheckedParameters checked = check_typed(cluster, header.parameters, options);
   checked.values.update(checked.relative_paths);
   if (!options.own_parameters) {
     CommandLine::Options placement{option_with_value("--on", cluster.name)};

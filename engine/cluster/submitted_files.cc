@@ -13,7 +13,6 @@
 #include "engine/files/edits/missing_work.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/journal/locations/left_files.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/session/context/git_state.h"
@@ -64,10 +63,7 @@ void confirm_other_files(const ClusterContext& context, const RunOptions& option
                          const RunState& state, const std::string& cluster,
                          const std::vector<std::string>& names) {
   const std::string list = plain_text(file_list(names, ", "));
-  const StopContext stops{
-      .edition = recorded_edition(state),
-      .attendance = context.confirm ? Attendance::terminal : Attendance::unattended};
-  if (!must_stop(StopKind::untracked_files, stops) ||
+  if (!must_stop(StopKind::untracked_files, {.has_terminal = static_cast<bool>(context.confirm)}) ||
       context.confirm(fmt::format("The run's files came from another checkout. Continue with your "
                                   "{}, under the approvals already given?",
                                   list))) {
@@ -99,9 +95,8 @@ std::vector<Payload> record_files_again(const ClusterContext& context,
       is_update ? !request.checkout.is_null() && !is_recorded_directory(options, request.checkout)
                 : is_other_directory(options, state);
   std::vector<Payload> events;
-  if (const auto warning =
-          check_run_commit(context.store, state, options, {.edition = recorded_edition(state)},
-                           is_elsewhere && !is_update, cluster.name)) {
+  if (const auto warning = check_run_commit(context.store, state, options,
+                                            is_elsewhere && !is_update, cluster.name)) {
     events.emplace_back(*warning);
   }
   read_recipe_file(options.root, options.recipe, context.modules);  // rejects a broken recipe

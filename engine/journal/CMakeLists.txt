@@ -3,7 +3,7 @@ runbook_library(runbook_journal HOT
     next_action.cc undo_order.cc load.cc events/valid_event.cc batch_writer.cc journal.cc moved_calls.cc first_event.cc
     loops/tolerated_items.cc loops/loop_progress.cc locations/working_directories.cc submission.cc waits/suspended_waits.cc
     events/protected_event.cc next_session.cc records/record.cc records/kinds.cc history.cc given_up.cc records/command_reads.cc
-    session_start.cc side_effects.cc repeated_work.cc
+    session_start.cc old_run_rules.cc side_effects.cc repeated_work.cc
   COLD_SOURCES notices/notice_kinds.cc shared_rows.cc signed_nonce.cc replaced_calls.cc log_reader.cc
     open_call.cc stops/open_conflicts.cc former_steps.cc decided_calls.cc rewind.cc lost_work.cc damaged_run.cc child_records.cc
     loops/loop_records.cc locations/left_files.cc locations/path_prefixes.cc locations/run_locations.cc pseudo_run.cc waits/question_history.cc

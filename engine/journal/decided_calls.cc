@@ -2,7 +2,6 @@
 
 #include "engine/journal/given_up.h"
 #include "engine/journal/signed_nonce.h"
-#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 
@@ -14,16 +13,6 @@ const StepState* deciding_step(const RunState& state, const CallState& call) {
 bool is_undecided_payment(const RunState& state, const CallState& call) {
   return is_payment(call) && !call.said_done.has_value() && !is_given_up(state, call) &&
          deciding_step(state, call) == nullptr;
-}
-
-bool is_guarded_by_decision(const RunState& state, const CallState& call) {
-  const StepState* decided = deciding_step(state, call);
-  if (decided == nullptr) {
-    return false;
-  }
-  const StepState* above = decided_ancestor(state, call.step);
-  return has_strict_repairs(state) || decided->state == State::ok ||
-         (above != nullptr && above->state == State::ok);
 }
 
 const StepState* decision_instead_of_result(const RunState& state, const CallState& call) {

@@ -12,10 +12,6 @@ const StepState* deciding_step(const RunState& state, const CallState& call);
 /// Returns whether an open call is a payment that no skip, mark, rewind or cancellation applies to.
 bool is_undecided_payment(const RunState& state, const CallState& call);
 
-/// Returns whether a decision is a reason to ask before another step makes an equal call. Before
-/// edition 4, only a step that is marked as done is.
-bool is_guarded_by_decision(const RunState& state, const CallState& call);
-
 /// Returns deciding_step() if its decision has taken the place of the call's result, and null if
 /// the call has a result of its own.
 const StepState* decision_instead_of_result(const RunState& state, const CallState& call);

@@ -65,7 +65,7 @@ bool is_new_since(const RunState& state, const StepState& step, Sequence call) {
 bool may_be_repeated(const RunState& state, const CallState& call) {
   const bool counts =
       call.forgotten ? is_open_payment(state, call) : call.end != CallState::End::failed;
-  return counts || is_guarded_by_decision(state, call);
+  return counts || deciding_step(state, call) != nullptr;
 }
 
 }  // namespace

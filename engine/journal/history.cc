@@ -281,10 +281,6 @@ bool rename_step(RunState& state, std::string_view from, std::string_view to, bo
 }
 
 void record_body(RunState& state, StepState& step, const event::StepStarted& started) {
-  if (!started.inputs.empty()) {
-    const event::ValueRecorded inputs = records::kInputsOption.event(started.inputs);
-    state.values[value_key(step.path, inputs.function, inputs.key)] = inputs.value;
-  }
   if (step.body == started.body && step.site == started.site) {
     return;
   }

@@ -57,7 +57,7 @@ bool has_retried(const RunState& state, const StepState& step, const CallState& 
 /// replayed step around it, shows that it still has the call.
 bool may_have_left_decided_step(const RunState& state, const SessionView& view,
                                 const CallState& call, const StepState& step) {
-  if (!is_guarded_by_decision(state, call) ||
+  if (deciding_step(state, call) == nullptr ||
       are_in_sibling_items(state, call.step, step.path, true) ||
       has_retried(state, *state.find_step(call.step), call) || has_retried(state, step, call)) {
     return false;
@@ -125,7 +125,7 @@ const CallState* MovedCalls::find(const RunState& state, const SessionView& view
   }
   std::erase_if(equal->second, [&](std::uint32_t i) {
     const CallState& call = state.calls[i];
-    if (is_open_payment(state, call) || is_guarded_by_decision(state, call)) {
+    if (is_open_payment(state, call) || deciding_step(state, call) != nullptr) {
       return false;
     }
     const StepState* old = state.find_step(call.step);

@@ -5,7 +5,6 @@
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/signed_nonce.h"
-#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -16,9 +15,8 @@ void add_repetitions(Repetitions& repetitions, const RunState& state, const Step
   for (const SideEffect& effect : once_effects(state, step)) {
     const bool is_finished =
         effect.source == EffectSource::finished_call && (asks_again || !effect.is_earlier());
-    repetitions.push_back(
-        {effect, is_finished || effect.source == EffectSource::open_call ||
-                     (has_strict_repairs(state) && is_kept_on_resume(state, step.path))});
+    repetitions.push_back({effect, is_finished || effect.source == EffectSource::open_call ||
+                                       is_kept_on_resume(state, step.path)});
   }
 }
 

@@ -12,8 +12,7 @@ namespace runbook {
 
 struct Repetition {
   SideEffect effect;
-  /// If false, the repetition is only named: a plain resume would make it too, or the run's edition
-  /// does not ask about it.
+  /// If false, the repetition is only named: a plain resume would make it too.
   bool needs_confirmation = false;
 };
 using Repetitions = std::vector<Repetition>;

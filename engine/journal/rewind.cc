@@ -18,7 +18,6 @@
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/loops/loop_records.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -201,9 +200,6 @@ std::vector<std::string> forgotten_by_rewind(const RunState& state, std::string_
 
 bool is_kept_by_decision(const RunState& state, std::string_view path,
                          const std::set<std::string_view>& named) {
-  if (!has_strict_repairs(state)) {
-    return false;
-  }
   for (; !path.empty(); path = parent_path(path)) {
     const auto is_inside = [path](std::string_view name) { return is_under(name, path); };
     const StepState* step = state.find_step(path);
@@ -227,9 +223,6 @@ std::vector<const StepState*> decisions_in_reach(const RunState& state, std::str
 
 void reject_steps_below_decision(const RunState& state, const std::string& run,
                                  const std::vector<std::string>& paths) {
-  if (!has_strict_repairs(state)) {
-    return;
-  }
   for (const std::string& path : paths) {
     for (auto above = parent_path(path); !above.empty(); above = parent_path(above)) {
       const StepState* step = state.find_step(above);

@@ -25,7 +25,7 @@ std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_v
 /// `on_fail` steps, and the undo steps of what is kept. Throws Error(step_not_found).
 std::vector<std::string> forgotten_by_rewind(const RunState& state, std::string_view path);
 
-/// From edition 4, a rerun or rewind keeps a skipped or marked step, with the steps below it,
+/// A rerun or rewind keeps a skipped or marked step, with the steps below it,
 /// unless it is `named`. A skip or mark of a question is an answer, and is discarded like any
 /// other.
 bool is_kept_by_decision(const RunState& state, std::string_view path,
@@ -34,7 +34,7 @@ bool is_kept_by_decision(const RunState& state, std::string_view path,
 /// the rewind would discard or keep. Throws Error(step_not_found).
 std::vector<const StepState*> decisions_in_reach(const RunState& state, std::string_view path,
                                                  bool rewinds);
-/// From edition 4, throws Error(record_protected) if one of these steps is inside a skipped or
+/// Throws Error(record_protected) if one of these steps is inside a skipped or
 /// marked step that is not among them: running it would end that decision.
 void reject_steps_below_decision(const RunState& state, const std::string& run,
                                  const std::vector<std::string>& paths);

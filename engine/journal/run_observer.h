@@ -65,11 +65,6 @@ struct Prompt {
   bool stays = false;              ///< it and its answer remain in the scrollback
   /// The commands among `lines`, to which the view adds --state and -v.
   std::vector<CommandLine> commands{};
-  /// With choices: the answer is kExpired unless a key is pressed within kCountdown.
-  bool has_countdown = false;
-
-  static constexpr std::chrono::seconds kCountdown{20};
-  static constexpr std::string_view kExpired = "\n";  ///< no typed line equals it
 
   void add_command(CommandLine command) {
     lines.push_back("  " + line_text(command));

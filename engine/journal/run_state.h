@@ -14,6 +14,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "engine/journal/events/event.h"
+#include "engine/journal/old_run_rules.h"
 #include "engine/journal/step_list.h"
 #include "engine/journal/submission_state.h"
 
@@ -111,6 +112,7 @@ struct RunState {
   bool is_reopened_by_undo = false;
   Sequence last = 0;
   std::optional<Submission> submission;  ///< the latest
+  OldRunRules old_rules{};
 
   StepList steps;
   /// The records of steps that a new attempt, a rewind, a skip or a mark has replaced, by the path

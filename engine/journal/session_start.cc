@@ -50,6 +50,7 @@ void start_session(RunState& state, const Event& event, event::SessionStarted se
   reopen_run(state, session.options);
   add_step_names(session.options, "new", state.said_new);
   add_step_names(session.options, "same", state.said_same);
+  state.old_rules.add_session(event.sequence, session.options);
   state.session = std::move(session);
   state.session_started_time = event.time;
   state.starts.push_back(event.sequence);

@@ -9,7 +9,6 @@
 #include "engine/base/path.h"
 #include "engine/journal/history.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -18,7 +17,7 @@ bool has_skipped_itself(const StepState& record) {
   return record.state == State::skipped && !has_operator_decision(record);
 }
 
-/// Before edition 4, only the present state of a step counts.
+/// For OldRunRules::undoes_latest_only: only the present state of a step counts.
 void add_present_target(std::vector<UndoTarget>& targets, const RunState& state,
                         const StepState& step) {
   const bool is_ok = step.state == State::ok;
@@ -55,7 +54,8 @@ void add_target_of_each_result(std::vector<UndoTarget>& targets, const RunState&
 }  // namespace
 
 std::vector<UndoTarget> undo_targets(const RunState& state) {
-  const auto add = has_strict_repairs(state) ? add_target_of_each_result : add_present_target;
+  const auto add =
+      state.old_rules.undoes_latest_only ? add_present_target : add_target_of_each_result;
   std::vector<UndoTarget> targets;
   for (const StepState& step : state.steps) {
     if (step.has_undo && !step.is_moved && !is_ending(step.path)) {
@@ -126,8 +126,7 @@ std::string undo_path(const RunState& state, std::string_view step) {
 }
 
 bool undo_has_begun(const RunState& state) {
-  if (state.is_reopened_by_undo ||
-      (has_strict_repairs(state) && state.session.options.contains("undo"))) {
+  if (state.is_reopened_by_undo || state.session.options.contains("undo")) {
     return true;
   }
   return std::ranges::any_of(state.steps, [](const StepState& step) {

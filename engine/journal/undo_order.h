@@ -19,7 +19,7 @@ struct UndoTarget {
 };
 
 /// Returns all calls of undo functions, finished or not; the work that ended last comes first.
-/// From edition 4, a step has one for each distinct result of its executions.
+/// A step has one for each distinct result of its executions.
 std::vector<UndoTarget> undo_targets(const RunState& state);
 /// Returns whether its undo step has finished, or an operator has marked or skipped that step.
 bool is_undone(const RunState& state, const UndoTarget& target);
@@ -40,9 +40,8 @@ std::unordered_set<std::string> enclosing_paths(const std::vector<const StepStat
 /// "undo/deploy": "undo/undo/deploy/token".
 std::string undo_path(const RunState& state, std::string_view step);
 
-/// Returns whether an undo of the run has begun: from edition 4 with its session, and otherwise
-/// with its first step. The recipe must not continue then, because its recorded work may be
-/// reverted.
+/// Returns whether an undo of the run has begun. The recipe must not continue then, because its
+/// recorded work may be reverted.
 bool undo_has_begun(const RunState& state);
 
 /// Returns whether `runbook undo` continues the run: an undo has begun, and no cancel has.

@@ -164,7 +164,7 @@ void Loader::push_recipe(lua_State* L) {
   bool compares_null = false;  // a recipe has one rule for null, so the libraries count, too
   for (SourceFile& file :
        required_sources(root_, {.path = recipe_, .text = *source}, host_.source, is_module_name)) {
-    compares_null = compares_null || names_null(file.text);
+    compares_null = compares_null || (host_.shows_mentioned_null && names_null(file.text));
     if (!file.name.empty()) {
       state_.sources().add_required(std::move(file.text));
     }
@@ -282,7 +282,7 @@ int Loader::push_library(lua_State* L, const std::string& name) {
   }
   compile(L, library->text, "@" + library->path);
   report(library->path, library->text);
-  if (names_null(library->text)) {
+  if (host_.shows_mentioned_null && names_null(library->text)) {
     hide_null_fields(false);  // its name was made up while the recipe ran
   }
   if (!declares_primitives(library->text)) {

@@ -39,6 +39,7 @@ struct LoaderHost {
   std::function<void(const std::string& path, const std::string& content)> loaded;
   /// Lets null fields read as nil, unless the recipe or a library of it compares with `data.null`.
   bool hides_null_fields = true;
+  bool shows_mentioned_null = false;  ///< see OldRunRules
   /// The globals of a called recipe, which must outlive the loader. Null: the sandbox's.
   Environment* environment = nullptr;
   std::string name_prefix{};               ///< of a called recipe, for handles.unique_name

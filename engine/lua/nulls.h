@@ -1,7 +1,8 @@
 #pragma once
 // Fields that are null in JSON. In Lua they read as nil, so that `if row.deleted_at then` does what
-// it says; whoever lists or encodes the table finds them all the same. A recipe that compares with
-// `data.null` reads that instead (State::hide_null_fields), but runbook's own Lua never does.
+// it says; whoever lists or encodes the table finds them all the same. In some runs of earlier
+// versions, the recipe reads `data.null` instead (State::hide_null_fields). runbook's own Lua never
+// does.
 // Internal to engine/lua.
 
 struct lua_State;

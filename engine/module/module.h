@@ -56,7 +56,6 @@ struct Host {
   /// Null unless the run is recorded in a shared store. Only its thread-safe functions may be used.
   const SharedStore* shared_store = nullptr;
   JobWorkspace workspace = JobWorkspace::none;  ///< the storage of `root` in a cluster job
-  int edition = 1;  ///< with which the run started; it selects the defaults of modules
 
   /// Returns the session's object of this type.
   template <typename T>

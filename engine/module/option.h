@@ -40,12 +40,11 @@ struct OptionReach {
 };
 
 /// Returns the files and directories that a tool reads when it is given the absolute `path`. They
-/// need not exist. It must not throw for a missing or invalid file, which the call reports. With
-/// `follows_links`, the result includes the targets of links to directories that the tool follows.
+/// need not exist. It must not throw for a missing or invalid file, which the call reports. The
+/// result includes the targets of links to directories that the tool follows.
 using InputExpansion = std::vector<std::filesystem::path> (*)(const std::filesystem::path& root,
                                                               const std::filesystem::path& path,
-                                                              const Json& options,
-                                                              bool follows_links);
+                                                              const Json& options);
 
 struct Option {
   std::string_view name;

@@ -8,7 +8,7 @@
 
 namespace runbook {
 
-/// A session object: the Lua memory limit in edition 4.
+/// A session object: the Lua memory limit .
 struct ParseLimit {
   std::size_t bytes = kNoParseLimit;
 };

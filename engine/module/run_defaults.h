@@ -1,19 +1,12 @@
 #pragma once
-// Corrected defaults of modules. They apply in every edition, but not to runs that started before
-// the correction.
+// The former defaults of modules that a run of an earlier version keeps.
 
 namespace runbook {
 
-/// The option of session.started that passes RunDefaults::revision on to the next session.
-inline constexpr const char* kDefaultsRevision = "defaults_revision";
-
-/// An object of the session: see Host::of_session().
+/// An object of the session: see Host::of_session(). journal/old_run_rules.h explains the members.
 struct RunDefaults {
-  static constexpr int kLatest = 2;
-  int revision = 1;  ///< 1 if version 0.5.0 or earlier has executed the run
-
-  /// With kubectl's all_namespaces, the handle's namespace is the default for manifests.
-  bool uses_handle_namespace() const { return revision >= 2; }
+  bool uses_context_namespace = false;
+  bool ignores_terraform_data_dir = false;
 };
 
 }  // namespace runbook

@@ -10,7 +10,6 @@
 #include "engine/journal/child_records.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/step/examination.h"
 
@@ -32,6 +31,36 @@ bool has_replayed_all_steps(const Session& session) {
   });
 }
 
+/// Stops the cancel if the replay has ended before the recorded steps did, because it would miss
+/// the finally handlers that the recipe registers later.
+void check_replay(const PreparedRun& run, const RunOptions& options,
+                  const std::optional<Error>& failure, const std::optional<Error>& last_error) {
+  const Session& session = run.parts.session;
+  const RunState& state = session.state();
+  if (!cancel_needs_recipe(run.opened, state) || has_replayed_all_steps(session)) {
+    return;
+  }
+  const bool fails_outside_steps = failure && failure->path.empty();
+  // After a rewind, the remaining results need not fit together, and no edit would help.
+  const bool was_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
+  const bool is_known = failure && last_error && failure->message == last_error->message;
+  if (!was_rewound && (options.accept_changes || (fails_outside_steps && !is_known))) {
+    Error error(Code::sources_differ,
+                fmt::format("the cancel cannot find all finally handlers, because the {} recipe {}",
+                            options.accept_changes ? "current" : "stored",
+                            fails_outside_steps ? "fails: " + failure->message
+                                                : "does not have the steps of this run"));
+    advise_on_failed_recipe(error, options);
+    throw SessionStop(RunPhase::failed, std::move(error));
+  }
+  if (fails_outside_steps) {
+    session.warn(
+        "failed_replay",
+        fmt::format("the replay of the recipe has failed, so no later finally handler runs: {}",
+                    failure->message));
+  }
+}
+
 }  // namespace
 
 void request_cancel(EngineParts& parts) {
@@ -49,7 +78,7 @@ void record_cancel(EngineParts& parts, const std::string& reason) {
 
 void record_cancel_exit(EngineParts& parts, int exit) {
   const RunState& state = parts.journal.state();
-  if (has_strict_repairs(state) && records::kCancelExit.find(state) != exit) {
+  if (records::kCancelExit.find(state) != exit) {
     parts.journal.append(records::kCancelExit.event(exit));
   }
 }
@@ -84,24 +113,19 @@ std::optional<Error> last_recipe_error(const RunState& state) {
   return Error::from_json(state.error);
 }
 
-Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_error) {
+Task<void> replay_for_cancel(PreparedRun& run, const RunOptions& options,
+                             const std::optional<Error>& last_error) {
   const Session& session = run.parts.session;
   try {
     const std::optional<Error> failure = co_await replay_stored_recipe(run);
-    // The results from before and after a rewind need not fit together.
-    if (failure && failure->path.empty() && has_strict_repairs(session.state()) &&
-        !has_replayed_all_steps(session)) {
-      session.warn(
-          "failed_replay",
-          fmt::format("the replay of the recipe has failed, so no later finally handler runs: {}",
-                      failure->message));
-    }
+    check_replay(run, options, failure, last_error);
   } catch (const SessionStop& stop) {
     const bool is_end_of_run =
         std::ranges::none_of(session.state().steps, is_started_recipe_step) ||
         (last_error && last_error->path.empty() && last_error->message == stop.error.message &&
          has_replayed_all_steps(session));
-    if (stop.phase != RunPhase::failed || !is_end_of_run) {
+    if (stop.error.code == Code::sources_differ || stop.phase != RunPhase::failed ||
+        !is_end_of_run) {
       throw;
     }
     session.warn(

@@ -20,7 +20,7 @@ void request_cancel(EngineParts& parts);
 /// Records cancel.requested, unless it is there.
 void record_cancel(EngineParts& parts, const std::string& reason);
 
-/// From edition 4, records the exit code with which this session of a cancel ends if it succeeds.
+/// Records the exit code with which this session of a cancel ends if it succeeds.
 void record_cancel_exit(EngineParts& parts, int exit);
 /// Returns the exit code of a resume that finishes the run's cancel, or repeats its `finally`.
 int resumed_cancel_exit(const RunState& state);
@@ -38,7 +38,8 @@ std::optional<Error> last_recipe_error(const RunState& state);
 /// Replays the recipe to collect its finally functions. If a read outside steps fails, such as in
 /// `setup`, the later ones cannot be found, so this throws SessionStop. It only warns if no step
 /// has started, or if the run itself stopped there with `last_error` and started no step after it.
-Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_error);
+Task<void> replay_for_cancel(PreparedRun& run, const RunOptions& options,
+                             const std::optional<Error>& last_error);
 
 /// Says that the `on_fail` handlers do not run. REQUIRES: replay_for_cancel() has registered them.
 void report_skipped_handlers(const PreparedRun& run);

@@ -192,18 +192,14 @@ std::vector<Suggestion::Option> options_for_key(const RunState& state, const std
   return {};
 }
 
-Task<ConflictOutcome> ask_about_conflict(OperatorDialog& dialog, const RunState& state,
-                                         const OpenConflict& conflict, ConflictMode mode,
-                                         RunOptions& next) {
+namespace {
+
+/// Asks one question, and adds the answer to `next`. Returns false if it is left open.
+Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& conflict,
+                              RunOptions& next) {
+  const RunState& state = dialog.parts.session.state();
   const OperatorDialog::Turn turn(dialog, conflict.step, dialog.parts.session.root.cancel);
   Prompt shown = conflict_prompt(state, dialog.parts.run_id, conflict);
-  shown.has_countdown = mode == ConflictMode::countdown;
-  if (shown.has_countdown) {
-    shown.lines.emplace_back("Without an answer, the run continues without applying the change.");
-  }
-  if (mode != ConflictMode::stop) {  // no report follows
-    shown.choices.back().meaning = "decide later: the next resume asks again";
-  }
   std::optional<std::string> typed;
   std::vector<Suggestion::Option> options;
   try {
@@ -212,11 +208,7 @@ Task<ConflictOutcome> ask_about_conflict(OperatorDialog& dialog, const RunState&
       options = co_await select_reruns(dialog, state, conflict.step, turn.node());
     }
   } catch (const Cancelled&) {
-    const bool is_decided = mode == ConflictMode::stop && !dialog.parts.session.is_stopping();
-    co_return is_decided ? ConflictOutcome::answered : ConflictOutcome::left;  // by a mark or skip
-  }
-  if (typed == Prompt::kExpired) {
-    co_return ConflictOutcome::expired;
+    co_return !dialog.parts.session.is_stopping();  // a mark or skip has decided it
   }
   if (options.empty() && typed) {
     options = options_for_key(state, dialog.parts.run_id, conflict, *typed);
@@ -233,8 +225,10 @@ Task<ConflictOutcome> ask_about_conflict(OperatorDialog& dialog, const RunState&
       (!next.from.empty() || (!next.rerun.empty() && conflict.row().is_about_finished_work))) {
     next.approve.clear();  // a gate that asks again shows other values
   }
-  co_return options.empty() ? ConflictOutcome::left : ConflictOutcome::answered;
+  co_return !options.empty();
 }
+
+}  // namespace
 
 Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const RunOptions& options,
                                                  const std::vector<OpenConflict>& conflicts) {
@@ -253,9 +247,8 @@ Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const R
         (has_answer && std::ranges::count(next.reuse, conflict.step) > 0)) {
       continue;
     }
-    const ConflictOutcome outcome =
-        co_await ask_about_conflict(dialog, session.state(), conflict, ConflictMode::stop, next);
-    if (outcome != ConflictOutcome::answered) {
+    const bool is_answered = co_await ask_about_conflict(dialog, conflict, next);
+    if (!is_answered) {
       break;
     }
     has_answer = true;

@@ -1,7 +1,6 @@
 #pragma once
 // Asks the operator at the terminal about the replay conflicts that have stopped a session.
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,17 +16,6 @@ Prompt conflict_prompt(const RunState& state, const std::string& run, const Open
 std::vector<Suggestion::Option> options_for_key(const RunState& state, const std::string& run,
                                                 const OpenConflict& conflict,
                                                 const std::string& key);
-
-/// Whether the conflict has stopped the session, or the session continues without an answer, or
-/// waits for one because a person has answered before.
-enum class ConflictMode : std::uint8_t { stop, countdown, wait };
-enum class ConflictOutcome : std::uint8_t { answered, left, expired };
-
-/// Asks one question, and adds the answer to `next`. `state` has the findings, and may be a copy of
-/// the session's. REQUIRES: the terminal is free.
-Task<ConflictOutcome> ask_about_conflict(OperatorDialog& dialog, const RunState& state,
-                                         const OpenConflict& conflict, ConflictMode mode,
-                                         RunOptions& next);
 
 /// Returns the options of the session that continues with the answers; nullopt if none was given.
 /// REQUIRES: dialog.end_recipe() was called.

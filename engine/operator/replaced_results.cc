@@ -12,7 +12,6 @@
 #include "engine/journal/history.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/operator/settled_call.h"
 
 namespace runbook {
@@ -24,7 +23,7 @@ bool has_own_result(const StepState& step) {
 
 void reject_succeeded_step(const RunState& state, const std::string& run, const StepState& step) {
   const bool is_unresolved = step.marked && !open_calls_under(state, step.path).empty();
-  if (step.state != State::ok || is_unresolved || !has_strict_repairs(state)) {
+  if (step.state != State::ok || is_unresolved) {
     return;
   }
   const std::string name = shown_step(state, step.path);
@@ -46,7 +45,7 @@ void reject_undecided_rename(const RunState& state, const std::string& run, cons
   const Error stop = Error::from_json(state.error);
   const std::string& former = string_field(stop.detail, "renamed_from");
   if (stop.code != Code::step_renamed || former.empty() || !is_under(stop.path, step.path) ||
-      is_under(former, step.path) || !has_strict_repairs(state)) {
+      is_under(former, step.path)) {
     return;
   }
   for (const CallState* call : open_calls_under(state, former)) {

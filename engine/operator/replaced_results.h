@@ -10,11 +10,11 @@ namespace runbook {
 /// Returns whether the step has a result that `mark done` keeps if it is given none.
 bool has_own_result(const StepState& step);
 
-/// From edition 4, throws Error(record_protected) if the step has succeeded, or is marked as done
+/// Throws Error(record_protected) if the step has succeeded, or is marked as done
 /// and has no open payment.
 void reject_succeeded_step(const RunState& state, const std::string& run, const StepState& step);
 
-/// From edition 4, throws Error(record_protected) if the run has stopped to ask whether this step
+/// Throws Error(record_protected) if the run has stopped to ask whether this step
 /// has a former name, under which a payment is open. A decision would not reach that payment.
 void reject_undecided_rename(const RunState& state, const std::string& run, const StepState& step);
 

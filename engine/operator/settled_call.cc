@@ -15,7 +15,6 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/signed_nonce.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/open_conflicts.h"
 
@@ -206,7 +205,7 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
                   : format_advice("to run the rest of the step, use: {}", CommandLine{"resume"}));
   }
   const StepState* outer = replayed_outer_step(state, step);
-  if (outer != nullptr && has_strict_repairs(state)) {
+  if (outer != nullptr) {
     throw answered_error(Code::nothing_asked, "a resume " + unreachable_text(step, *outer),
                          {{"to run it", {CommandLine{"resume", run, {{"--rerun", step.path}}}}}});
   }

@@ -62,8 +62,7 @@ std::vector<ContextDifference> TargetConfirmation::changed_variables(
            changes_allowed(session.state(), options).contains(difference.name);
   });
   if (session.state().steps.empty() || session.state().starts.empty() ||
-      session.dry_run != nullptr ||
-      !must_stop(StopKind::changed_variable, session.settings.stops)) {
+      session.dry_run != nullptr) {
     return {};
   }
   return differences;
@@ -110,8 +109,7 @@ Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting se
     co_return;
   }
   Session& session = dialog_.parts.session;
-  if (!setting.needs_confirmation || session.dry_run != nullptr ||
-      !must_stop(StopKind::ignored_setting, session.settings.stops)) {
+  if (!setting.needs_confirmation || session.dry_run != nullptr) {
     co_await session.journal.durable();  // earlier events are printed first
     if (reported_.insert(setting.message).second) {
       session.warn("unfollowed_setting", ForeignText{setting.message + "; " + setting.hint});

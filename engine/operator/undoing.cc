@@ -16,7 +16,6 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/signed_nonce.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
@@ -117,9 +116,7 @@ void record_undo_options(PreparedRun& run, const RunOptions& options) {
   if (include_failed != records::kUndoIncludesFailed.find(state).value_or(false)) {
     parts.journal.append(records::kUndoIncludesFailed.event(include_failed));
   }
-  for (const auto& [name, text] : run.opened.recorded) {
-    record_source(parts, name, text);
-  }
+  record_used_sources(run);
   record_reruns(parts, options.rerun);
   const std::string& reason = options.reason;
   for (const UndoTarget& target : pending_undos(state, include_failed)) {
@@ -148,7 +145,7 @@ Task<void> settle_payments_before_undo(Session& session, const std::vector<Undo>
       return std::ranges::any_of(open_calls_under(session.state(), undo.step),
                                  [](const CallState* call) { return is_payment(*call); });
     });
-    if (blocked != undos.end() && has_strict_repairs(session.state())) {
+    if (blocked != undos.end()) {
       session.notice(format_sentence(
           "nothing is undone while the payment is open. To leave out its step: {}",
           CommandLine{"undo", session.journal.run(), {{"--except", blocked->step}}}));

@@ -25,8 +25,8 @@ Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options);
 /// Records --rerun, --except, --include-failed and the sources of --accept-changes.
 void record_undo_options(PreparedRun& run, const RunOptions& options);
 
-/// Resolves the recipe's open payments. If one stays open, this only warns, unless the run has
-/// edition 4 and one of the `undos` would revert that payment: then it throws SessionStop.
+/// Resolves the recipe's open payments. If one stays open, this only warns, unless one of the
+/// `undos` would revert that payment: then it throws SessionStop.
 Task<void> settle_payments_before_undo(Session& session, const std::vector<Undo>& undos);
 
 /// Undoes them. Throws the Error of the first that fails, since what comes after it may rest on it;

@@ -9,7 +9,6 @@ cd "$(mktemp -d)"
 runbook show recipes/crib/up >/dev/null
 cat >smoke.lua <<'LUA'
 local sh = require('process').sh
-recipe { edition = 4 }
 step('pay', function() sh 'echo paid >>ledger' end)
 step('configure', function() sh { 'cp app.conf live.conf', idempotent = true } end)
 step('check', function() sh { 'test -e ready', reads = true } end)

@@ -139,9 +139,6 @@ void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& p
   for (const Sentence& notice : run.inputs.notices) {
     plan.notes.push_back(Notice::note(notice));
   }
-  for (const std::string& warning : run.inputs.warnings) {
-    plan.notes.push_back(Notice::warning("parameter_file", warning));
-  }
   run_plan_session(context, options, run, request.store.shared(), plan);
 }
 

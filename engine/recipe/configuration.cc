@@ -22,7 +22,6 @@
 #include "engine/base/fs/text_file.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/url.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/recipe/project_store.h"
 #include "engine/recipe/setting.h"
 
@@ -261,21 +260,10 @@ std::string syntax_problem(const Error& error) {
                    "check the indentation, quotes and aliases, and look for duplicate keys"));
 }
 
-/// Another tool's edition, such as "enterprise" or 2021, is not a small number.
-bool has_numeric_edition(const Json& data) {
-  constexpr double kLeastYear = 1000;
-  const std::string text = data.contains("edition") ? value_text(data.at("edition")) : "";
-  const Json edition = Json::parse(text, nullptr, false);
-  return edition.is_number() && edition.get<double>() < kLeastYear;
-}
-
-bool is_lone_edition(const Json& data) {
-  return data.size() == 1 && has_numeric_edition(data);
-}
-
 bool is_own_configuration(const Json& data) {
   const Json version = data.is_object() ? data.value("version", Json()) : Json();
-  return version == 1 || version == "1" || is_lone_edition(data);
+  // The key `edition` is accepted and ignored. A file that has nothing else needs no version.
+  return version == 1 || version == "1" || (data.size() == 1 && data.contains("edition"));
 }
 
 /// Invalid YAML is an error if the file is ours and `is_needed`. Otherwise it gives null.
@@ -304,46 +292,7 @@ std::string configuration_text(const std::filesystem::path& root, Configuration&
   }
 }
 
-int read_edition_setting(const Setting& setting) {
-  const std::string text = setting.node().IsScalar() ? setting.node().Scalar() : "";
-  int edition = 0;
-  const char* end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, edition).ptr != end || edition < 1) {
-    setting.reject(fmt::format("must be an integer from 1 to {}", kLatestEdition));
-  }
-  if (edition > kLatestEdition) {
-    setting.reject(fmt::format(
-        "needs a later version of runbook; this one supports editions 1 to {}", kLatestEdition));
-  }
-  return edition;
-}
-
-std::optional<int> find_edition_setting(const Setting& file) {
-  for (const Setting& entry : file.entries()) {
-    if (entry.key() == "edition") {
-      return read_edition_setting(entry);
-    }
-  }
-  return std::nullopt;
-}
-
 }  // namespace
-
-std::optional<int> read_project_edition(const std::filesystem::path& root) {
-  Configuration unused;
-  const std::string text = configuration_text(root, unused);
-  if (text.find("edition") == std::string::npos) {
-    return std::nullopt;
-  }
-  const bool has_key = text.starts_with("edition") || text.find("\nedition") != std::string::npos;
-  const bool is_ours = is_own_configuration(parse_configuration(text, has_key));
-  return is_ours ? find_edition_setting(Setting(load_yaml_tree(text), "", "", 1)) : std::nullopt;
-}
-
-bool has_only_edition(const std::filesystem::path& root) {
-  Configuration unused;
-  return is_lone_edition(parse_configuration(configuration_text(root, unused), false));
-}
 
 std::string ignored_configuration_reason(const std::filesystem::path& root) {
   Configuration configuration;
@@ -355,10 +304,7 @@ std::string ignored_configuration_reason(const std::filesystem::path& root) {
   if (data.is_null() ? has_version_line(text) : is_own_configuration(data)) {
     return {};
   }
-  return missing_version_reason(text) +
-         (has_numeric_edition(data)
-              ? ". Add that line to use edition " + value_text(data.at("edition"))
-              : "");
+  return missing_version_reason(text);
 }
 
 Configuration read_configuration(const std::filesystem::path& root) {
@@ -373,7 +319,6 @@ Configuration read_configuration(const std::filesystem::path& root) {
     return configuration;
   }
   const Setting file(load_yaml_tree(text), "", "", 1);
-  find_edition_setting(file);  // validated first, because a later edition may have other keys
   const auto fields = file.fields(
       {"version", "edition", "profiles", "state", "project", "lease", "clusters", "web"});
   configuration.store = read_store_settings(fields);

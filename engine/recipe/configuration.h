@@ -31,13 +31,6 @@ struct Configuration {
 /// Error(configuration_invalid), which names the line and the key, but never a value.
 Configuration read_configuration(const std::filesystem::path& root);
 
-/// Returns the key `edition`. Throws Error(configuration_invalid) only if that key is invalid, or
-/// if a syntax error hides it, so that other mistakes in the file do not block a resume.
-std::optional<int> read_project_edition(const std::filesystem::path& root);
-
-/// Returns whether `edition` is the file's only key. Such a file needs no `version`.
-bool has_only_edition(const std::filesystem::path& root);
-
 /// Returns Configuration::ignored without validating the file.
 std::string ignored_configuration_reason(const std::filesystem::path& root);
 

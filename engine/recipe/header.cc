@@ -10,7 +10,6 @@
 #include "engine/base/duration.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/version_range.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/recipe/declaration.h"
 #include "engine/step/options.h"
 
@@ -177,30 +176,11 @@ void read_lock(const Declaration& recipe, Header& header) {
   }
 }
 
-std::optional<int> read_edition(const Json& header) {
-  if (!header.contains("edition")) {
-    return std::nullopt;
-  }
-  const Json& edition = header.at("edition");
-  for (int known = 1; known <= kLatestEdition; ++known) {
-    if (edition == known) {
-      return known;
-    }
-  }
-  const bool is_later = edition.is_number_integer() && edition.get<double>() > kLatestEdition;
-  refuse(Code::recipe_header_invalid,
-         fmt::format("recipe.edition is {}, but this version of runbook supports editions 1 to {}",
-                     one_line(edition.dump()), kLatestEdition),
-         is_later ? "upgrade runbook. To print the installed version, run: runbook version"
-                  : fmt::format("write the edition as a number: edition = {}", kLatestEdition));
-}
-
 }  // namespace
 
 Header parse_header(const Json& value) {
   Header header;
-  header.edition = read_edition(value);  // first, because a later edition may have other fields
-  header.on_replay = default_on_replay(header.edition.value_or(1));
+  // `edition` is accepted and ignored.
   const Declaration recipe("recipe", value,
                            {"name", "version", "summary", "description", "params", "needs",
                             "target", "lock", "allow", "limits", "on_replay", "edition"});

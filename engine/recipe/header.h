@@ -40,13 +40,8 @@ struct Header {
   std::optional<std::string> lock;  ///< `lock = "name"`: a constant instead of a function
   std::optional<std::chrono::milliseconds> lua_time;  ///< limits.lua_time
   std::optional<std::size_t> memory;                  ///< limits.memory, bytes
-  std::optional<int> edition;
-  OnReplay on_replay = OnReplay::unset;
+  OnReplay on_replay = OnReplay::ask;
 };
-
-constexpr OnReplay default_on_replay(int edition) {
-  return edition >= 2 ? OnReplay::ask : OnReplay::unset;
-}
 
 /// Reads the table, in which `true` stands for the functions `target` and `lock`. Throws
 /// Error(recipe_header_invalid) for an unknown field, with the nearest name, or a wrong value.

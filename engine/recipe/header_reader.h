@@ -20,8 +20,6 @@ struct RecipeFile {
   bool asks = false;             ///< it asked something of the engine, so it is no library
   std::map<std::string, std::string>
       sources;  ///< by path relative to the root: the recipe and what it required so far
-
-  std::optional<int> edition() const { return header ? header->edition : std::nullopt; }
 };
 
 /// Returns the text of a file by its path from the root; nullopt if there is none.

@@ -93,17 +93,9 @@ std::vector<EnvValue> spelled_values(const std::string& text) {
 }
 
 ParameterFile read_toml(const std::string& text) {
-  std::vector<EnvValue> spelled = spelled_values(text);
-  try {
-    return {.data = parse_data(text, "TOML", parse_toml),
-            .text = spelled,
-            .find_written = written_in_toml};
-  } catch (const Error& error) {
-    if (spelled.empty()) {
-      throw;
-    }
-    return {.text = std::move(spelled), .is_env = true, .toml_problem = error.message};
-  }
+  return {.data = parse_data(text, "TOML", parse_toml),
+          .text = spelled_values(text),
+          .find_written = written_in_toml};
 }
 
 ParameterFile read_by_ending(const GivenFile& file, const std::string& text, EnvRules rules) {

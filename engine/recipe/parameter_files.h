@@ -20,16 +20,14 @@ struct ParameterFile {
   std::vector<EnvValue> text = {};
   bool is_env = false;
   std::vector<std::string> notices{};
-  std::string toml_problem{};  ///< why a .toml file was read as an env file
   std::string content{};
   /// Finds a key of `data` in `content`. It parses the file again.
   WrittenValue (*find_written)(std::string_view content, const std::string& key) = nullptr;
 };
 
-/// Reads the file by its ending; with an unknown one, or none, it is an env file, and so is a .toml
-/// that is no TOML but fits, or by the rules of the first release. Throws Error(parameters_invalid)
-/// if it cannot be read, and for .jsonc and .json5. The error says the reason, the line if there is
-/// one, and never what stands there: it may be a secret.
+/// Reads the file by its extension. With an unknown one, or none, it is an env file, and so is a
+/// .toml file by the rules of the first release. Throws Error(parameters_invalid) if it cannot be
+/// read, and for .jsonc and .json5. The error never quotes the file, which may contain secrets.
 ParameterFile read_parameter_file(const GivenFile& file, EnvRules rules = EnvRules::today);
 
 /// One value of a parameter file, which must outlive it. No text that it returns quotes the value.

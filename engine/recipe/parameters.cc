@@ -116,7 +116,7 @@ class Check {
 
   void take_file(const GivenFile& given) {
     try {
-      const ParseBudget budget(given_.edition >= 4 ? kLargestInput : kNoParseLimit, "the file");
+      const ParseBudget budget(kLargestInput, "the file");
       files_.push_back(read_parameter_file(given, given_.rules));
     } catch (const Error& error) {
       add_problem(given.name(), error.message);
@@ -124,12 +124,6 @@ class Check {
       return;
     }
     const ParameterFile& file = files_.back();
-    if (!file.toml_problem.empty() &&
-        reject_or_warn(file.name, file.toml_problem,
-                       "it is read as an env file, which keeps backslashes and stray quotes")) {
-      is_incomplete_ = true;
-      return;
-    }
     std::ranges::copy(file.notices, std::back_inserter(checked_.notices));
     const std::string source = "file " + given.name();
     for (const auto& [name, data] : file.data.items()) {
@@ -148,18 +142,6 @@ class Check {
         take(name, {value.value, source, {&file, value.name, &value}});
       }
     }
-  }
-
-  /// Returns whether the problem is an error. Earlier editions continue with the `consequence`.
-  bool reject_or_warn(const std::string& name, const std::string& problem,
-                      std::string_view consequence) {
-    if (given_.edition >= 4) {
-      add_problem(name, problem);
-      return true;
-    }
-    checked_.warnings.push_back(fmt::format("{} {}. Edition 4 rejects this; in this edition, {}",
-                                            name, problem, consequence));
-    return false;
   }
 
   /// `NAME=` in an env file is ignored if it is invalid and another source has a value.
@@ -317,8 +299,8 @@ class Check {
 
   bool accept_file_value(const Parameter& parameter, const ParameterCandidate& candidate) {
     if (const std::string defect = candidate.origin.defect(); !defect.empty()) {
-      return !reject_or_warn(parameter.name, problem_with_source(defect, candidate),
-                             "the value is used as it is");
+      add_problem(parameter.name, problem_with_source(defect, candidate));
+      return false;
     }
     if (std::string notice = candidate.origin.shell_notice(); !notice.empty()) {
       checked_.notices.push_back(std::move(notice));

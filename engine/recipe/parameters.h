@@ -34,7 +34,6 @@ struct GivenParameters {
   Profile* profile = nullptr;
   std::set<std::string> frozen = {};  ///< on resume: these ignore the profile and environment
   std::map<std::string, std::string> prompted = {};  ///< by name; used if no source has a value
-  int edition = 1;                                   ///< with which the run started
 };
 
 struct SecretPart {
@@ -55,7 +54,6 @@ struct CheckedParameters {
   /// What was given and does not count, a sentence each: names that an env file has for others, and
   /// values that a later one of the same source replaces.
   std::vector<std::string> notices;
-  std::vector<std::string> warnings;  ///< what edition 4 would reject
 };
 
 /// Returns the parameters. Throws Error(parameters_invalid) with a line for each wrong one; its

@@ -7,6 +7,7 @@
 #include "engine/runner/running_session.h"
 #include "engine/session/endings.h"
 #include "engine/session/session_record.h"
+#include "engine/session/stored_recipe.h"
 #include "engine/step/examination.h"
 
 namespace runbook {
@@ -16,9 +17,10 @@ Task<void> RunningSession::cancel_run() {
   const bool has_run_on_fail = state.phase == RunPhase::failed || state.finished;
   const std::optional<Error> last_error = last_recipe_error(state);
   // Only a replay shows whether there is a handler, and a rejected cancel must begin no session.
-  const bool replays_first = !targets_->changed_variables(differences_, options_).empty();
+  const bool replays_first =
+      options_.accept_changes || !targets_->changed_variables(differences_, options_).empty();
   if (replays_first) {
-    co_await replay_for_cancel(*run_, last_error);
+    co_await replay_for_cancel(*run_, options_, last_error);
     if (!options_.force && has_handler_to_run(*run_)) {
       co_await targets_->confirm_variables(differences_, options_);
     }
@@ -27,10 +29,11 @@ Task<void> RunningSession::cancel_run() {
   listen();
   record_cancel(parts_, options_.reason);
   record_cancel_exit(parts_, exit_);
+  record_used_sources(*run_);
   co_await parts_.journal.durable();
   co_await wait_for_dead_session();
   if (!replays_first) {
-    co_await replay_for_cancel(*run_, last_error);
+    co_await replay_for_cancel(*run_, options_, last_error);
   }
   if (!has_run_on_fail) {
     report_skipped_handlers(*run_);

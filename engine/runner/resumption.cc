@@ -59,13 +59,6 @@ Task<void> check_finished_work(PreparedRun& run) {
   if (!findings.empty()) {
     run.edits.find_result_users();
   }
-  const auto stops = [&](const OutdatedWork& one) { return needs_decision(session.settings, one); };
-  if (run.ask_with_countdown && std::ranges::none_of(findings, stops)) {
-    const bool is_kept = co_await run.ask_with_countdown();
-    std::erase_if(findings, [is_kept](const OutdatedWork& finding) {
-      return is_kept && finding.conflict.kind == StopKind::changed_command_input;
-    });
-  }
   resolve_outdated_work(session, std::move(findings));
   run.edits.warn();
   run.after_work_check();

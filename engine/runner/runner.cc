@@ -76,9 +76,6 @@ void warn_of_ignored_parameters(const RunOptions& options, RunReporter& reporter
 
 /// Says what is to be known of the parameters, once for each command.
 void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
-  for (const std::string& warning : run.inputs.warnings) {
-    reporter.report(Notice::warning("parameter_file", warning));
-  }
   for (const Sentence& notice : run.inputs.notices) {
     reporter.notice(notice);
   }
@@ -280,6 +277,7 @@ RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOption
     options.rerun = std::move(session.rerun);
     if (session.next == Next::cancel) {
       options.purpose = Purpose::cancel;
+      options.accept_changes = false;  // the cancel uses the sources that the run has stored
       cause = session.report.error;
       exit = exit_of_cancel(store, options.run, session);
     }

@@ -55,7 +55,6 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
   questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
   confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
   targets_ = std::make_unique<TargetConfirmation>(*dialog_, run_->globals);
-  countdown_ = std::make_unique<CountdownQuestion>(*dialog_, *run_, options);
   stopper_ = std::make_unique<SessionStopper>(*dialog_);
   inbox_ = std::make_unique<Inbox>(parts_, *dialog_, *stopper_);
   parts_.session.before_first_action = [this] {
@@ -244,7 +243,7 @@ void RunningSession::on_idle() {
   if (parts_.session.is_stopping() || !parts_.session.waiting->all_wait_for_people()) {
     return;
   }
-  if (parts_.session.settings.has_terminal() && options_.purpose == Purpose::run) {
+  if (parts_.session.settings.has_terminal && options_.purpose == Purpose::run) {
     parts_.session.inputs.pause();  // an unattended session would end here
     parts_.journal.flush();
   }
@@ -279,9 +278,6 @@ void RunningSession::on_idle() {
 Task<void> RunningSession::decide() {
   const RunReport& report = result_.report;
   dialog_->end_recipe();
-  if (countdown_->has_ended_session() && report.phase == RunPhase::interrupted) {
-    result_.report.error.reset();
-  }
   if (result_.has_begun && report.phase == RunPhase::interrupted &&
       confirmation_->is_until_reached() && !confirmation_->missed_until()) {
     co_await parts_.journal.durable();  // so that the notice follows the lines of the last steps
@@ -299,12 +295,9 @@ Task<void> RunningSession::decide() {
   if (result_.has_begun) {
     save_conflict_details(parts_, context_.reporter, conflicts);
   }
-  if (!conflicts.empty() || countdown_->answered()) {
+  if (!conflicts.empty()) {
     questions_->keep_approvals();
-    result_.answered = countdown_->answered();
-    if (!conflicts.empty()) {
-      result_.answered = co_await decide_conflicts(*dialog_, options_, conflicts);
-    }
+    result_.answered = co_await decide_conflicts(*dialog_, options_, conflicts);
     if (result_.answered) {
       result_.next = SessionResult::Next::go_on;
       result_.rerun = result_.answered->rerun;

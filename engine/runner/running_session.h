@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "engine/journal/replaced_calls.h"
-#include "engine/operator/countdown_question.h"
 #include "engine/operator/inbox.h"
 #include "engine/operator/pending_questions.h"
 #include "engine/operator/session_stopper.h"
@@ -72,7 +71,6 @@ class RunningSession {
   std::unique_ptr<PendingQuestions> questions_;
   std::unique_ptr<StepConfirmation> confirmation_;
   std::unique_ptr<TargetConfirmation> targets_;
-  std::unique_ptr<CountdownQuestion> countdown_;
   std::unique_ptr<SessionStopper> stopper_;
   std::unique_ptr<Inbox> inbox_;
   std::unique_ptr<PreparedRun> run_;

@@ -44,7 +44,7 @@ const StepState* find_failure(const RunState& state) {
 
 std::optional<RunReport> waiting_report(EngineParts& parts) {
   const RunState& state = parts.journal.state();
-  const bool has_terminal = parts.session.settings.has_terminal();
+  const bool has_terminal = parts.session.settings.has_terminal;
   std::vector<SuspendedWait> waits = suspended_waits(state);
   std::erase_if(
       waits, [&state](const SuspendedWait& wait) { return wait.step->session != state.sessions; });
@@ -65,7 +65,7 @@ std::optional<RunReport> waiting_report(EngineParts& parts) {
 
 std::optional<RunReport> postponed_check_report(const EngineParts& parts, const Error& error) {
   const RunState& state = parts.journal.state();
-  if (!error.transient || parts.purpose != Purpose::run || parts.session.settings.has_terminal() ||
+  if (!error.transient || parts.purpose != Purpose::run || parts.session.settings.has_terminal ||
       std::ranges::count(state.steps, state.sessions, &StepState::session) > 0) {
     return std::nullopt;
   }

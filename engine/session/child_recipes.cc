@@ -133,7 +133,7 @@ Task<void> ChildRecipes::run(Child& child, Scope& scope, Json passed) {
       changeable_.insert(join_path(recipe.prefix, parameter.name));
     }
   }
-  if (header && header->on_replay != OnReplay::unset) {
+  if (header) {
     scope.on_replay = header->on_replay;
   }
   recipe.step = scope.attempt->path;

@@ -73,19 +73,6 @@ OpenConflict with_private_fields(const Redactor& redactor, const ReplayConflict&
 
 }  // namespace
 
-void print_conflict_warning(RunReporter& reporter, const ReplayConflict& conflict) {
-  Notice warning = Notice::warning(
-      stop_name(conflict.kind),
-      fmt::format(
-          "step \"{}\": {}\n  The call is repeated, because on_replay is not set.\n  To fix "
-          "the recipe, {}.",
-          conflict.step, conflict.text, stop_row(conflict.kind).prevention));
-  const Redactor& redactor = *reporter.observer.redactor;
-  const std::string headline = conflict.headline.empty() ? "" : conflict.headline + "\n";
-  warning.details = indented_details(redactor.redact(headline + conflict.details));
-  reporter.report(std::move(warning));
-}
-
 std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
                                                    const RunOptions& options, RunReport& report) {
   if (report.phase != RunPhase::unknown || !report.error) {
@@ -117,8 +104,8 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
       const CommandLine repeated = repeated_command(typed);
       const Suggestion plan{
           .command = repeated.command, .run = repeated.run, .options = repeated.options};
-      Suggestions answers = answers_for_reader(state, answer_commands(state, {first}, plan, plan),
-                                               parts.session.settings.has_terminal());
+      Suggestions answers =
+          with_change_applied_first(state, answer_commands(state, {first}, plan, plan));
       for (Suggestion& answer : answers) {
         if (answer.command == "rewind") {
           const CommandLine preview = complete(answer.line(), typed, CommandUse::repeat);
@@ -142,11 +129,8 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
   if (first.row().is_about_finished_work) {
     error.detail["rerun_flags"] = options_text(rerun_flags);
   }
-  Suggestions answers =
-      answer_commands(state, {first}, resume.with(flags), resume.with(rerun_flags));
-  if (confirms_risky_rewinds(state)) {
-    answers = with_change_applied_first(state, std::move(answers));
-  }
+  const Suggestions answers = with_change_applied_first(
+      state, answer_commands(state, {first}, resume.with(flags), resume.with(rerun_flags)));
   set_advice(error, advice_of_answers(answers, Advice::Layout::commented));
   return conflicts;
 }

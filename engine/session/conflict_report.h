@@ -9,8 +9,6 @@
 
 namespace runbook {
 
-void print_conflict_warning(RunReporter& reporter, const ReplayConflict& conflict);
-
 /// If a conflict has stopped the session, completes the report's error with the other open
 /// conflicts and the commands that answer it, and returns all of them with their details.
 std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,

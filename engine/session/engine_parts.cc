@@ -7,7 +7,6 @@
 #include "engine/base/fs/network_filesystem.h"
 #include "engine/base/secrets/protected_values.h"
 #include "engine/io/process/children_record.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/lua/calls/output_feed.h"
@@ -96,9 +95,6 @@ void connect(EngineParts& parts, RunReporter& reporter) {
   }
   session.notice = [&reporter](const Sentence& sentence) { reporter.notice(sentence); };
   session.show = [&reporter](const Notice& notice) { reporter.report(notice); };
-  session.warn_of_conflict = [&reporter](const ReplayConflict& conflict) {
-    print_conflict_warning(reporter, conflict);
-  };
   session.probe_call = [&parts](const CallState& call, CancelPtr cancel) {
     return parts.adapter.probe(call, std::move(cancel));
   };
@@ -166,15 +162,11 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   if (const auto& folder = session.settings.trace_folder; !folder.empty()) {
     session.inputs.set_idle_since(ChildrenRecord::closing_time(folder / "children.lock"));
   }
-  const int edition = session_edition(run.edition, journal.state());
-  context.reporter.edition = edition;
-  host.edition =
-      journal.state().sessions == 0 ? edition : recorded_edition(journal.state(), kDefaultsEdition);
-  host.of_session<RunDefaults>().revision =
-      journal.state().sessions == 0 ? RunDefaults::kLatest
-                                    : recorded_edition(journal.state(), kDefaultsRevision);
-  session.settings.stops = {edition, options.attendance(context.reporter.observer.can_ask()),
-                            is_ci_variable_set()};
+  const OldRunRules& old_rules = journal.state().old_rules;
+  host.of_session<RunDefaults>() = {
+      .uses_context_namespace = old_rules.uses_context_namespace,
+      .ignores_terraform_data_dir = old_rules.ignores_terraform_data_dir};
+  session.settings.has_terminal = context.reporter.observer.can_ask();
   if (string_field(journal.state().error, "code") == code_text(Code::replay_conflict)) {
     session.settings.open_questions = unanswered_conflicts(journal.state());
   }

@@ -11,7 +11,6 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/recipe/parameter_value.h"
@@ -28,9 +27,8 @@
 namespace runbook {
 namespace {
 
-GivenParameters given_by(const RunOptions& options, int edition) {
+GivenParameters given_by(const RunOptions& options) {
   GivenParameters given;
-  given.edition = edition;
   given.arguments = options.parameters;
   given.directory = options.directory;
   given.files = options.parameter_files;
@@ -68,7 +66,6 @@ Inputs conceal(const CheckedParameters& checked, const std::vector<Parameter>& d
   inputs.values = vault.conceal(checked.values);
   inputs.sources = checked.sources;
   inputs.notices.assign(checked.notices.begin(), checked.notices.end());
-  inputs.warnings = checked.warnings;
   if (!checked.relative_paths.empty()) {
     inputs.paths =
         vault.conceal(Json{{"relative", checked.relative_paths}, {"typed", checked.typed_paths}});
@@ -237,11 +234,9 @@ void replace_recorded_path(Json& record, const Inputs& inputs, const std::string
 
 }  // namespace
 
-Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault& vault,
-                    int edition) {
-  Inputs inputs =
-      conceal(check_parameters(header.parameters, given_by(options, edition), options.base()),
-              header.parameters, vault);
+Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault& vault) {
+  Inputs inputs = conceal(check_parameters(header.parameters, given_by(options), options.base()),
+                          header.parameters, vault);
   inputs.current = context_parameters(header, options, inputs, {}, vault);
   return inputs;
 }
@@ -249,7 +244,7 @@ Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
                       const event::RunCreated& created, SecretVault& vault, const Json& added,
                       const Json& typed_paths, const std::set<std::string>& overriding,
-                      bool can_restart, int edition) {
+                      bool can_restart) {
   const Json& fingerprints = created.secrets;
   const Json values = vault.from_references(created.parameters);
   const Json later = vault.from_references(added);
@@ -275,7 +270,7 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
     parameter.fixed = options.own_parameters && !parameter.may_change && !is_secret &&
                       (values.contains(parameter.name) || later.contains(parameter.name));
   }
-  GivenParameters given = given_by(options, edition);
+  GivenParameters given = given_by(options);
   given.is_resume = true;
   given.typed_paths = typed_paths;
   given.frozen = overriding;
@@ -372,8 +367,7 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
                            !runs_on_cluster(state) && !refusal_to_restart(state, options.run);
   Inputs inputs =
       resumed_inputs(header, options, created, vault, added, paths.record.value("typed", Json()),
-                     overriding_parameters(header, previous, vault), can_restart,
-                     recorded_edition(state, kDefaultsEdition));
+                     overriding_parameters(header, previous, vault), can_restart);
   inputs.previous = std::move(previous);
   inputs.current = context_parameters(header, options, inputs, created.sources, vault);
   for (const auto& [name, parameter] : inputs.current) {

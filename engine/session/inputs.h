@@ -23,7 +23,6 @@ struct Inputs {
   std::map<std::string, std::string>
       url_secrets;                     ///< parts of URLs, to be kept in the run's secret file
   std::vector<Sentence> notices;       ///< sentences about what was given and does not count
-  std::vector<std::string> warnings;   ///< about parameter files that edition 4 would reject
   std::vector<std::string> late;       ///< had no value when the run began, and have a new one now
   std::vector<std::string> corrected;  ///< secrets that have changed before their first use
   Json paths = Json::object();         ///< recorded with the session (moved_project.h)
@@ -34,8 +33,7 @@ struct Inputs {
 
 /// Returns the parameters of a new run. `vault` learns the secrets. Throws
 /// Error(parameters_invalid), which lists all that is wrong.
-Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault& vault,
-                    int edition);
+Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault& vault);
 
 /// Returns the parameters of a run that began with those of `created`; `added` is
 /// added_parameters(). Throws Error(parameters_invalid) as first_inputs(), so also if a secret is
@@ -45,8 +43,7 @@ Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
                       const event::RunCreated& created, SecretVault& vault,
                       const Json& added = Json::object(), const Json& typed_paths = {},
-                      const std::set<std::string>& overriding = {}, bool can_restart = false,
-                      int edition = 1);
+                      const std::set<std::string>& overriding = {}, bool can_restart = false);
 /// Returns the same for a recorded run, starting from the values of its latest session. Adjusts
 /// path parameters if the project has moved. Also throws as session_paths() does.
 Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,

@@ -14,9 +14,7 @@
 #include "engine/base/text/normal_form.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/module/module.h"
-#include "engine/recipe/configuration.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/needs.h"
 #include "engine/recipe/profile.h"
@@ -53,10 +51,8 @@ void check_beginning(const RunContext& context, const RunOptions& options, Opene
   check_limit_applies(options, context.modules);
   if (run.file.header) {
     const Header& header = *run.file.header;
-    const int edition = run.edition.value_or(1);
-    run.inputs =
-        read_inputs_or_ask([&] { return first_inputs(header, options, *run.vault, edition); },
-                           header, options, edition, context.reporter);
+    run.inputs = read_inputs_or_ask([&] { return first_inputs(header, options, *run.vault); },
+                                    header, options, context.reporter);
     for (const auto& secret : run.inputs->url_secrets) {
       require_state_key(context.store.shared(), "the secret part of a URL, " + secret.first + ",");
     }
@@ -118,10 +114,8 @@ OpenedRun opened(const RunContext& context, std::string id, RecipeFile file) {
 }
 
 OpenedRun opened_from_disk(const RunContext& context, const RunOptions& options, std::string id) {
-  OpenedRun run = opened(context, std::move(id),
-                         read_recipe_file(options.root, options.recipe, context.modules));
-  run.edition = configured_edition(options, run.file);
-  return run;
+  return opened(context, std::move(id),
+                read_recipe_file(options.root, options.recipe, context.modules));
 }
 
 /// Returns the lock that a new run would take: empty for none, and nullopt if it is unknown because
@@ -130,7 +124,7 @@ std::optional<std::string> lock_of_new_run(const RunContext& context, const RunO
   try {
     OpenedRun run = opened_from_disk(context, options, new_run_id());
     if (run.file.header && run.file.header->has_lock) {
-      run.inputs = first_inputs(*run.file.header, options, *run.vault, run.edition.value_or(1));
+      run.inputs = first_inputs(*run.file.header, options, *run.vault);
     }
     return lock_name(context, options, run);
   } catch (const Error&) {
@@ -167,9 +161,7 @@ Json parameters_of_new_run(const RunContext& context, const RunOptions& options)
   }
   try {
     OpenedRun run = opened_from_disk(context, options, new_run_id());
-    return run.file.header
-               ? first_inputs(*run.file.header, options, *run.vault, run.edition.value_or(1)).values
-               : Json();
+    return run.file.header ? first_inputs(*run.file.header, options, *run.vault).values : Json();
   } catch (const Error&) {
     return nullptr;
   }
@@ -204,17 +196,6 @@ bool has_events(Store& store, const std::string& run) {
 }
 
 }  // namespace
-
-std::optional<int> configured_edition(const RunOptions& options, const RecipeFile& file) {
-  if (file.edition()) {
-    return file.edition();
-  }
-  return options.project_edition ? options.project_edition : read_project_edition(options.root);
-}
-
-int session_edition(std::optional<int> configured, const RunState& state) {
-  return configured.value_or(recorded_edition(state, kProjectEdition));
-}
 
 OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
   if (!options.beside_others) {  // said first: it may make the parameters needless
@@ -281,20 +262,19 @@ OpenedRun open_record(const RunContext& context, const RunOptions& options,
   if (run.recorded.empty()) {
     return run;
   }
-  const bool takes_edits = options.purpose == Purpose::undo && options.accept_changes;
-  if (takes_edits) {
+  if (options.accept_changes) {
     take_current_sources(options, context.modules, run.recorded);
   }
   try {
     run.file =
         read_recipe_file(options.root, options.recipe, context.modules, source_of(run.recorded));
-    run.edition = run.file.edition();
   } catch (Error& error) {
-    if (takes_edits) {  // without the flag, the undo would return to the stored copy
-      set_advice(
-          error,
-          {.answers = {{"correct the recipe, then run", {repeated_command(options, run.id)}}}});
+    if (options.purpose == Purpose::cancel &&
+        !cancel_needs_recipe(run, read_run_state(context.store, run.id))) {
+      run.recorded.clear();
+      return run;
     }
+    advise_on_failed_recipe(error, options);
     throw;
   }
   return run;

@@ -36,16 +36,7 @@ struct OpenedRun {
   std::optional<Inputs> inputs;        ///< checked; only of a run without events, with a header
   /// The recorded sources by path, of a run that is only to be ended.
   std::map<std::string, std::string> recorded;
-  /// From configured_edition(). A cancel or an undo only consults the recorded header.
-  std::optional<int> edition{};
 };
-
-/// Returns the edition in the recipe's header, or else the one in runbook.yaml. Throws as
-/// read_project_edition() does.
-std::optional<int> configured_edition(const RunOptions& options, const RecipeFile& file);
-/// Returns the edition of a run's next session. If none is `configured`, as in an older checkout,
-/// the run keeps the one that it last took from runbook.yaml.
-int session_edition(std::optional<int> configured, const RunState& state);
 
 /// Begins a new run: gives it an id and, once nothing is against it, a row in the store. Throws
 /// Error for whatever is wrong with the recipe, its parameters or its tools, and Error(lock_held |

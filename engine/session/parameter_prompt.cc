@@ -12,8 +12,6 @@
 namespace runbook {
 namespace {
 
-constexpr int kFirstPromptingEdition = 4;
-
 /// Returns null if the error has another problem too, which the answers could not solve.
 const Parameter* first_missing_parameter(const Error& error, const Header& header) {
   const auto is_missing = [](const Json& problem) { return problem.contains("missing"); };
@@ -49,8 +47,8 @@ std::optional<std::string> ask_for_parameter(const Parameter& parameter, const R
 }  // namespace
 
 Inputs read_inputs_or_ask(const std::function<Inputs()>& read, const Header& header,
-                          const RunOptions& options, int edition, RunReporter& reporter) {
-  const bool can_ask = edition >= kFirstPromptingEdition && reporter.observer.can_ask();
+                          const RunOptions& options, RunReporter& reporter) {
+  const bool can_ask = reporter.observer.can_ask();
   for (;;) {  // one at a time, because a value can make another parameter optional
     try {
       return read();

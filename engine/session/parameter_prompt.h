@@ -8,11 +8,11 @@
 
 namespace runbook {
 
-/// Returns what `read` returns. From edition 4, if it fails only for missing parameters and
+/// Returns what `read` returns. If it fails only for missing parameters and
 /// somebody can be asked, this adds their values to `options.prompted`, and calls it again. Throws
 /// the error of `read` otherwise, also if the question is left open. REQUIRES: no event loop is
 /// running.
 Inputs read_inputs_or_ask(const std::function<Inputs()>& read, const Header& header,
-                          const RunOptions& options, int edition, RunReporter& reporter);
+                          const RunOptions& options, RunReporter& reporter);
 
 }  // namespace runbook

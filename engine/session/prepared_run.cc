@@ -10,7 +10,6 @@
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
 #include "engine/journal/records/input_records.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/lua/source.h"
 #include "engine/module/parse_limit.h"
 #include "engine/session/edits/changed_parameters.h"
@@ -72,10 +71,9 @@ void note_corrected_secrets(const RunState& state, const RunOptions& options, In
         return step.state == State::ok && history.may_have_effect(step);
       })) {
     inputs.notices.push_back(format_sentence(
-        "using the new value of {}. If a finished step has {}, repeat it: {}",
+        "using the new value of {}. If a finished step has inherited the old one from the "
+        "environment, repeat it: {}",
         fmt::format("{}", fmt::join(inputs.corrected, ", ")),
-        recorded_edition(state) >= 4 ? "inherited the old one from the environment"
-                                     : "stored the old one",
         plain_resume(invocation_of(options, options.run).without("--from"), {{"--rerun STEP"}})));
   }
 }
@@ -107,13 +105,8 @@ PreparedRun::PreparedRun(const RunContext& run_context, RunOptions& options, Ope
     parts.session.root.on_replay = opened.file.header->on_replay;
     parts.state.set_limits(limits_of(*opened.file.header));
   }
-  if (parts.host.edition >= 4) {
-    parts.host.of_session<ParseLimit>().bytes =
-        (opened.file.header ? limits_of(*opened.file.header) : lua::Limits()).memory;
-  }
-  if (parts.session.root.on_replay == OnReplay::unset) {
-    parts.session.root.on_replay = default_on_replay(parts.session.settings.stops.edition);
-  }
+  parts.host.of_session<ParseLimit>().bytes =
+      (opened.file.header ? limits_of(*opened.file.header) : lua::Limits()).memory;
 }
 
 lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {
@@ -135,7 +128,6 @@ lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {
     return changes_allowed(state, options_).contains(name) || children.may_change(name) ||
            !was_used(state, parts.vault, name);
   };
-  hooks.edition = parts.host.edition;
   hooks.root = parts.host.root;
   hooks.has_old_lists = !hides_null_fields(parts.journal.state());
   return hooks;
@@ -152,11 +144,12 @@ lua::LoaderHost PreparedRun::loader_host(const RunOptions& options) {
     parts.adapter.push_primitive(L, module, function);
   };
   host.hides_null_fields = hides_null_fields(parts.journal.state());
+  host.shows_mentioned_null = parts.journal.state().old_rules.shows_mentioned_null;
   host.loaded = [this](const std::string& path, const std::string& content) {
     mask_secret_variables(parts, content);
     edits.add_loaded(path, content);
-    // An undo records its sources only when it begins, because it may still be rejected.
-    if (!parts.session.settings.collect_undos && record_source(parts, path, content)) {
+    // A cancel or an undo may still be rejected, so it calls record_used_sources() later.
+    if (options_.purpose == Purpose::run && record_source(parts, path, content)) {
       changed_files.push_back(path);
     }
   };
@@ -171,7 +164,7 @@ Inputs PreparedRun::read_inputs() {
     return std::move(*opened.inputs);
   }
   return opened.resumed ? resumed_inputs(header, options_, state, parts.vault)
-                        : first_inputs(header, options_, parts.vault, parts.host.edition);
+                        : first_inputs(header, options_, parts.vault);
 }
 
 /// Lets secrets have another value that no call has used yet: a key that was mistyped at first.
@@ -220,9 +213,8 @@ void PreparedRun::take_inputs(RunReporter& reporter) {
       options_.purpose != Purpose::cancel || cancel_needs_recipe(opened, parts.journal.state());
   const auto read = [this] { return read_inputs(); };
   try {
-    inputs = needs_inputs ? read_inputs_or_ask(read, *opened.file.header, options_,
-                                               parts.session.settings.stops.edition, reporter)
-                          : read();
+    inputs =
+        needs_inputs ? read_inputs_or_ask(read, *opened.file.header, options_, reporter) : read();
   } catch (Error& error) {
     if (error.code == Code::parameters_invalid && !needs_inputs) {
       opened.recorded.clear();

@@ -44,8 +44,6 @@ class PreparedRun {
   std::vector<std::string> changed_files;  ///< sources that are not what the run loaded before
   EditCheck edits;
   std::function<void()> after_work_check = [] {};  ///< called if finished work needs no decision
-  /// Returns whether the operator has kept the outdated work. May be empty, or throw SessionStop.
-  std::function<Task<bool>()> ask_with_countdown;
 
  private:
   lua::Globals::Hooks global_hooks(RunReporter& reporter);

@@ -35,13 +35,6 @@ struct RecipeCheck {
   std::vector<std::string> warnings;
 };
 
-/// How a command asks the questions of asks_with_countdown(). It counts down at most once.
-enum class Countdown : std::uint8_t {
-  skipped,    ///< it asks nothing: its output is for a program, or nobody has answered
-  available,  ///< the next question has the countdown
-  ended       ///< a person has answered, so further questions wait
-};
-
 struct RunOptions {
   std::filesystem::path state_folder;  ///< .runbook, which exists; absolute
   std::filesystem::path root;          ///< of the project; with `run` that of place_of()
@@ -84,11 +77,10 @@ struct RunOptions {
   bool force = false;                        ///< cancel: executes nothing of the run
 
   std::vector<std::string> reuse{}, repeat{};  ///< --reuse STEP, --repeat STEP
-  bool is_attended = false;  ///< stop at a replay conflict, although the session cannot prompt
+  bool is_attended = false;                    ///< the web UI has started the session
   /// The commands that failed in this many sessions of the run may run again; 0 for an automatic
   /// start.
   std::uint32_t consented_sessions = UINT32_MAX;
-  Countdown countdown = Countdown::skipped;
   bool follows_answer = false;  ///< reject the session if there are answer_obstacles()
 
   bool accept_files = false;    ///< --accept-files (directory_change.h)
@@ -124,14 +116,7 @@ struct RunOptions {
   CallAnswers* call_answers = nullptr;  ///< answers calls, so the run needs no tools
   std::string epilogue;           ///< Lua that runs after the recipe, as if it stood at its end
   std::vector<std::string> deny;  ///< steps that somebody says no to
-  std::optional<int> project_edition;  ///< replaces the edition in runbook.yaml
 
-  Attendance attendance(bool can_prompt) const {
-    if (can_prompt) {
-      return Attendance::terminal;
-    }
-    return is_attended ? Attendance::web : Attendance::unattended;
-  }
   /// Returns where relative paths start.
   const std::filesystem::path& base() const { return files.empty() ? root : files; }
   Project project() const { return {.root = root, .state = state_folder}; }

@@ -44,7 +44,7 @@ void RunReporter::report(Notice notice) {
   if (notice.kind.empty()) {
     observer.notice(notice.label() + notice.text + notice.details);
   } else {
-    observer.report(notice, notice_kind(notice.kind).is_in_quiet_output(edition));
+    observer.report(notice, notice_kind(notice.kind).is_in_quiet_output);
   }
 }
 

@@ -44,7 +44,6 @@ class RunReporter {
   Task<std::optional<std::string>> ask(Loop& loop, Prompt prompt, CancelPtr cancel);
 
   RunObserver& observer;
-  int edition = 1;  ///< of the latest session; decides what quiet output shows
 
  private:
   struct Line {

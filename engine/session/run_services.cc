@@ -188,7 +188,7 @@ bool is_server(const EngineParts& parts, const std::string& name) {
   }
   gone.path = step;
   std::set<std::string> primitives;  // the advice does not count their calls as repeated work
-  if (is_server(parts, name) || parts.session.settings.stops.edition < 3) {
+  if (is_server(parts, name)) {
     for (const CallState& call : state.calls) {
       if (starts_service(parts, call.primitive)) {
         primitives.insert(call.primitive);

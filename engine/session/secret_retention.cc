@@ -67,7 +67,7 @@ std::optional<std::string> replayable_data(const RunState& state,
 }  // namespace
 
 void mask_secret_variables(EngineParts& parts, std::string_view source) {
-  if (parts.host.edition < 2 || parts.host.answers != nullptr) {
+  if (parts.host.answers != nullptr) {
     return;
   }
   for (const lua::SecretVariable& secret : lua::find_secret_variables(source)) {

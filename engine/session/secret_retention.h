@@ -9,7 +9,7 @@
 
 namespace runbook {
 
-/// From edition 2, masks the variables of a source's literal secret() calls before it runs. Other
+/// Masks the variables of a source's literal secret() calls before it runs. Other
 /// recipes may use such a value as ordinary text until they declare it.
 void mask_secret_variables(EngineParts& parts, std::string_view source);
 

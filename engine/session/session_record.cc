@@ -25,11 +25,8 @@
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
-#include "engine/module/run_defaults.h"
-#include "engine/recipe/missing_edition.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/parameters.h"
@@ -89,7 +86,7 @@ std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunO
   // kept.
   const bool is_fresh =
       state.sessions == 0 ? options.beside_others && options.once_for.empty() : earlier.empty();
-  if (is_fresh && parts.host.edition >= 4) {
+  if (is_fresh) {
     return {};
   }
   const auto is_same = [](const auto& left, const auto& right) {
@@ -229,14 +226,7 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (options.is_attended && (!run.resumed || journal.state().session.options.contains("web"))) {
     started.options["web"] = true;  // the web UI has started every session so far
   }
-  started.options[kDefaultsRevision] = parts.host.of_session<RunDefaults>().revision;
-  if (parts.session.settings.stops.edition > 1 || parts.host.edition > 1) {
-    started.options[kSessionEdition] = parts.session.settings.stops.edition;
-    started.options[kDefaultsEdition] = parts.host.edition;
-    if (!run.file.edition()) {
-      started.options[kProjectEdition] = parts.session.settings.stops.edition;
-    }
-  }
+  started.options.update(current_rules_options());
   if (options.purpose == Purpose::run) {
     started.options[kStartArguments] = start_arguments(parts, run, options, inputs);
   }
@@ -284,10 +274,6 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
         records::kParameter.event(parts.vault.to_references(inputs.values.at(name)), name));
   }
   if (options.purpose == Purpose::run) {
-    if (options.check_recipe && !run.resumed && !run.edition &&
-        parts.session.settings.has_terminal()) {
-      parts.session.notice(missing_edition_note(options.recipe, options.recorded_recipe()));
-    }
     record_findings(parts, options);
   }
 }

@@ -6,8 +6,11 @@
 
 #include <boost/algorithm/string/trim.hpp>
 
+#include "engine/base/advice.h"
 #include "engine/lua/library_search.h"
 #include "engine/session/reachable_sources.h"
+#include "engine/session/repeated_command.h"
+#include "engine/session/session_record.h"
 
 namespace runbook {
 namespace {
@@ -45,6 +48,24 @@ void take_current_sources(const RunOptions& options, const ModuleList& modules,
       sources[entry.first] = std::move(*text);
     }
   }
+}
+
+void record_used_sources(PreparedRun& run) {
+  for (const auto& [name, text] : run.opened.recorded) {
+    record_source(run.parts, name, text);
+  }
+}
+
+void advise_on_failed_recipe(Error& error, const RunOptions& options) {
+  Advice advice{.answers = {{options.accept_changes
+                                 ? "correct the recipe, then run"
+                                 : "use the current recipe instead of the run's stored copy",
+                             {repeated_command(options, options.run, {{"--accept-changes"}})}}}};
+  if (options.purpose == Purpose::cancel) {
+    advice.answers.push_back({"or cancel without running the finally steps",
+                              {CommandLine{"cancel", options.run, {{"--force"}}}}});
+  }
+  set_advice(error, std::move(advice));
 }
 
 void add_stored_line(Error& error, const RunOptions& options, const SourceTexts& stored) {

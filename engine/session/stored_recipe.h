@@ -1,6 +1,6 @@
 #pragma once
 // The copy of a recipe that is stored with its run. `cancel` and `undo` execute it instead of the
-// current files.
+// current files, unless they are given --accept-changes.
 
 #include <map>
 #include <optional>
@@ -17,10 +17,16 @@ using SourceTexts = std::map<std::string, std::string>;
 /// Returns the names of the stored sources whose files exist and have other contents.
 std::vector<std::string> edited_sources(const RunOptions& options, const SourceTexts& stored);
 
-/// For `undo --accept-changes`: replaces the sources with the current files, and adds the files
-/// that these require. Keeps a source whose file is gone.
+/// For --accept-changes: replaces the sources with the current files, and adds the files that
+/// these require. Keeps a source whose file is gone.
 void take_current_sources(const RunOptions& options, const ModuleList& modules,
                           SourceTexts& sources);
+
+/// Records the sources of a cancel or an undo, once it can no longer be rejected.
+void record_used_sources(PreparedRun& run);
+
+/// Sets the advice of an error that keeps a cancel or an undo from replaying its recipe.
+void advise_on_failed_recipe(Error& error, const RunOptions& options);
 
 /// If the error's file differs from its stored copy, sets `detail.stored_line` to the line that
 /// was executed.

@@ -13,7 +13,6 @@
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/step_events.h"
 
@@ -52,8 +51,8 @@ bool has_calls_under(const RunState& state, std::string_view path) {
 /// Returns whether a payment may still be open under a former name of this record.
 bool may_have_former_payment(const Session& session, const StepState& step) {
   const RunState& state = session.state();
-  return step.attempts == 0 && has_strict_repairs(state) && !session.view.accept_new &&
-         !is_named(state.said_new, step.path) && !has_calls_under(state, step.path);
+  return step.attempts == 0 && !session.view.accept_new && !is_named(state.said_new, step.path) &&
+         !has_calls_under(state, step.path);
 }
 
 std::string_view module_of(std::string_view primitive) {

@@ -25,7 +25,7 @@ void reject_call_in_decided_group(const Session& session, const Scope& scope,
                                   const std::string& primitive);
 
 /// A step that was skipped or marked in advance may be the new name of a removed step, whose open
-/// payment would be resent. From edition 4, throws SessionStop to ask about that. After --same, or
+/// payment would be resent. Throws SessionStop to ask about that. After --same, or
 /// with renamed_from, transfers the removed step's records instead.
 void check_former_payments(Session& session, const StepState& step, const StepSpec& spec);
 

@@ -72,25 +72,6 @@ Task<std::exception_ptr> end_replay(Attempt& attempt, std::exception_ptr thrown)
   co_return error ? std::make_exception_ptr(*error) : thrown;
 }
 
-/// A changed read can lead a step past the call that failed, as in "copy unless the copy exists".
-void warn_of_bypassed_failures(Session& session, const Attempt& attempt) {
-  if (!attempt.replay || attempt.replay->misread.empty() || attempt.on_replay != OnReplay::unset) {
-    return;
-  }
-  std::map<std::string, const CallState*> latest;
-  for (const CallState* call : session.state().calls_of(*session.state().find_step(attempt.path))) {
-    latest[call->fingerprint] = call;
-  }
-  for (const auto& [fingerprint, call] : latest) {
-    if (call->end == CallState::End::failed && call->attempt < attempt.number) {
-      session.warn("unretried_call",
-                   fmt::format("step \"{}\" finished without retrying a call that had failed, and "
-                               "whose work may be incomplete: {}",
-                               attempt.path, call_command(*call)));
-    }
-  }
-}
-
 void check_for_rollback(Session& session, Attempt& attempt) {
   if (attempt.number > 1 && attempt.replay) {
     RollbackWatch::of(session).resolve_bypassed_failures(attempt);
@@ -222,7 +203,6 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     for (const Sequence call : dropped_calls(session.state(), path, attempt.claimed)) {
       session.journal.append(records::kDroppedCall.event(true, std::to_string(call)), path, number);
     }
-    warn_of_bypassed_failures(session, attempt);
     ended.value = record_result(session, path, number, std::move(result));
     if (is_traced) {
       co_await attempt.replay->clean_up();
@@ -318,8 +298,7 @@ bool AttemptRunner::is_tried_again(const Error& error, bool nothing_done) const 
 }
 
 Task<void> AttemptRunner::pause(const Error& error) const {
-  const std::chrono::milliseconds delay =
-      retry_delay(spec.options.retry, retries.failed, error, session.settings.stops.edition);
+  const std::chrono::milliseconds delay = retry_delay(spec.options.retry, retries.failed, error);
   Json recorded = recordable(session.vault, error.to_json());
   session.journal.append(
       event::StepRetrying{.error = std::move(recorded), .delay_ms = delay.count()}, path, number);

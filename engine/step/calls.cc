@@ -281,8 +281,7 @@ bool CallRunner::may_be_repeated(const Error& error) const {
 Task<void> CallRunner::pause(const Error& error) const {
   Retries& retries = *scope.attempt->retries;
   const RetryPolicy& policy = retries.options.retry;
-  const std::chrono::milliseconds delay =
-      retry_delay(policy, ++retries.failed, error, session.settings.stops.edition);
+  const std::chrono::milliseconds delay = retry_delay(policy, ++retries.failed, error);
   session.show_wait(scope,
                     fmt::format("attempt {} of {} failed: {} {}", retries.failed, policy.attempts,
                                 code_text(error.code), error.message),

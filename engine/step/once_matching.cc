@@ -12,7 +12,6 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/recorded_ends.h"
@@ -223,9 +222,6 @@ CallAction OnceMatcher::take_moved(const CallRequest& request) const {
     return Act{};
   }
   const StepState* decided = decision_instead_of_result(state, *moved);
-  if (decided != nullptr && decided->state == State::failed && !has_strict_repairs(state)) {
-    decided = nullptr;  // earlier editions make the call once its failed attempt is resolved
-  }
   if (!is_named(state.said_same, request.step)) {
     const Error question = looks_moved(request.step, *moved);
     stop_at(request.step, decided == nullptr ? question : with_decision(question, state, *moved));

@@ -148,7 +148,7 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
   }
   std::vector<std::string_view> known{"retry",      "timeout",  "probe",      "undo",
                                       "idempotent", "reads",    "on_unknown", "renamed_from",
-                                      "inputs",     "evidence", "on_replay"};
+                                      "evidence",   "on_replay"};
   known.insert(known.end(), also.begin(), also.end());
   refuse_unknown(options, known, "a step");
   for (const char* function : {"probe", "undo"}) {
@@ -182,9 +182,6 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
       refuse_option("renamed_from", "the old name of the step");
     }
     result.renamed_from = options["renamed_from"].get<std::string>();
-  }
-  if (options.contains("inputs")) {
-    result.inputs = options["inputs"];
   }
   return result;
 }

@@ -50,7 +50,6 @@ struct StepOptions {
   bool reads = false;
   OnUnknown on_unknown = OnUnknown::ask;
   std::string renamed_from;  ///< the old name in the same scope, or a whole path
-  Json inputs;               ///< compared on resume, to say that they changed; null if none
   StepProbe probe;           ///< empty if none
   StepUndo undo;             ///< empty if none
 

@@ -14,23 +14,7 @@
 #include "engine/step/step_events.h"
 
 namespace runbook {
-namespace {
-
-void report_changed_inputs_option(Session& session, const StepState& step, const StepSpec& spec) {
-  if (spec.options.inputs.is_null() || spec.kind == Kind::item || session.settings.replay_only) {
-    return;
-  }
-  const auto recorded = records::kInputsOption.find(session.state(), step.path);
-  const Json inputs = recordable(session.vault, spec.options.inputs);
-  const auto is_recorded = [&recorded](const Json& form) { return recorded == fingerprint(form); };
-  if (recorded && !is_recorded(inputs) &&
-      std::ranges::none_of(session.locations.earlier_forms(inputs), is_recorded)) {
-    session.notice(fmt::format(
-        "changed inputs of \"{}\" (result kept; use --rerun STEP to run it again)", step.path));
-  }
-}
-
-}  // namespace
+namespace {}  // namespace
 
 Error recorded_error(const Session& session, const StepState& step) {
   Error error = Error::from_json(session.vault.from_references(step.value.parse()));
@@ -48,7 +32,6 @@ RawJson recorded_end(Session& session, const StepState& step, const StepSpec& sp
   if (session.is_replaying()) {
     session.replayed.kept.push_back(step.index);
     note_step_code(session, &step, spec);
-    report_changed_inputs_option(session, step, spec);
   }
   if (has_result(step.state)) {
     return session.locations.result_of(step);

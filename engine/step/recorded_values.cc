@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/step/unwind.h"
 
 namespace runbook {
@@ -22,8 +21,7 @@ Json recorded_value(Session& session, const Scope& scope, const std::string& fun
     return *known;
   }
   // A rewind has discarded the value, and an undo function must not act on a new one.
-  if (session.settings.collect_undos && !scope.path.empty() && function != "env" &&
-      has_strict_repairs(session.state())) {
+  if (session.settings.collect_undos && !scope.path.empty() && function != "env") {
     throw RecordEnds();
   }
   Json value = produce();

@@ -4,7 +4,6 @@
 
 #include "engine/journal/history.h"
 #include "engine/journal/loops/tolerated_items.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/waits/question_history.h"
 #include "engine/step/once_matching.h"
 #include "engine/step/recorded_ends.h"
@@ -37,7 +36,7 @@ Task<void> look_for_undos(Session& session, const Scope& outer, std::string path
   }
 }
 
-/// From edition 4, the replay follows the run as far as it ever got, because the later steps may
+/// The replay follows the run as far as it ever got, because the later steps may
 /// have undo functions or be followed by a `finally`. Returns the record with which the recipe once
 /// continued after this step, if its present one would end the replay; else null.
 const StepState* record_to_continue_with(const RunState& state, const std::string& path) {
@@ -45,8 +44,7 @@ const StepState* record_to_continue_with(const RunState& state, const std::strin
   const auto has_continued = [](const StepState& record) {
     return has_result(record.state) || record.handled;
   };
-  if (step == nullptr || has_continued(*step) || is_tolerated(state, *step) ||
-      !has_strict_repairs(state)) {
+  if (step == nullptr || has_continued(*step) || is_tolerated(state, *step)) {
     return nullptr;
   }
   const StepState* latest = nullptr;
@@ -60,7 +58,7 @@ const StepState* record_to_continue_with(const RunState& state, const std::strin
 const CallState* discarded_call(const RunState& state, const CallRequest& request) {
   const StepState* step = state.find_step(request.step);
   const CallState* latest = nullptr;
-  if (step != nullptr && has_strict_repairs(state)) {
+  if (step != nullptr) {
     for (const std::uint32_t index : step->calls) {
       const CallState& call = state.calls[index];
       if (call.forgotten && call.end == CallState::End::ok && call.primitive == request.primitive &&

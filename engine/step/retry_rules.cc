@@ -31,9 +31,8 @@ bool is_of_recipe(Code code) {
 
 }  // namespace
 
-std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error,
-                                      int edition) {
-  const std::chrono::milliseconds requested = requested_backoff(error, edition);
+std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error) {
+  const std::chrono::milliseconds requested = requested_backoff(error);
   return std::max(policy.delay(failed), std::min(requested, policy.max));
 }
 

@@ -10,10 +10,9 @@ namespace runbook {
 
 struct RetryPolicy;
 
-/// Returns the backoff after attempt number `failed`. From edition 3, a Retry-After in the error
+/// Returns the backoff after attempt number `failed`. A Retry-After in the error
 /// extends it, up to the policy's maximum.
-std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error,
-                                      int edition);
+std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error);
 
 /// Returns whether another attempt may end otherwise. False for mistakes of the recipe, for what is
 /// missing on this machine, and for what a person has to change (a wrong option, `fail`, a program

@@ -61,7 +61,7 @@ struct Attempt {
       substituted;  ///< once calls that --reuse gave to a call with other arguments
 
   Attempt* parent = nullptr;
-  OnReplay on_replay = OnReplay::unset;
+  OnReplay on_replay = OnReplay::ask;
   bool has_probe = false;                 ///< the step has one
   bool is_retry = false;                  ///< the previous attempt was made in this session
   bool only_reads = false;                ///< its commands count as reads
@@ -83,7 +83,7 @@ struct Scope {
   Mode mode = Mode::act;
   std::shared_ptr<const Situation> situation;  ///< null in the recipe's own steps
   bool is_preview = false;  ///< in a dry run: the code is a module's preview, not the recipe
-  OnReplay on_replay = OnReplay::unset;  ///< the default of the steps inside
+  OnReplay on_replay = OnReplay::ask;  ///< the default of the steps inside
 
   bool in_step() const { return attempt->number != 0; }
   /// Returns the same place for code that may only read.

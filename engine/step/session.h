@@ -56,17 +56,15 @@ struct SessionSettings {
   std::filesystem::path run_folder;  ///< step logs lie in it; empty: none are written (tests)
   /// The run's directory, also in a dry run; empty: calls are not traced (tests).
   std::filesystem::path trace_folder{};
-  std::filesystem::path root{};       ///< of the project
-  std::vector<std::string> reuse{};   ///< the steps named by --reuse
-  std::vector<std::string> repeat{};  ///< the steps named by --repeat
-  StopContext stops{};
+  std::filesystem::path root{};                ///< of the project
+  std::vector<std::string> reuse{};            ///< the steps named by --reuse
+  std::vector<std::string> repeat{};           ///< the steps named by --repeat
+  bool has_terminal = false;                   ///< a person can be asked
   std::vector<OpenConflict> open_questions{};  ///< the conflicts that stopped the previous session
   std::vector<OpenConflict> predicted_questions{};  ///< those that `reuse` may answer in advance
   std::uint32_t consented_sessions = UINT32_MAX;    ///< as in RunOptions
   bool has_mocks = false;
   std::string once_for{};  ///< for a lock function, which runs before the run is recorded
-
-  bool has_terminal() const { return stops.attendance == Attendance::terminal; }
 };
 
 /// What a resumed session has replayed so far, for the table that it shows before it acts.
@@ -149,8 +147,6 @@ struct Session {
   /// Returns the value that the run's profile has for a secret; nullopt if it has none. Throws
   /// Error(secret_source_failed).
   std::function<std::optional<std::string>(const std::string& name)> profile_secret;
-  /// Receives each conflict that was resolved with 'repeat' because on_replay is not set.
-  std::function<void(const ReplayConflict& conflict)> warn_of_conflict;
   /// Receives sentences for the operator. Never empty.
   std::function<void(const Sentence& sentence)> notice = [](const Sentence& /*sentence*/) {};
   /// Prints a notice in the formats that its kind asks for, and records nothing. Never empty.
@@ -160,7 +156,6 @@ struct Session {
 
   SessionView view;
   FirstAction first_action;
-  bool has_compared_work = false;  ///< since the countdown last looked for outdated steps
   ReplayedSteps replayed;
   std::vector<ReplayConflict> open_conflicts;      ///< each has stopped its step with a question
   std::map<std::string, StepUndo> undos;           ///< with collect_undos: by path

@@ -55,7 +55,7 @@ std::uint32_t record_begin(Session& session, const std::string& path, const Step
   session.journal.append(event::StepStarted{.kind = spec.kind,
                                             .body = spec.body_hash,
                                             .site = spec.site,
-                                            .inputs = inputs_fingerprint(session, spec),
+                                            .inputs = {},
                                             .has_undo = static_cast<bool>(spec.options.undo),
                                             .items = spec.items},
                          path, number);
@@ -95,11 +95,6 @@ void record_rename(Session& session, const std::string& path, const std::string&
   const std::uint32_t attempt = old == nullptr ? 1 : std::max(old->attempts, std::uint32_t{1});
   session.journal.append(std::move(marked), path, attempt);
   session.view.requested.insert(session.state().find_step(from), from);
-}
-
-std::string inputs_fingerprint(const Session& session, const StepSpec& spec) {
-  const Json& inputs = spec.options.inputs;
-  return inputs.is_null() ? std::string() : fingerprint(recordable(session.vault, inputs));
 }
 
 void stop_at(const std::string& path, Error error) {

@@ -23,10 +23,6 @@ void record_error(Session& session, const std::string& path, std::uint32_t numbe
 /// recorded of that belongs to it from now on.
 void record_rename(Session& session, const std::string& path, const std::string& from);
 
-/// Returns the fingerprint of the step's `inputs`, in which secrets are references; empty if it has
-/// none.
-std::string inputs_fingerprint(const Session& session, const StepSpec& spec);
-
 /// Throws SessionStop at the step, for a person to decide: phase unknown for
 /// Error(outcome_unknown), else interrupted.
 [[noreturn]] void stop_at(const std::string& path, Error error);

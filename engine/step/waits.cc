@@ -171,7 +171,7 @@ Task<void> wait_for_next_check(Session& session, const Scope& step, const WaitSp
                                Timestamp deadline) {
   const WaitingSteps::PersonWait idle(session.waiting);
   std::optional<std::chrono::milliseconds> pause;
-  if (session.settings.has_terminal()) {
+  if (session.settings.has_terminal) {
     const std::chrono::milliseconds left(
         std::max<Timestamp>(deadline - session.loop.clock().now(), 0));
     pause = deadline == 0 ? wait.every : std::min(wait.every, left);
@@ -184,7 +184,7 @@ Task<void> wait_for_next_check(Session& session, const Scope& step, const WaitSp
 Task<Json> check_or_suspend(Session& session, const Scope& step, const WaitSpec& wait,
                             const Look& look) {
   Scope scope = step.looking();
-  bool must_announce = session.settings.has_terminal();
+  bool must_announce = session.settings.has_terminal;
   std::optional<std::string> shown;
   while (!is_ended_by_hand(session.state(), step.path)) {
     std::string seen;

@@ -15,7 +15,6 @@
 #include "engine/journal/journal.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/input_records.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/lua/calls/call_answers.h"
 #include "engine/module/module.h"
 #include "engine/operator/settled_call.h"
@@ -186,13 +185,6 @@ RunOptions options_of(const Json& told, Store& store) {
   options.approve = told.at("approve").get<std::vector<std::string>>();
   options.deny = told.at("deny").get<std::vector<std::string>>();
   options.answers = told.at("answer").get<std::vector<std::string>>();
-  if (const Json edition = told.value("edition", Json()); !edition.is_null()) {
-    if (!edition.is_number_integer() || edition < 1 || edition > kLatestEdition) {
-      refuse(Code::usage,
-             "the `edition` option must be an integer from 1 to " + std::to_string(kLatestEdition));
-    }
-    options.project_edition = edition.get<int>();
-  }
   if (told.contains("timeout")) {
     options.timeout = parse_duration(told.at("timeout").get<std::string>());
   }
@@ -257,7 +249,6 @@ Json ending(const RunReport& report, Store& store, const RunOptions& options, Cl
     for (const char* part : {"waits", "open_requests"}) {
       told[part] = status.value(part, Json::array());
     }
-    told["edition"] = recorded_edition(state, kDefaultsEdition);
     told["kept"] = Json(state.state_puts);
     told["events"] = state.last;
     told["usage_events"] = Json::object();

@@ -1,5 +1,6 @@
 #include "engine/view/run_json.h"
 
+#include "engine/advice/correction_answers.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
@@ -176,8 +177,7 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
     json["open"].push_back(open_call_json(state.calls[index]));
   }
   json["next"] = OrderedJson::array();
-  const Suggestions next = steps_for_scripts(
-      state, [&facts](const RunState& known) { return suggested_steps(known, facts); });
+  const Suggestions next = with_change_applied_first(state, suggested_steps(state, facts));
   for (const Suggestion& step : safe_steps(next)) {
     json["next"].push_back(facts.state_option.render(step));
   }

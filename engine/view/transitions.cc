@@ -124,11 +124,6 @@ class Wording {
     std::string text = to;
     if (rewound.kind == "question") {
       text += ": " + one_line(rewound.reason);
-    } else if (const auto command = command_for_kept_steps(rewound)) {
-      text +=
-          "; later steps keep their results. To repeat them too, with all their side effects, "
-          "run: " +
-          state_option_.line(shown_command(*command, kept_options(state_, run_)));
     }
     line("rewind", text);
   }
@@ -245,19 +240,6 @@ class Wording {
 
  private:
   std::string title(const Event& event) const { return titles_.shown(event.step); }
-
-  /// The first --rerun of a session has the advice for all of them. Edition 4 instead asks about
-  /// the steps that have used an old result, and names the others at the end.
-  std::optional<CommandLine> command_for_kept_steps(const event::RunRewound& rewound) const {
-    const Json& options = state_.session.options;
-    if (rewound.kind != "rerun" || !options.contains("rerun") || compares_new_results(state_)) {
-      return {};
-    }
-    const auto reruns = options.at("rerun").get<std::vector<std::string>>();
-    return !reruns.empty() && reruns.front() == rewound.to
-               ? command_to_repeat_kept_steps(state_, run_, reruns)
-               : std::nullopt;
-  }
 
   void line(std::string_view what, std::string text, Color color = Color::none) {
     said = Transition{std::string(what), std::move(text), color};

@@ -117,26 +117,10 @@ Task<void> cancel_after_pause(Loop& loop, CancelPtr reading, CancelPtr next_key)
   reading->request(CancelReason::timeout);
 }
 
-/// REQUIRES: `first_key` is requested before `open` is destroyed.
-Task<void> count_down(Loop& loop, OpenPrompt* open, CancelPtr reading, CancelPtr first_key) {
-  try {
-    for (auto left = Prompt::kCountdown.count(); left > 0 && !first_key->requested(); --left) {
-      open->type(fmt::format("(continuing in {} s; any key stops the countdown)", left));
-      co_await loop.sleep(std::chrono::seconds(1), first_key);
-    }
-  } catch (const Cancelled&) {
-    co_return;
-  }
-  if (!first_key->requested()) {
-    reading->request(CancelReason::timeout);
-  }
-}
-
 /// Reads a line, or a single key that no other key follows. If the first key counted at once,
 /// "abort" would approve a gate, and the rest of the word would answer the next prompt.
 Task<std::optional<std::string>> read_key_or_word(Loop& loop, TerminalInput& input,
-                                                  OpenPrompt& open, bool has_countdown,
-                                                  CancelPtr cancel) {
+                                                  OpenPrompt& open, CancelPtr cancel) {
   const CancelPtr reading = cancel ? cancel->child() : Cancel::root();
   CancelPtr next_key = Cancel::root();
   std::string typed;
@@ -148,19 +132,13 @@ Task<std::optional<std::string>> read_key_or_word(Loop& loop, TerminalInput& inp
       loop.spawn(cancel_after_pause(loop, reading, next_key));
     }
   };
-  if (has_countdown) {
-    loop.spawn(count_down(loop, &open, reading, next_key));
-  }
   std::optional<std::string> line;
   try {
     line = co_await input.line(changed, reading);
   } catch (const Cancelled&) {
-    line = typed.empty() ? std::string(Prompt::kExpired) : typed;
+    line = typed;
   }
   next_key->request(CancelReason::stop);
-  if (has_countdown && typed.empty()) {
-    open.type({});
-  }
   if (cancel && cancel->requested()) {
     throw Cancelled(cancel->reason());
   }
@@ -169,10 +147,9 @@ Task<std::optional<std::string>> read_key_or_word(Loop& loop, TerminalInput& inp
 
 Task<std::optional<std::string>> read_choice(Loop& loop, TerminalInput& input, const Prompt& prompt,
                                              OpenPrompt& open, CancelPtr cancel) {
-  for (bool has_countdown = prompt.has_countdown;; has_countdown = false) {
-    std::optional<std::string> typed =
-        co_await read_key_or_word(loop, input, open, has_countdown, cancel);
-    if (!typed || *typed == Prompt::kExpired) {
+  for (;;) {
+    std::optional<std::string> typed = co_await read_key_or_word(loop, input, open, cancel);
+    if (!typed) {
       co_return typed;
     }
     if (const Prompt::Choice* choice = find_choice(prompt, *typed)) {
@@ -222,11 +199,6 @@ Task<std::optional<std::string>> View::ask(Loop& loop, Prompt prompt, CancelPtr 
     while (!prompt.choices.empty()) {
       const std::optional<std::string> key =
           co_await read_choice(loop, input, prompt, open, cancel);
-      if (key == Prompt::kExpired) {
-        open.type("(no answer)");
-        co_return key;
-      }
-      prompt.has_countdown = false;
       const std::string log = key ? find_choice(prompt, *key)->log : "";
       if (log.empty()) {
         co_return key;

@@ -72,20 +72,19 @@ bool uses_chart_files(const fs::path& chart, const std::vector<fs::path>& templa
 
 std::vector<std::filesystem::path> chart_inputs(const std::filesystem::path& root,
                                                 const std::filesystem::path& chart,
-                                                const Json& /*options*/, bool follows_links) {
+                                                const Json& /*options*/) {
   std::error_code absent;
   if (!fs::exists(chart / "Chart.yaml", absent)) {
     return {chart};
   }
-  const auto with_links = [&](const std::vector<fs::path>& paths) {
-    return follows_links ? with_linked_directories(root, paths) : paths;
-  };
+
   const bool is_root = fs::equivalent(chart, root, absent);  // which is never an input
-  if (!is_root && uses_chart_files(chart, with_links({chart / "templates"}))) {
-    return with_links({chart});
+  if (!is_root && uses_chart_files(chart, with_linked_directories(root, {chart / "templates"}))) {
+    return with_linked_directories(root, {chart});
   }
-  return with_links({chart / "Chart.yaml", chart / "requirements.yaml", chart / "values.yaml",
-                     chart / "templates", chart / "charts", chart / "crds"});
+  return with_linked_directories(
+      root, {chart / "Chart.yaml", chart / "requirements.yaml", chart / "values.yaml",
+             chart / "templates", chart / "charts", chart / "crds"});
 }
 
 }  // namespace runbook::helm

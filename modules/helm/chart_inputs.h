@@ -13,6 +13,6 @@ namespace runbook::helm {
 /// so their targets are inputs too.
 std::vector<std::filesystem::path> chart_inputs(const std::filesystem::path& root,
                                                 const std::filesystem::path& chart,
-                                                const Json& options, bool follows_links);
+                                                const Json& options);
 
 }  // namespace runbook::helm

@@ -29,7 +29,7 @@ constexpr std::array<std::string_view, 3> kManifestExtensions{"json", "yaml", "y
 
 /// An InputExpansion.
 std::vector<fs::path> manifest_inputs(const fs::path& root, const fs::path& path,
-                                      const Json& options, bool /*follows_links*/) {
+                                      const Json& options) {
   if (std::vector<fs::path> files = kustomize_inputs(path); !files.empty()) {
     return files;
   }

@@ -98,7 +98,7 @@ bool includes_existing_file(Call& call, const std::string& source) {
 
 std::vector<std::filesystem::path> job_inputs(const std::filesystem::path& root,
                                               const std::filesystem::path& file,
-                                              const Json& /*options*/, bool /*follows_links*/) {
+                                              const Json& /*options*/) {
   std::vector<std::filesystem::path> files{file};
   for (const std::string& path : literal_file_arguments(input_text(file))) {
     for (const std::filesystem::path& directory : {file.parent_path(), root}) {

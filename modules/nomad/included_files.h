@@ -24,6 +24,6 @@ Task<Json> read_with_included_files(Call& call, std::string source, std::string 
 /// An InputExpansion. Returns the job file, and the files that it reads by a literal path.
 std::vector<std::filesystem::path> job_inputs(const std::filesystem::path& root,
                                               const std::filesystem::path& file,
-                                              const Json& options, bool follows_links);
+                                              const Json& options);
 
 }  // namespace runbook::nomad

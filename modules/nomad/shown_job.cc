@@ -162,7 +162,7 @@ void reject_masked_source(Call& call, const Json& job) {
   const std::filesystem::path& root = call.host().root;
   std::vector<std::filesystem::path> files;
   if (call.has("file")) {
-    files = job_inputs(root, root / call.text("file"), call.options(), false);
+    files = job_inputs(root, root / call.text("file"), call.options());
   }
   for (const std::string& file : call.options().value("var_files", std::vector<std::string>())) {
     files.push_back(root / file);

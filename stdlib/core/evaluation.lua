@@ -223,8 +223,6 @@ end
 for _, name in ipairs { 'check_items', 'sleep', 'output', 'note', 'log', 'finally', 'on_fail', 'target' } do
   host[name] = function() end
 end
-function native.module_host.edition() return native.edition end
-function native.module_host.asked_questions() return {} end
 function native.module_host.session() return { id = native.opaque, may_resume = true } end
 for _, name in ipairs { 'run_purpose', 'command_options', 'log', 'record_warning', 'step_flag', 'pause' } do
   native.module_host[name] = opaque

@@ -55,7 +55,6 @@ end
 ---   make the call again, or let the operator decide (default: as in the enclosing step or the recipe's header).
 ---   'reuse' also keeps the step's work after a changed input, a rollback or a reverted deployment
 --- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
---- @field inputs? any obsolete: a resume only reports that these values have changed
 --- @field reads? boolean true if the whole step is read-only; each attempt then repeats its commands
 
 --- The retry policy of a step, with exponential backoff. After a transient error (a busy server, a timeout) the whole
@@ -705,7 +704,6 @@ G.secret = host.secret
 --- Errors: RB0203 · RB0205 · RB0103
 --- ```lua
 --- local p = recipe {
----   edition = 4,
 ---   name = 'site/publish',
 ---   summary = 'publishes the site',
 ---   params = { host = param.string { env = 'SITE_HOST', default = 'localhost' } },
@@ -717,8 +715,7 @@ G.secret = host.secret
 G.recipe = host.recipe
 
 --- @class recipe.Header
---- @field edition? integer selects safeguards and defaults. Set it to 4, which this reference describes; see
----   `runbook explain edition`. Default: the `edition` in runbook.yaml, or 1
+--- @field edition? integer accepted and ignored
 --- @field name? string a name such as "site/publish", which commands accept instead of the file's path
 --- @field version? string the recipe's version, shown by `runbook show`
 --- @field summary? string a one-line description, shown by `runbook list`

@@ -1,11 +1,8 @@
 -- The test that `runbook test RECIPE` generates for a recipe that has none. It proves nothing beyond the point at
--- which its run ends, so it reports an early end.
+-- which its run ends, so an early end fails it.
 local answers = ...
 
 local M = {}
-
---- From this edition on, gates are approved, and an early end fails the test.
-local STRICT_EDITION = 4
 
 local APPROVABLE = { gate = true, manual = true }
 
@@ -15,17 +12,11 @@ local function asking_step(run)
   return run.error and run.error.code == 'RB0119' and run.steps[run.error.path or ''] or nil
 end
 
---- @param run table test.Run
---- @return boolean
-local function is_strict(run)
-  return run.ended.edition >= STRICT_EDITION
-end
-
 --- Resumes the run until no gate stops it.
 --- @param run table test.Run
 function M.approve_gates(run)
   local approved, step = {}, asking_step(run)
-  while is_strict(run) and step and APPROVABLE[step.kind] and not approved[step.path] do
+  while step and APPROVABLE[step.kind] and not approved[step.path] do
     approved[step.path] = true
     step = asking_step(run:resume { answers = approved })
   end
@@ -51,8 +42,7 @@ end
 local function remedy(run, path)
   local step = asking_step(run)
   if step then
-    local has_fields = not APPROVABLE[step.kind] or is_strict(run) -- then its approval was not enough
-    return ('write a test with answers = { [%q] = %s }'):format(path, has_fields and '{ FIELD = VALUE }' or 'true')
+    return ('write a test with answers = { [%q] = { FIELD = VALUE } }'):format(path)
   end
   local call = suspected_call(run, path)
   if call then
@@ -62,22 +52,17 @@ local function remedy(run, path)
   return 'write a test that gives the recipe its files and environment (see: runbook explain test.run)'
 end
 
---- Raises an error if the run has not reached the end of its recipe. In earlier editions, returns that text instead.
+--- Raises an error if the run has not reached the end of its recipe.
 --- @param run table test.Run
---- @return string? note
 function M.check_end(run)
   if run.status == 'ok' then
-    return nil
+    return
   end
   local problem = run.error or {}
   local path = problem.path ~= '' and problem.path or (run.waits[1] or {}).step
   local text = ('the run ended early (%s)%s, so the rest of the recipe was not tested'):format(run.status,
     path and (' in step %q'):format(path) or '')
-  if is_strict(run) then
-    error(('%s\n%s'):format(text, remedy(run, path)), 0) -- the test runner adds the run's error
-  end
-  return ('%s%s\n%s'):format(text, problem.code and (': %s %s'):format(problem.code, problem.message) or '',
-    remedy(run, path))
+  error(('%s\n%s'):format(text, remedy(run, path)), 0) -- the test runner adds the run's error
 end
 
 return M

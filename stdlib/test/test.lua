@@ -30,7 +30,7 @@ end
 local M = {}
 local tests, settings = {}, {}
 local count = 0 -- of runs
-local early_end -- the note of a generated test; false if its run has reached the end
+local is_end_checked = false -- only the first run of a generated test must reach the end
 local others = {} -- runs in steps of tests
 local runs = setmetatable({}, { __mode = 'k' }) -- of each test, by the coroutine that it runs in
 
@@ -93,7 +93,7 @@ end
 --- @class test.Options
 --- @field after? test.Run start in the directory of this earlier run. Its files, project state, services,
 ---   environment and mocks carry over; mocks given in `calls` take precedence
---- @field edition? integer replaces the `edition` in runbook.yaml, also for later runs with `after`
+--- @field edition? integer accepted and ignored
 --- @field fresh? boolean start even if the recipe has an unfinished run in the `after` directory, like --fresh
 --- @field timeout? string|false stop each session after this duration, like --timeout
 --- @field scheduled_time? string the result of `scheduled_time()`, as a timestamp: '2030-01-01T02:30:00Z'
@@ -310,17 +310,10 @@ end
 function M.run_generated(recipe, options)
   local run = M.run(recipe, options)
   generated.approve_gates(run)
-  if early_end == nil then
-    early_end = generated.check_end(run) or false
+  if not is_end_checked then
+    generated.check_end(run)
+    is_end_checked = true
   end
-end
-
-local function with_early_end(result)
-  if early_end then
-    result = result or {}
-    result.notes = { early_end, unpack(result.notes or {}) }
-  end
-  return result
 end
 
 -- Calls the function of a test, and leaves nothing of its runs. What it raises says why its last run did not end well.
@@ -365,12 +358,11 @@ function M.run_all(given)
     if settings.crash then
       local ends = end_of_share(ends_file, settings.jobs / waiting)
       waiting = waiting - 1
-      return with_early_end(crash.test(perform, test.fn, settings, ends))
+      return crash.test(perform, test.fn, settings, ends)
     elseif settings.plan then
-      return with_early_end(plan.test(perform, test.fn, settings))
+      return plan.test(perform, test.fn, settings)
     end
     perform(test.fn)
-    return with_early_end()
   end)
   each('clear up', others, { key = 'home' }, tested_run.clear)
 end

@@ -200,13 +200,12 @@ end
 local function drive(run, decisions)
   local options, project = run.options, run.project
   project.sessions, run.changes = project.sessions + 1, 0
-  project.edition = options.edition or project.edition
   local cut = run.cut
   local told = {
     recipe = run.recipe, root = run.root, state = run.home .. '/state', files = run.folder, at = project.at,
     run = run.id, purpose = run.purpose, fresh = options.fresh, timeout = options.timeout or nil,
     once_for = options.scheduled_time and time.format(time.parse(options.scheduled_time)) or nil,
-    params = texts(options.params), edition = project.edition,
+    params = texts(options.params),
     params_files = parameter_files(run),
     approve = data.array {}, deny = data.array {}, answer = data.array {}, answered = answers.answered(run.answers),
     real = answers.made_for_real(run.answers), watch_reads = run.trial ~= nil,

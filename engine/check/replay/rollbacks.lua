@@ -62,7 +62,7 @@ function M.note_raise(trace, name)
         change.name, change.call.tree.line, reaction.name)
       if MODULE_ROLLBACKS[reaction.name] then
         trace.program:warn(reaction.call.file, reaction.call.tree, message, ADVICE)
-      elseif not reaction.step.decision or reaction.step.decision == 'repeat' and trace.program.host.edition >= 3 then
+      elseif not reaction.step.decision or reaction.step.decision == 'repeat' then
         trace.program:warn(reaction.call.file, reaction.call.tree, message, ADVICE .. UNLESS_REPORT)
       end
     end

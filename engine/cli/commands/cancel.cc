@@ -85,6 +85,9 @@ int cancel_notifying(Context& context, Notifier& notifier) {
     go_on_with(checked, command.project, *command.store, command.row);
     choose_profile(context, *command.store, checked);
   }
+  if (context.arguments.has("accept-changes")) {  // a running session keeps its own recipe
+    refuse_driven(*command.store, command.row.id);
+  }
   if (!force) {  // before the request is recorded
     check_mocks(*command.store, command.row.id, context.arguments.has("mocks"), "cancel");
   }
@@ -118,14 +121,18 @@ int cancel(Context& context) {
 
 Command cancel_command() {
   using enum CommandParameter::Count;
-  return {"Repair", "cancel", "cancel an unfinished run permanently and run its finally steps",
-          ending_parameters(
-              {kRunParameter,
-               {"--reason", "TEXT", "reason to record in the journal", optional},
-               {"--force", "", "cancel without running anything else, not even the finally steps",
-                optional},
-               kIfHeadParameter}),
-          cancel};
+  return {
+      "Repair", "cancel", "cancel an unfinished run permanently and run its finally steps",
+      ending_parameters(
+          {kRunParameter,
+           {"--reason", "TEXT", "reason to record in the journal", optional},
+           {"--force", "", "cancel without running anything else, not even the finally steps",
+            optional},
+           {"--accept-changes", "",
+            "use the current recipe and libraries instead of the copy that is stored with the run",
+            optional},
+           kIfHeadParameter}),
+      cancel};
 }
 
 }  // namespace runbook

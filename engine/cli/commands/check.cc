@@ -18,7 +18,6 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/module/module.h"
 #include "engine/recipe/catalogue.h"
-#include "engine/recipe/missing_edition.h"
 #include "engine/recipe/titles_file.h"
 #include "engine/testing/test_module.h"
 #include "engine/view/github_command.h"
@@ -152,7 +151,6 @@ int check(Context& context) {
   const Project project = project_of(context.arguments);
   check_configuration(context, project);
   std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
-  const std::vector<fs::path> chosen = recipes;  // a called recipe has its caller's edition
   const std::vector<Mistake> in_calls = add_called_recipes(project, modules, recipes);
   std::vector<Module> modules_of_tests;
   if (std::ranges::any_of(recipes, is_test_file)) {  // declaring all modules is slow
@@ -185,14 +183,6 @@ int check(Context& context) {
   }
   for (const std::string& warning : warnings) {
     context.warn("check_setup", plain_text(warning));
-  }
-  const bool is_json = output_format(context.arguments, false) == OutputFormat::json;
-  for (const fs::path& recipe : chosen) {
-    if (const std::string name = recipe_name(project, recipe);
-        !is_json && recipe_checker.without_edition().contains(name)) {
-      context.err.write(fmt::format("note: {}\n", missing_edition_note(recipe, name)));
-      break;
-    }
   }
   print(context, mistakes, recipe_checker.step_warnings(), recipes.size());
   recipe_checker.skip_cleanup();

@@ -73,43 +73,20 @@ std::string answers_text(const StopRow& row) {
   return text;
 }
 
-/// Returns what the check does without an edition, and what later editions change.
-std::string editions_text(const StopRow& row) {
-  constexpr std::array<std::string_view, 4> kWhen{"Stops", "Asks at a terminal and in the web UI",
-                                                  "Asks at a terminal", "Warns"};
-  std::string text(kWhen.at(static_cast<std::size_t>(row.without_edition)));
-  if (row.has_countdown && row.without_edition == StopRow::When::never) {
-    text = "Continues after a countdown at a terminal";
-  }
-  if (row.from_edition_3 != StopRow::When::never) {
-    text += "; from edition 3, asks at a terminal";
-    text += row.from_edition_3 == StopRow::When::attended ? " and in the web UI" : "";
-  }
-  if (row.edition == StopRow::kNoEdition) {
-    text += "; never stops an unattended run";
-  } else if (row.edition > 2) {
-    text += fmt::format("; stops only from edition {}", row.edition);
-  }
-  return text;
-}
-
 std::string stop_text(const StopRow& row) {
-  constexpr std::array<std::string_view, 4> kPolicy{
-      "Ignored", "'reuse' continues, and so does 'repeat' before edition 3", "Decides",
-      "Without an edition, 'reuse' and 'repeat' continue"};
+  constexpr std::array<std::string_view, 3> kPolicy{"Ignored", "'reuse' continues", "Decides"};
   return fmt::format(
-      "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Without an edition: {}\n  "
-      "on_replay: {}\n",
+      "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Unattended: {}\n  on_replay: {}\n",
       row.name, row.code ? code_text(*row.code) : "no error",
       row.code ? code_info(*row.code).exit : kNotConfirmed, row.condition, answers_text(row),
-      editions_text(row), kPolicy.at(static_cast<std::size_t>(row.on_replay)));
+      row.only_at_terminal ? "Continues" : "Stops",
+      kPolicy.at(static_cast<std::size_t>(row.on_replay)));
 }
 
 std::string stops_page() {
   std::string text =
-      "From edition 2, each of these checks stops a run, at a terminal and in CI alike,\n"
-      "unless it names a later edition, or says that it never stops an unattended run.\n"
-      "Without an edition, a check that does not ask only warns. Manual: docs/resume-rules.md\n";
+      "Each of these checks asks at a terminal, or stops the run and prints its answers.\n"
+      "Manual: docs/resume-rules.md\n";
   for (const StopRow& row : stop_table()) {
     text += stop_text(row);
   }

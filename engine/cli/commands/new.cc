@@ -35,8 +35,6 @@ local fs, process = require 'fs', require 'process'
 local p = recipe {
   summary = 'Write a report of the free disk space',
   params = { directory = param.string { default = '.', help = 'a directory on the disk to measure' } },
-  -- Stop for a decision whenever a resume could repeat, revert or lose work. See `runbook explain stops`.
-  edition = 4,
 }
 
 -- The result of a step is recorded. A resumed run reuses it and does not run the step again.

@@ -261,7 +261,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   check_mocks(*store, row.id, context.arguments.has("mocks"), "resume");
   go_on_with(options, project, *store, row);
   if (passed_over) {
-    check_unnamed_run(context, *store, *passed_over, row, options);
+    check_unnamed_run(context, *passed_over, row, options);
   }
   check_run_directory(context, project, options, "resume");
   warn_of_ignored_sources(context, project, *store, options);

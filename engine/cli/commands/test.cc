@@ -251,7 +251,6 @@ void end_services(Clock& clock, const fs::path& state_folder) {
 
 int test(Context& context) {
   const Project project = project_of(context.arguments);
-  read_project_edition(project.root);  // reports an invalid key once, instead of in every test
   const TemporaryDirectory folder("runbook");  // a short name, since it holds sockets
   std::vector<Module> modules = context.modules.all();
   const Json settings = settings_of(context, project, modules);
@@ -264,7 +263,6 @@ int test(Context& context) {
     RunOptions options;
     options.root = project.root;
     options.recipe = file.path;
-    options.project_edition = 1;  // the project's edition is for the recipes under test
     options.state_folder = folder.path() / "session";
     options.inbox_every = std::chrono::milliseconds{0};
     Json told = settings;

@@ -96,8 +96,7 @@ ClusterContext cluster_context(const Context& context, const Project& project, S
           project,
           store,
           [&context, is_quiet](const Notice& notice) {
-            // The recipe's edition is not known here, so a new kind is omitted in all editions.
-            if (!is_quiet || notice_kind(notice.kind).is_in_quiet_output(1)) {
+            if (!is_quiet || notice_kind(notice.kind).is_in_quiet_output) {
               context.err.write(
                   plain_text(notice.label() + context.state_option.text(notice.text)) + "\n");
             }
@@ -140,7 +139,8 @@ RunReport SessionPlacement::submit(RunOptions options, RunObserver& view) {
   if (can_ask(arguments)) {
     cluster.confirm = [this](const std::string& question) { return ask_yes(context_, question); };
   }
-  const bool updates_files = arguments.has("update") || (is_undo_ && options.accept_changes);
+  const bool updates_files =
+      arguments.has("update") || (options.purpose != Purpose::run && options.accept_changes);
   if (is_cancel_recorded_) {
     options.reason.clear();  // without flags, the submission needs no team key
   }

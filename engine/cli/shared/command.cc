@@ -9,8 +9,7 @@ namespace runbook {
 
 void Context::warn(std::string_view kind, const Sentence& text) const {
   const bool is_quiet = arguments.has("output") && arguments.text("output") == "quiet";
-  // The recipe's edition is not known here, so a new kind is omitted in all editions.
-  if (!is_quiet || notice_kind(kind).is_in_quiet_output(1)) {
+  if (!is_quiet || notice_kind(kind).is_in_quiet_output) {
     err.write(Notice::warning(std::string(kind), state_option.shown(text)).line() + "\n");
   }
 }

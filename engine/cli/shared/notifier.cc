@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/correction_answers.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
@@ -210,8 +211,8 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
     const std::string& text = question->second.asked.text;
     notification.cause = text.empty() ? "the step needs an answer" : one_line(masked(text), 500);
   }
-  auto advise = [&](const auto& s) { return next_steps(s, run, phase, context_.clock.now()); };
-  const Suggestions steps = steps_for_scripts(*state, advise);
+  const Suggestions steps =
+      with_change_applied_first(*state, next_steps(*state, run, phase, context_.clock.now()));
   notification.must_choose = must_choose(steps);
   notification.next.clear();
   for (const Suggestion& step : safe_steps(steps)) {

@@ -42,47 +42,14 @@ std::vector<std::filesystem::path> nested_configurations(const std::filesystem::
   return found;
 }
 
-[[noreturn]] void refuse_nested_configuration(Code code, const std::string& problem,
-                                              const std::filesystem::path& root,
-                                              const std::filesystem::path& directory) {
-  refuse(code,
-         fmt::format("{}: {} is ignored, because the project root is {}", problem,
-                     (directory / kConfigurationFile).string(), root.string()),
-         "to make its directory a project of its own, run: mkdir " +
-             shell_word((directory / ".runbook").string()));
-}
-
 /// Explains a missing profile if a runbook.yaml between here and the project root was passed over.
 void reject_nested_configuration(const RunOptions& options, const std::string& problem) {
   if (const auto nested = nested_configurations(options.root); !nested.empty()) {
-    refuse_nested_configuration(Code::profile_not_found, problem, options.root, nested.front());
-  }
-}
-
-/// Keeps a new run from silently lacking the edition that a nested runbook.yaml sets.
-void reject_nested_edition(Context& context, const std::filesystem::path& root) {
-  for (const std::filesystem::path& directory : nested_configurations(root)) {
-    const auto warn = [&](const std::string& remark) {
-      context.warn("nested_configuration",
-                   plain_text(fmt::format("{} is ignored, because the project root is {}. {}",
-                                          (directory / kConfigurationFile).string(), root.string(),
-                                          remark)));
-    };
-    std::optional<int> edition;
-    try {
-      edition = read_project_edition(directory);
-    } catch (const Error& error) {  // the file may belong to another tool
-      warn("It is also invalid: " + error.message);
-    }
-    if (!edition || edition == read_project_edition(root)) {
-      continue;
-    }
-    if (*edition >= 3 && !has_only_edition(directory)) {  // 0.5.0 runs beside such a file
-      refuse_nested_configuration(Code::configuration_invalid,
-                                  fmt::format("edition {} would not apply", *edition), root,
-                                  directory);
-    }
-    warn("Its edition does not apply; set it in the root's runbook.yaml, or in the recipe");
+    refuse(Code::profile_not_found,
+           fmt::format("{}: {} is ignored, because the project root is {}", problem,
+                       (nested.front() / kConfigurationFile).string(), options.root.string()),
+           "to make its directory a project of its own, run: mkdir " +
+               shell_word((nested.front() / ".runbook").string()));
   }
 }
 
@@ -216,9 +183,6 @@ void choose_profile(Context& context, Store& store, RunOptions& options) {
   const std::optional<std::string> recorded = recorded_profile(store, options.run);
   const std::string name =
       arguments.has("profile") ? arguments.text("profile") : recorded.value_or("");
-  if (!recorded) {
-    reject_nested_edition(context, options.root);
-  }
   if (name.empty() && !recorded) {
     note_unused_configuration(context, options);
   }

@@ -15,7 +15,6 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/omitted_work.h"
 #include "engine/session/run_rewind.h"
@@ -78,27 +77,19 @@ std::string screen_paragraph(const Context& context, std::string_view text) {
 }
 
 std::string caution_line(const Context& context, const RunState& state, const std::string& reason) {
-  if (reason.empty() || omits_notes(context, state)) {
+  if (reason.empty()) {
     return {};
   }
   return screen_paragraph(context, titled_message(StepTitles(state), "Caution: " + reason + "."));
 }
 
-bool omits_notes(const Context& context, const RunState& state) {
-  return !has_strict_repairs(state) &&
-         output_format(context.arguments, true) == OutputFormat::quiet;
-}
-
-std::string repeated_calls(const RunState& state, const Repetitions& repetitions, bool is_quiet,
+std::string repeated_calls(const RunState& state, const Repetitions& repetitions,
                            std::string_view consequence) {
   SideEffects certain;
   SideEffects uncertain;
   const StepTitles titles(state);
   std::string skipped;
   for (const auto& [effect, is_confirmed] : repetitions) {
-    if (is_quiet && !is_confirmed) {
-      continue;
-    }
     const std::string made = effect.call == nullptr ? "" : what_is_there(state, *effect.call);
     if (made.empty()) {
       (effect.is_certain() ? certain : uncertain).push_back(effect);
@@ -140,7 +131,7 @@ std::string decision_lines(const RunState& state, const std::vector<std::string>
          kept;
 }
 
-std::string repeated_in_run(const RunState& state, Repetitions repetitions, bool is_quiet) {
+std::string repeated_in_run(const RunState& state, Repetitions repetitions) {
   SideEffects payments;
   std::erase_if(repetitions, [&payments](const Repetition& repetition) {
     const SideEffect& effect = repetition.effect;
@@ -151,7 +142,7 @@ std::string repeated_in_run(const RunState& state, Repetitions repetitions, bool
     }
     return is_open_payment;
   });
-  return repeated_calls(state, repetitions, is_quiet, " and will be repeated") +
+  return repeated_calls(state, repetitions, " and will be repeated") +
          lines_of("These transactions are unresolved. Each is adopted or replaced, not repeated:",
                   payments, StepTitles(state));
 }
@@ -161,14 +152,13 @@ std::string repeated_by_reruns(const Context& context, const RunState& state,
   if (steps.empty()) {
     return {};
   }
-  const bool is_quiet = omits_notes(context, state);
   Suggestion rerun;
   for (const std::string& step : steps) {
     rerun.options.push_back({"--rerun", step});
   }
-  return repeated_in_run(state, repeated_by_all(state, steps), is_quiet) +
+  return repeated_in_run(state, repeated_by_all(state, steps)) +
          caution_line(context, state, renewed_keys_text(state, rerun)) +
-         (is_quiet ? "" : decision_lines(state, steps, false)) + open_request_lines(state, "");
+         decision_lines(state, steps, false) + open_request_lines(state, "");
 }
 
 bool confirm_reruns(Context& context, const RunState& state, const std::string& run,

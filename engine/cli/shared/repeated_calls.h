@@ -11,18 +11,14 @@
 
 namespace runbook {
 
-/// Returns whether the output is quiet, and the run's edition is older than the notes on
-/// repetitions that need no confirmation. A silent job must stay silent.
-bool omits_notes(const Context& context, const RunState& state);
-
 /// Returns a list of the work that will be repeated, and of the calls that will be skipped because
-/// what they create exists. With `is_quiet`, lists only what needs a confirmation.
+/// what they create exists.
 /// `consequence` ends each heading.
-std::string repeated_calls(const RunState& state, const Repetitions& repetitions, bool is_quiet,
+std::string repeated_calls(const RunState& state, const Repetitions& repetitions,
                            std::string_view consequence);
 
 /// Like repeated_calls(), for a rewind or --rerun, which does not repeat an open payment.
-std::string repeated_in_run(const RunState& state, Repetitions repetitions, bool is_quiet);
+std::string repeated_in_run(const RunState& state, Repetitions repetitions);
 
 /// Returns a list of the skips and marks that a rerun of these steps, or with `rewinds` a rewind,
 /// discards or keeps.

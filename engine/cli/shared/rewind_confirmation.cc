@@ -72,7 +72,7 @@ std::string risk_lines(const Context& context, const RunState& state,
 }  // namespace
 
 std::string rewind_plan_text(const RunState& state, const std::string& run,
-                             const event::RunRewound& rewound, bool is_quiet) {
+                             const event::RunRewound& rewound) {
   const std::string& to = rewound.to;
   const std::vector<std::string>& forgotten = rewound.forgotten;
   std::string text;
@@ -98,13 +98,12 @@ std::string rewind_plan_text(const RunState& state, const std::string& run,
     return repetition.effect.source == EffectSource::failed_command &&
            !repetition.needs_confirmation;
   };
-  const bool has_risks = confirms_risky_rewinds(state) &&
-                         !repetition_risks(state, Suggestion().with("--from", to)).is_harmless();
+  const bool has_risks = !repetition_risks(state, Suggestion().with("--from", to)).is_harmless();
   if (!has_risks && std::ranges::all_of(repetitions, is_failed_command)) {
     text += "No finished non-idempotent calls will be repeated.\n";
   }
-  text += repeated_in_run(state, repetitions, is_quiet);
-  text += is_quiet ? "" : decision_lines(state, {to}, true);
+  text += repeated_in_run(state, repetitions);
+  text += decision_lines(state, {to}, true);
   return text + open_request_lines(state, run);
 }
 
@@ -137,23 +136,19 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options, From
   check_from_step(state, options);
   const event::RunRewound rewound = rewind_event(state, run, options.from);
   options.seen = state.last;
-  context.err.write(rewind_plan_text(state, run, rewound, omits_notes(context, state)));
+  context.err.write(rewind_plan_text(state, run, rewound));
   RepetitionRisks risks = repetition_risks(state, Suggestion().with("--from", options.from));
-  const bool is_harmless = confirms_risky_rewinds(state)
-                               ? risks.is_harmless()
-                               : !risks.repeats_calls &&
-                                     rewritten_files(state, rewound.forgotten).empty() &&
-                                     open_requests(state).empty();
+  const bool is_harmless = risks.is_harmless();
   std::erase_if(risks.tags, [refs = GitRefs(options.root)](const std::string& tag) {
     return tag.front() != '\'' && refs.resolve(std::string(kTagPrefix) + tag).empty();
   });
-  context.err.write(omits_notes(context, state) ? "" : risk_lines(context, state, risks));
+  context.err.write(risk_lines(context, state, risks));
   const bool is_typed = source == FromSource::flag;
   if ((is_typed && context.arguments.has("yes")) ||
       (is_harmless && !(is_typed && can_ask(context.arguments)))) {
     return true;
   }
-  if (!can_ask(context.arguments) && confirms_risky_rewinds(state)) {
+  if (!can_ask(context.arguments)) {
     const Invocation typed =
         typed_invocation(options, declared_parameters(context.modules, options));
     CommandLine command =
@@ -163,11 +158,6 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options, From
         Code::usage, "--from needs confirmation, but input is not interactive. Nothing was changed",
         {{"to repeat the work listed above", {command}},
          {"to keep that work, remove --from; the resume then prints the command for that"}});
-  }
-  if (!can_ask(context.arguments)) {
-    throw Error(
-        Code::usage, "--from needs confirmation, but input is not interactive. Nothing was changed",
-        "to keep the finished work, remove --from\nto repeat the work listed above, add --yes");
   }
   if (is_typed && !is_harmless) {
     context.err.write("To keep that work, answer no, and resume without --from.\n");

@@ -13,7 +13,7 @@ namespace runbook {
 
 /// Lists the steps, files, calls and open requests that the rewind affects.
 std::string rewind_plan_text(const RunState& state, const std::string& run,
-                             const event::RunRewound& rewound, bool is_quiet = false);
+                             const event::RunRewound& rewound);
 
 /// Throws Error unless the run can be rewound to `options.from`, and has reached that step.
 void check_from_step(const RunState& state, const RunOptions& options);

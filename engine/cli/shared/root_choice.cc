@@ -13,6 +13,7 @@
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/recipe/project.h"
 #include "engine/recipe/project_root.h"
 #include "engine/session/run_options.h"
@@ -65,8 +66,8 @@ bool choose_root(Context& context) {
     }
   }
   const std::string format = typed_format(arguments);
-  if (!must_stop(StopKind::ambiguous_root, terminal_stop_context(arguments)) || format == "json" ||
-      format == "quiet") {
+  if (!must_stop(StopKind::ambiguous_root, {.has_terminal = can_ask(arguments)}) ||
+      format == "json" || format == "quiet") {
     return true;
   }
   const Project project = project_of(arguments);

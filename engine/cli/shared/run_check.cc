@@ -28,7 +28,7 @@
 namespace runbook {
 namespace {
 
-/// Returns a hash of the sources and the build. The edition affects no finding that a run shows.
+/// Returns a hash of the sources and the build.
 std::string run_check_key(const RunOptions& options, const ModuleList& modules) {
   std::error_code unknown;  // then the version alone identifies the build
   const auto built = std::filesystem::last_write_time(options.program, unknown);

@@ -193,10 +193,6 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
   }
   options.here = arguments.has("here");
   options.has_mocks = arguments.has("mocks");
-  const std::string format = arguments.has("output") ? arguments.text("output") : "";
-  if (can_ask(arguments) && !arguments.has("dry-run") && format != "json" && format != "quiet") {
-    options.countdown = Countdown::available;
-  }
   read_option_table(arguments, options);
   for (const std::string& file : arguments.all("params-file")) {
     const std::filesystem::path here = std::filesystem::current_path();

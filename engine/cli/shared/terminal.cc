@@ -71,10 +71,6 @@ bool can_ask(const Arguments& arguments) {
          !arguments.has("no-input");
 }
 
-StopContext terminal_stop_context(const Arguments& arguments) {
-  return {.attendance = can_ask(arguments) ? Attendance::terminal : Attendance::unattended};
-}
-
 std::optional<std::string> ask_line(Context& context, const std::string& question) {
   context.err.write(question);
   std::string line;

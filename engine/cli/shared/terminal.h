@@ -5,7 +5,6 @@
 #include <string>
 
 #include "engine/cli/shared/command.h"
-#include "engine/journal/stops/stop_table.h"
 #include "engine/view/style.h"
 
 namespace runbook {
@@ -13,8 +12,6 @@ namespace runbook {
 /// Returns whether a person can be asked: not in CI, not with --no-input, and not without a
 /// terminal.
 bool can_ask(const Arguments& arguments);
-/// Returns the context of a check that precedes the recipe, and so its edition.
-StopContext terminal_stop_context(const Arguments& arguments);
 /// Prints the question on stderr as it is: it should end in a blank. Returns the line that is typed
 /// behind it, without its end; nothing at the end of the input. Ask can_ask() first.
 std::optional<std::string> ask_line(Context& context, const std::string& question);

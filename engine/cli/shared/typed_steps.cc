@@ -15,6 +15,7 @@
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/load.h"
+#include "engine/journal/stops/stop_table.h"
 #include "engine/recipe/titles_file.h"
 #include "engine/session/given_answers.h"
 #include "engine/session/run_search.h"
@@ -125,7 +126,7 @@ bool check_until(Context& context, const TypedSteps& steps, const std::string& u
       "unverifiable_until",
       fmt::format("--until {} cannot be verified, because the recipe computes its step names",
                   shell_word(one_line(until))));
-  return !must_stop(StopKind::unverified_until, terminal_stop_context(context.arguments)) ||
+  return !must_stop(StopKind::unverified_until, {.has_terminal = can_ask(context.arguments)}) ||
          ask_yes(context, "If no step has this name, the run may not stop. Start anyway?");
 }
 

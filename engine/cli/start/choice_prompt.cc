@@ -14,7 +14,7 @@
 
 namespace runbook {
 
-char ask_choice(Context& context, std::vector<Prompt::Choice> choices, bool has_countdown) {
+char ask_choice(Context& context, std::vector<Prompt::Choice> choices) {
   std::size_t margin = 0;
   for (const Prompt::Choice& choice : choices) {
     margin = std::max(margin, choice.word.size() + 4);
@@ -27,7 +27,6 @@ char ask_choice(Context& context, std::vector<Prompt::Choice> choices, bool has_
   }
   Prompt prompt;
   prompt.choices = std::move(choices);
-  prompt.has_countdown = has_countdown;
   const std::unique_ptr<View> view =
       make_quiet_view({.out = context.out, .err = context.err, .log_file = {}, .can_ask = true});
   RunReporter reporter(*view);

@@ -13,8 +13,7 @@ namespace runbook {
 
 /// Lists the choices, and reads one as a session does. Returns its key; 'x' at the end of the
 /// input.
-/// An expired countdown returns the character of Prompt::kExpired.
-char ask_choice(Context& context, std::vector<Prompt::Choice> choices, bool has_countdown = false);
+char ask_choice(Context& context, std::vector<Prompt::Choice> choices);
 
 /// Asks a terminal, if there is one, and prints nothing else.
 class QuestionObserver final : public RunObserver {

@@ -13,7 +13,6 @@
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/choice_prompt.h"
-#include "engine/cli/start/outdated_run.h"
 #include "engine/cli/start/restart.h"
 #include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
@@ -88,8 +87,7 @@ bool ask_about_old_commit(Context& context, Store& store, RunOptions& options) {
     return true;
   }
   const OldCommitQuestion question = old_commit_question(store, state, options);
-  if (question.first == nullptr || std::ranges::count(options.reuse, question.first->path) > 0 ||
-      !must_stop(StopKind::old_commit, command_stop_context(context, options, state))) {
+  if (question.first == nullptr || std::ranges::count(options.reuse, question.first->path) > 0) {
     return true;
   }
   show_secret_names(context, options.project(), options.run, state);

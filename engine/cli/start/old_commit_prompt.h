@@ -9,7 +9,7 @@
 
 namespace runbook {
 
-/// Asks in edition 3, once for each move of HEAD. May set `options.from`, and confirm it. Returns
+/// Asks once for each move of HEAD. May set `options.from`, and confirm it. Returns
 /// false if the run is not to be resumed.
 bool ask_about_old_commit(Context& context, Store& store, RunOptions& options);
 

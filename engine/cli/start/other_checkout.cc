@@ -15,7 +15,6 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/utf8.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/cli/start/outdated_run.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/journal/load.h"
@@ -40,9 +39,8 @@ std::string first_remote_url(const std::filesystem::path& checkout) {
 }
 
 /// Returns whether both roots are the same directory of two clones. Clones have the same remote,
-/// or else the same recipe. The remote of a worktree or submodule counts only with `follows_links`.
-bool is_other_clone(const std::filesystem::path& root, const RunPlace& other,
-                    bool follows_links = false) {
+/// or else the same recipe.
+bool is_other_clone(const std::filesystem::path& root, const RunPlace& other) {
   const std::filesystem::path checkout = git_work_tree(root);
   const std::filesystem::path other_checkout = git_work_tree(other.root);
   if (checkout.empty() || other_checkout.empty() || is_same_location(checkout, other_checkout) ||
@@ -50,13 +48,10 @@ bool is_other_clone(const std::filesystem::path& root, const RunPlace& other,
     return false;
   }
   const std::string remote = first_remote_url(checkout);
-  std::error_code absent;
-  const bool has_links = !std::filesystem::is_directory(checkout / ".git", absent) ||
-                         !std::filesystem::is_directory(other_checkout / ".git", absent);
-  if ((follows_links || !has_links) && !remote.empty() &&
-      remote == first_remote_url(other_checkout)) {
+  if (!remote.empty() && remote == first_remote_url(other_checkout)) {
     return true;
   }
+  std::error_code absent;
   const std::filesystem::path recipe = root / other.recipe.lexically_relative(other.root);
   return std::filesystem::is_regular_file(recipe, absent) &&
          std::filesystem::is_regular_file(other.recipe, absent) &&
@@ -76,15 +71,10 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
     return;
   }
   const std::string recipe = options.recorded_recipe();
-  const auto find = [&](bool follows_links) {
-    return find_newest_run(store, {.states = unfinished_states()}, [&](const RunRow& run) {
-      return run.recipe == recipe &&
-             is_other_clone(project.root, place_of(project, store, run), follows_links);
-    });
-  };
-  // Released versions run another recipe text in a worktree, so that is only a warning.
-  const std::optional<RunRow> stopping = find(false);
-  const std::optional<RunRow> row = stopping ? stopping : find(true);
+  const std::optional<RunRow> row =
+      find_newest_run(store, {.states = unfinished_states()}, [&](const RunRow& run) {
+        return run.recipe == recipe && is_other_clone(project.root, place_of(project, store, run));
+      });
   if (!row || RecipeRuns(project, store, options.recipe).newest({.states = unfinished_states()})) {
     return;
   }
@@ -92,12 +82,6 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
       "run {} of {} is unfinished, and belongs to {}, another clone that shares this state "
       "directory",
       row->id, recipe, place_of(project, store, *row).root.string());
-  if (!stopping ||
-      (!context.arguments.has("continue") &&
-       !must_stop(StopKind::other_clone, command_stop_context(context, options, RunState())))) {
-    context.warn("run_in_other_checkout", plain_text(problem + ". This run may repeat its work"));
-    return;
-  }
   throw answered_error(
       Code::target_changed, problem,
       {{"to finish it there", {CommandLine{"resume", row->id}}},

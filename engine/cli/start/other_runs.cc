@@ -12,11 +12,7 @@
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/choice_prompt.h"
-#include "engine/cli/start/outdated_run.h"
 #include "engine/cli/start/restart.h"
-#include "engine/io/terminal/terminal_input.h"
-#include "engine/journal/load.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/later_runs.h"
 #include "engine/session/opened_run.h"
@@ -35,30 +31,17 @@ CommandLine command_as_typed(const Context& context, const RunOptions& options,
 
 }  // namespace
 
-void check_unnamed_run(Context& context, Store& store, const RunRow& latest, const RunRow& row,
-                       RunOptions& options) {
-  const StopContext stops = command_stop_context(context, options, read_run_state(store, row.id));
-  const bool counts_down = options.countdown == Countdown::available &&
-                           asks_with_countdown(StopKind::other_run, stops) && can_read_terminal();
-  if (!counts_down && !must_stop(StopKind::other_run, stops)) {
-    return;
-  }
+void check_unnamed_run(Context& context, const RunRow& latest, const RunRow& row,
+                       const RunOptions& options) {
   const std::string unfinished =
       fmt::format("run {} of {} ({})", row.id, row.recipe, ago(row.updated, context.clock.now()));
   if (can_ask(context.arguments)) {
     context.err.write(plain_text(
         fmt::format("Your latest run has ended: {} of {}.\n", latest.id, latest.recipe)));
-    context.err.write(counts_down ? "Without an answer, the earlier run is resumed.\n" : "");
-    const char key = ask_choice(context,
-                                {{'r', "[r]esume", "resumes the earlier " + unfinished, true},
-                                 {'x', "[x] leave", "changes nothing"}},
-                                counts_down);
-    if (key == Prompt::kExpired.front()) {
-      options.countdown = Countdown::skipped;
-      return;
-    }
+    const char key =
+        ask_choice(context, {{'r', "[r]esume", "resumes the earlier " + unfinished, true},
+                             {'x', "[x] leave", "changes nothing"}});
     if (key == 'r') {
-      options.countdown = counts_down ? Countdown::ended : options.countdown;
       return;
     }
   }
@@ -83,8 +66,7 @@ bool check_later_changes(Context& context, Store& store, const RunRow& row, cons
       fmt::format("Run {} of this recipe started later and has made changes ({}). This undo may "
                   "revert them.\n",
                   later->id, ago(later->updated, context.clock.now())));
-  if (accepted == later->id || context.arguments.has("dry-run") ||
-      !must_stop(StopKind::later_run, {.edition = recorded_edition(state)})) {
+  if (accepted == later->id || context.arguments.has("dry-run")) {
     return false;
   }
   if (can_ask(context.arguments) && ask_yes(context, "Undo the older run?")) {

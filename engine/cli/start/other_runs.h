@@ -8,10 +8,10 @@
 
 namespace runbook {
 
-/// For a `resume` that names no run, and has chosen `row` because `latest` has ended. May ask, and
-/// use up `options.countdown`. Throws Error(unfinished_run) if the run must be named.
-void check_unnamed_run(Context& context, Store& store, const RunRow& latest, const RunRow& row,
-                       RunOptions& options);
+/// For a `resume` that names no run, and has chosen `row` because `latest` has ended. May ask.
+/// Throws Error(unfinished_run) if the run must be named.
+void check_unnamed_run(Context& context, const RunRow& latest, const RunRow& row,
+                       const RunOptions& options);
 
 /// Reports a later run whose changes an undo could revert. Returns true if the operator has
 /// confirmed the undo at a prompt. Throws Error(run_outdated) if it needs --despite.

@@ -16,8 +16,6 @@
 #include "engine/journal/load.h"
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/session_context.h"
-#include "engine/journal/stops/edition.h"
-#include "engine/recipe/header_reader.h"
 #include "engine/session/admission.h"
 #include "engine/session/later_runs.h"
 #include "engine/session/opened_run.h"
@@ -45,18 +43,6 @@ bool can_restart_safely(const Arguments& arguments, const RunState& state, const
 
 }  // namespace
 
-StopContext command_stop_context(const Context& context, const RunOptions& options,
-                                 const RunState& state) {
-  StopContext stops{.attendance = options.attendance(can_ask(context.arguments))};
-  try {
-    const RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
-    stops.edition = session_edition(configured_edition(options, file), state);
-  } catch (const Error&) {  // the session reports this error before it acts
-    stops.edition = 1;
-  }
-  return stops;
-}
-
 void check_newer_run(Context& context, Store& store, const RunRow& row, const RunOptions& options) {
   const std::optional<RunRow> newer = find_later_success(options.project(), store, row);
   if (!newer) {
@@ -67,10 +53,9 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
                   "overwrite its changes.\n",
                   newer->id, ago(newer->updated, context.clock.now()), row.id));
   const RunState state = read_run_state(store, row.id);
-  const bool was_accepted = state.session_started_time > newer->updated &&
-                            must_stop(StopKind::newer_run, {.edition = recorded_edition(state)});
+  const bool was_accepted = state.session_started_time > newer->updated && !state.starts.empty() &&
+                            !state.old_rules.unguarded_sessions.contains(state.starts.back());
   if (options.accept_changes || was_accepted || run_stage(state) == RunStage::being_cancelled ||
-      !must_stop(StopKind::newer_run, command_stop_context(context, options, state)) ||
       (can_ask(context.arguments) && ask_yes(context, "Resume the older run?"))) {
     return;
   }
@@ -88,8 +73,7 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
 
 std::optional<Error> other_commit_error(const Context& context, Store& store, const RunState& state,
                                         const RunOptions& options) {
-  if (options.accept_changes ||
-      !must_stop(StopKind::other_commit, command_stop_context(context, options, state))) {
+  if (options.accept_changes) {
     return std::nullopt;
   }
   const std::optional<OtherCommit> commits = find_other_commit(store, state, options);

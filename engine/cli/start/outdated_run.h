@@ -5,16 +5,10 @@
 
 #include "engine/cli/shared/command.h"
 #include "engine/journal/run_state.h"
-#include "engine/journal/stops/stop_table.h"
 #include "engine/session/run_options.h"
 #include "engine/store/store.h"
 
 namespace runbook {
-
-/// Returns the context of the session that the command would start. Reads the recipe's header.
-/// `state` is that of the run to continue, and is empty for a new run.
-StopContext command_stop_context(const Context& context, const RunOptions& options,
-                                 const RunState& state);
 
 /// Reports a later run of the recipe that has succeeded, and asks at a terminal. Throws
 /// Error(run_outdated) if the run must not continue.

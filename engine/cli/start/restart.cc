@@ -273,9 +273,8 @@ class RecipeRestart {
     for (const RunRow& row : runs) {
       const RunState state = read_run_state(store_, row.id);
       const Repetitions repetitions = repeated_by_new_run(state);
-      const std::string calls =
-          repeated_calls(state, repetitions, omits_notes(context_, state),
-                         ", and may be repeated unless the recipe checks for them");
+      const std::string calls = repeated_calls(
+          state, repetitions, ", and may be repeated unless the recipe checks for them");
       const std::string risky = risky_idempotent_work(state);
       all.push_back(row.id);
       has_once_calls = has_once_calls || needs_confirmation(repetitions);

@@ -385,6 +385,7 @@ std::optional<int> RunStart::cancel(const RunRow& row, const std::string& why, b
     options.rerun.clear();  // no step of the recipe runs any more
   }
   options.purpose = Purpose::cancel;
+  options.accept_changes = false;  // it was given for the new run
   options.own_parameters = true;
   options.reason = why;
   const RunReport report =

@@ -70,18 +70,18 @@ void record_secret_copies(Journal& journal, const SecretVault& vault, std::uint3
 }
 
 CopyRetention choose_copies(const RunState& state, const SavedEdits& saved, const Redactor& secrets,
-                            RetentionRules rules) {
+                            bool has_ended) {
   const RecordedEdits recorded = recorded_edits(state, {});
   const std::map<std::string, LeftFile> left = left_files(state, {});
   CopyRetention retention;
   for (const auto& [name, history] : saved.histories()) {
     // A resume needs the file if it repeats the call that deleted it.
-    const bool may_be_needed = !rules.has_ended && !is_in_left_file(left, name);
+    const bool may_be_needed = !has_ended && !is_in_left_file(left, name);
     const FileEdit* needed = may_be_needed ? history.latest_of(recorded.kept).edit : nullptr;
     const std::uint32_t deletion = history.last_deletion();
     for (const FileEdit* edit : history.edits) {
-      const bool is_secret = rules.has_ended && is_secret_copy(state, *edit, secrets);
-      const bool has_expired = is_secret && rules.edition >= 2 && !is_in_state_file(left, name);
+      const bool is_secret = has_ended && is_secret_copy(state, *edit, secrets);
+      const bool has_expired = is_secret && !is_in_state_file(left, name);
       if (has_expired || (edit->number < deletion && edit != needed)) {
         retention.deleted.insert(edit);
       } else if (is_secret) {

@@ -24,16 +24,13 @@ std::unique_ptr<Redactor> supplied_secrets(const SecretVault& vault);
 void record_secret_copies(Journal& journal, const SecretVault& vault, std::uint32_t number,
                           const std::vector<FileEdit>& edits);
 
-struct RetentionRules {
-  bool has_ended = false;  ///< the run has ended permanently
-  int edition = 1;
-};
 struct CopyRetention {
   std::set<const FileEdit*> deleted;
   std::set<std::string> kept_secrets;  ///< if the run has ended: the names of those files
 };
+/// `has_ended`: the run has ended permanently.
 CopyRetention choose_copies(const RunState& state, const SavedEdits& saved, const Redactor& secrets,
-                            RetentionRules rules);
+                            bool has_ended);
 
 struct RestoredFiles {
   EditedFiles edited;

@@ -40,9 +40,6 @@ const CallState* killed_command(const RunState& state) {
 }
 
 const char* missing_edit_reason(MissingEdit::Reason reason) {
-  if (reason == MissingEdit::Reason::not_restored) {
-    return "the run has a copy, which --restore-files restores";
-  }
   return reason == MissingEdit::Reason::no_copy ? "the run has no copy"
                                                 : "the content here is not the one that was edited";
 }
@@ -88,13 +85,13 @@ void add_distinct_steps(std::vector<std::string>& list, const std::vector<std::s
   }
 }
 
-std::vector<MissingWork> missing_edits(const std::vector<MissingEdit>& edits, bool are_restored) {
+std::vector<MissingWork> missing_edits(const std::vector<MissingEdit>& edits) {
   struct Group {
     std::vector<std::string> names, steps;
   };
   std::map<std::pair<MissingWork::Kind, MissingEdit::Reason>, Group> groups;
   for (const MissingEdit& edit : edits) {
-    if (!edit.is_named && !(are_restored && edit.reason == MissingEdit::Reason::not_restored)) {
+    if (!edit.is_named && edit.reason != MissingEdit::Reason::not_restored) {
       Group& group = groups[{missing_edit_kind(edit), edit.reason}];
       group.names.push_back(edit.name);
       add_distinct_steps(group.steps, edit.steps);

@@ -20,7 +20,7 @@ struct MissingWork {
     ref,         ///< a commit or tag
     unsaved,     ///< see StopKind::unsaved_work
     staged,      ///< the same, but its command needs the restored files
-    advisory,    ///< a ref that exists elsewhere too, or unsaved work before edition 3
+    advisory,    ///< a ref that exists elsewhere too
     new_file,    ///< later steps may not need it
     other_file,  ///< an untracked file that exists here too, such as the job's log
   };
@@ -31,8 +31,9 @@ struct MissingWork {
   std::string command{};             ///< supplies the work; may be empty
 
   /// Returns whether it is a finding for the table of stops.
-  bool needs_decision() const { return kind == Kind::edit || kind == Kind::ref || is_unsaved(); }
-  bool is_unsaved() const { return kind == Kind::unsaved || kind == Kind::staged; }
+  bool needs_decision() const {
+    return kind == Kind::edit || kind == Kind::ref || kind == Kind::unsaved || kind == Kind::staged;
+  }
   std::string text() const;
 };
 
@@ -43,8 +44,9 @@ std::string writers_text(const std::vector<std::string>& steps);
 /// Appends the steps that the list does not have yet.
 void add_distinct_steps(std::vector<std::string>& list, const std::vector<std::string>& steps);
 
-/// Groups the edits by their reason. Omits those of paths that calls name, which have hashes.
-std::vector<MissingWork> missing_edits(const std::vector<MissingEdit>& edits, bool are_restored);
+/// Groups the edits by their reason. Omits those that can be restored, and those of paths that
+/// calls name, which have hashes.
+std::vector<MissingWork> missing_edits(const std::vector<MissingEdit>& edits);
 /// Compares the commits, tags, branches, index and new submodules. Starts git only if the run has
 /// changed them.
 std::vector<MissingWork> missing_git_work(const std::filesystem::path& root, const RunState& state,

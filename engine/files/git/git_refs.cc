@@ -105,8 +105,7 @@ std::string commit_or_empty(const std::string& text) {
   return has_length && std::ranges::all_of(text, is_hex_digit) ? text : "";
 }
 
-GitRefs::GitRefs(const fs::path& directory, bool compares_packed)
-    : tree_(git_work_tree(directory)), compares_packed_(compares_packed) {
+GitRefs::GitRefs(const fs::path& directory) : tree_(git_work_tree(directory)) {
   constexpr std::string_view kLink = "gitdir: ";
   if (tree_.empty()) {
     return;
@@ -115,9 +114,6 @@ GitRefs::GitRefs(const fs::path& directory, bool compares_packed)
   own_ = tree_ / (link.starts_with(kLink) ? link.substr(kLink.size()) : ".git");
   common_ = own_ / git_file_line(own_ / "commondir");
   has_reftable_ = link_status(common_, "reftable").st_mode != 0;
-  if (compares_packed) {
-    packed_ = HeldGitFile(common_ / "packed-refs");
-  }
 }
 
 // Each update adds a table with a new name. A worktree has its own tables for HEAD.
@@ -227,10 +223,13 @@ void GitRefs::read_loose_refs(const std::string& directory, Values& refs) {
 
 // Git writes a new value as a loose ref, by a rename, which changes the stamp of its directory.
 GitChanges GitRefs::take_changes() {
-  if (own_.empty() || (has_reftable_ && !compares_packed_)) {
+  if (own_.empty()) {
     return {};
   }
   const bool is_first = known_.empty();
+  if (is_first) {
+    packed_ = HeldGitFile(common_ / "packed-refs");
+  }
   bool may_have_changed = is_first || has_reftable_;
   for (auto& [directory, stamp] : directories_) {
     may_have_changed |= update_stamp(stamp, link_status(common_, directory));

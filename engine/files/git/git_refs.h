@@ -41,9 +41,8 @@ class GitRefs {
   /// Object IDs by full name, such as "refs/tags/v1". A deleted ref has an empty ID.
   using Values = std::map<std::string, std::string>;
 
-  /// Finds the repository that contains `directory`. With `compares_packed`, take_changes() also
-  /// finds the refs that were packed since they changed, and those in the reftable format.
-  explicit GitRefs(const std::filesystem::path& directory, bool compares_packed = false);
+  /// Finds the repository that contains `directory`.
+  explicit GitRefs(const std::filesystem::path& directory);
 
   /// The directory with HEAD and the index, and the one that all worktrees share.
   const std::filesystem::path& own_directory() const { return own_; }
@@ -69,13 +68,13 @@ class GitRefs {
   const Values& reftable_refs() const;
 
   std::filesystem::path tree_;
-  bool compares_packed_;
+
   bool has_reftable_ = false;
   mutable std::string table_names_;  ///< of the tables that `table_refs_` was read from
   mutable Values table_refs_;
   std::filesystem::path own_, common_;  ///< they differ in a worktree; empty without a repository
   Values known_;        ///< HEAD, the current branch, and the loose and repacked refs
-  HeldGitFile packed_;  ///< has no path unless it is compared
+  HeldGitFile packed_;  ///< opened by the first take_changes()
   std::map<std::string, std::optional<ChangeStamp>> directories_;
 };
 

@@ -19,7 +19,6 @@
 #include "engine/files/inputs/input_tracker.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/edition.h"
 
 namespace runbook {
 namespace {
@@ -82,19 +81,13 @@ void add_notes_of_kept_users(std::vector<std::string>& notes, const InputHistory
   add_input_note(notes, file, overwritten, "the run itself also writes this file");
 }
 
-/// Earlier editions get no new stop in another container.
-bool was_used_elsewhere(const RunState& state, Sequence seen) {
-  return recorded_edition(state) < 3 ? was_on_other_host(state, seen) : was_elsewhere(state, seen);
-}
-
 /// Two checkouts may differ in files that Git does not track, so only the others show a correction.
-FileBaseline::Verdict compare_moved_input(const RunState& state, const FileBaseline& baseline,
+FileBaseline::Verdict compare_moved_input(const FileBaseline& baseline,
                                           const std::filesystem::path& root,
                                           const std::string& file) {
   const FileBaseline::Verdict verdict = baseline.compare_directory(root, input_path(file));
-  const bool only_warns = verdict == FileBaseline::Verdict::changed
-                              ? recorded_edition(state) < 3
-                              : baseline.may_be_same_directory;
+  const bool only_warns =
+      verdict != FileBaseline::Verdict::changed && baseline.may_be_same_directory;
   return only_warns ? FileBaseline::Verdict::unknown : verdict;
 }
 
@@ -162,12 +155,6 @@ void InputTracker::replace_version(const std::string& file, const FileState& sta
   journal_.append(input_versions_event(file, versions));
 }
 
-void InputTracker::accept(const std::string& file) {
-  const RunState& state = journal_.state();
-  const InputVersions only_latest{{0, version_at(input_versions(state, file), state.last)}};
-  journal_.append(input_versions_event(file, only_latest));
-}
-
 std::vector<std::string> InputTracker::record_changes(
     const std::map<std::string, FileState>& changed, const InputHistory& history) {
   const RunState& state = journal_.state();
@@ -177,7 +164,7 @@ std::vector<std::string> InputTracker::record_changes(
   for (const auto& [file, present] : changed) {
     const InputVersions versions = input_versions(state, file);
     const Sequence seen = input_last_seen(state, versions);
-    const bool has_moved = was_used_elsewhere(state, seen);
+    const bool has_moved = was_elsewhere(state, seen);
     const bool is_ignored = has_moved && ignored.contains(input_path(file));
     // The run's outputs have their own check in another directory.
     if (version_at(versions, state.last) == kAbsentInput ||
@@ -192,7 +179,7 @@ std::vector<std::string> InputTracker::record_changes(
         state, history,
         {records::kInputsVerified.find(state).value_or(0), seen, was_idle ? idle_since_ : 0});
     const bool needs_git = is_ignored || (has_moved && present.type == "directory");
-    const auto verdict = needs_git ? compare_moved_input(state, baseline, project_.root, file)
+    const auto verdict = needs_git ? compare_moved_input(baseline, project_.root, file)
                                    : FileBaseline::Verdict::changed;
     if (verdict == FileBaseline::Verdict::equal) {
       doubt = "the two checkouts differ only in files that Git does not track";

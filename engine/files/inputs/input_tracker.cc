@@ -78,7 +78,6 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
   usage.has_run_git = usage.has_run_git || call.runs_git;
   usage.may_save = usage.may_save || call.may_save;
   usage.may_generate = usage.may_generate || call.may_generate;
-  usage.is_kept_by_repeat = call.is_kept_by_repeat;
   if (call.has_effect) {
     usage.has_several_effects = usage.has_several_effects || (usage.has_effect && !call.is_nested);
     usage.has_effect = true;

@@ -33,7 +33,6 @@ struct CallUsage {
   bool may_save = false;
   bool may_generate = false;
   bool runs_git = false;
-  bool is_kept_by_repeat = false;
 };
 
 /// Loop thread only.
@@ -71,8 +70,7 @@ class InputTracker {
   /// Records the inputs that have changed since the previous session, so that InputHistory finds
   /// the outdated steps. Returns notes about the changes that the run itself may have made.
   std::vector<std::string> compare();
-  /// Records that all finished steps count as having used the latest version.
-  void accept(const std::string& file);
+
   /// Records the inputs' states while no step acts, so that compare() treats a later change like
   /// one between sessions. The pause lasts until end_pause() or the next side effect.
   void pause();

@@ -70,9 +70,8 @@ std::chrono::seconds retry_after_of(const Error& error) {
   return delay_in_detail(error, "retry_after");
 }
 
-std::chrono::seconds requested_backoff(const Error& error, int edition) {
-  return edition < 3 ? std::chrono::seconds(0)
-                     : std::max(retry_after_of(error), delay_in_detail(error, "retry_date_in"));
+std::chrono::seconds requested_backoff(const Error& error) {
+  return std::max(retry_after_of(error), delay_in_detail(error, "retry_date_in"));
 }
 
 }  // namespace runbook

@@ -19,7 +19,7 @@ void add_retry_after(Error& error, const HttpResponse& response);
 /// Returns `detail.retry_after`, or zero.
 std::chrono::seconds retry_after_of(const Error& error);
 
-/// Returns the delay of either form. Zero before edition 3, because it could exceed a time limit.
-std::chrono::seconds requested_backoff(const Error& error, int edition);
+/// Returns the delay of either form.
+std::chrono::seconds requested_backoff(const Error& error);
 
 }  // namespace runbook

@@ -88,8 +88,4 @@ Task<std::optional<std::string>> TerminalInput::line(
   }
 }
 
-bool can_read_terminal() {
-  return tcgetpgrp(STDIN_FILENO) == getpgrp();
-}
-
 }  // namespace runbook

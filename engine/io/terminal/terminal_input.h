@@ -32,8 +32,4 @@ class TerminalInput {
   std::unique_ptr<Impl> impl_;
 };
 
-/// Returns whether standard input is the controlling terminal, and this process may read it. In the
-/// background, as under `timeout`, a read would suspend the process.
-bool can_read_terminal();
-
 }  // namespace runbook

@@ -139,7 +139,7 @@ struct RunRewound {
 RB_EVENT(RunRewound, "run.rewound", kind, to, reason, actor, forgotten);
 
 /// An attempt begins. `body` is the hash of the body's source lines, 0 if it has none, and `site`
-/// its "file:line"; `inputs` is the fingerprint of the step's inputs =, empty if it has none.
+/// its "file:line"; only versions up to 0.7.0 have set `inputs`.
 struct StepStarted {
   Kind kind = Kind::step;
   std::int64_t body = 0;

@@ -13,17 +13,13 @@ struct NoticeKind {
     until_repeated,  ///< recorded; a rerun of its step ends it. Without a step, nothing does
     until_resolved   ///< recorded; a later session replaces it, or withdraws it by an empty text
   };
-  /// The editions whose quiet and JSON output show it. cron sends such output by mail, so a
-  /// released edition must not gain a kind.
-  enum class Quiet : std::uint8_t { from_edition_4, from_edition_3, always, never };
 
   std::string_view name;
   Lifetime lifetime = Lifetime::printed;
-  Quiet quiet = Quiet::from_edition_4;
+  bool is_in_quiet_output = true;  ///< and in JSON output; cron sends such output by mail
   std::string_view recorded_as{};  ///< its kind in the journal and in JSON, if that is another one
 
   bool is_recorded() const { return lifetime != Lifetime::printed; }
-  bool is_in_quiet_output(int edition) const;
   std::string_view recorded_name() const { return recorded_as.empty() ? name : recorded_as; }
 };
 

@@ -33,8 +33,6 @@ namespace records {
 inline constexpr ScopedRecord<EditedValues> kEditedValues{"later sources", "edited values"};
 /// By the path of an inserted step: the first step that had finished without it.
 inline constexpr RunRecord<std::string> kInsertedBefore{"later sources", "inserted "};
-/// The fingerprint of the step option `inputs`. It is not stored, but taken from step.started.
-inline constexpr ScopedRecord<std::string> kInputsOption{"later sources", "option inputs"};
 /// The warning about all those steps; empty once they are current.
 inline constexpr RunRecord<std::string> kEditWarning{"later sources", "values warning"};
 /// A fingerprint of the sources and parameters for which a comparison found nothing; else empty.

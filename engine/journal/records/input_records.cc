@@ -32,21 +32,18 @@ void to_json(Json& json, const StepUsage& usage) {
   if (!usage.secrets.empty()) {
     json["secrets"] = usage.secrets;
   }
-  if (usage.is_kept_by_repeat) {
-    json["repeat"] = true;
-  }
 }
 
 void from_json(const Json& json, StepUsage& usage) {
   json.at("inputs").get_to(usage.inputs);
   json.at("effect").get_to(usage.has_effect);
-  json.at("keeps").get_to(usage.keeps_result);
+  // Version 0.7.0 could record on_replay = 'repeat' as a waiver, and marked it so.
+  usage.keeps_result = json.at("keeps").get<bool>() && !json.value("repeat", false);
   usage.has_several_effects = json.value("several", usage.has_effect);
   usage.has_run_git = json.value("git", false);
   usage.may_save = json.value("saves", false);
   usage.may_generate = json.value("generates", false);
   usage.secrets = json.value("secrets", std::set<std::string>());
-  usage.is_kept_by_repeat = json.value("repeat", false);
   if (json.contains("reads")) {
     json.at("reads").get_to(usage.reads);
   }

@@ -24,12 +24,9 @@ struct StepUsage {
   bool has_several_effects = false;
   bool may_save = false;      ///< a call looks like a backup, or has exported a command's output
   bool may_generate = false;  ///< a call has returned a secret or random bytes
-  /// Separate from `inputs`, because version 0.4.0 would stop for those in edition 2.
   CommandReads reads{};
   bool has_run_git = false;         ///< see files/git/git_invocations.h
-  std::set<std::string> secrets{};  ///< the secret parameters in its calls; from edition 4
-  /// Only on_replay = 'repeat' has set `keeps_result`, so a terminal still asks.
-  bool is_kept_by_repeat = false;
+  std::set<std::string> secrets{};  ///< the secret parameters in its calls
 
   bool operator==(const StepUsage&) const = default;
 };

@@ -1,10 +1,8 @@
 #pragma once
 // The checks that can stop a run for a decision, and the function that decides whether they do.
-// Checks that fail a call from some edition are elsewhere: see docs/compatibility.md.
 
 #include <array>
 #include <cstdint>
-#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -14,11 +12,8 @@
 
 namespace runbook {
 
-/// The option `on_replay`, or an operator's answer.
+/// The option `on_replay`, or an operator's answer. An attempt's policy is never `unset`.
 enum class OnReplay : std::uint8_t { unset, reuse, repeat, ask };
-
-/// Where an operator can answer a question.
-enum class Attendance : std::uint8_t { unattended, web, terminal };
 
 /// The rows of the table, in its order. Only their names are stored.
 enum class StopKind : std::uint8_t {
@@ -84,22 +79,15 @@ struct StopAnswer {
 };
 
 struct StopRow {
-  enum class When : std::uint8_t { always, attended, at_terminal, never };
   /// The role of `on_replay`. `waives`: see waives_checks(). `decides`: 'reuse' and 'repeat'
   /// continue, and 'ask' stops.
-  enum class Policy : std::uint8_t { none, waives, decides, waives_without_edition };
-
-  /// The `edition` of a question that never stops an unattended session.
-  static constexpr int kNoEdition = std::numeric_limits<int>::max();
+  enum class Policy : std::uint8_t { none, waives, decides };
 
   StopKind kind;
   std::string_view name;  ///< stored, and printed in JSON
   /// Nothing if a declined question ends the command without an error.
   std::optional<Code> code = Code::replay_conflict;
-  When without_edition = When::attended;
-  When from_edition_3 = When::never;  ///< where that edition adds a question
-  int edition = 2;                    ///< from this edition on, the check stops every session
-  bool has_countdown = false;         ///< see asks_with_countdown()
+  bool only_at_terminal = false;  ///< a correct unattended run meets it routinely
   Policy on_replay = Policy::none;
   bool is_about_finished_work = false;  ///< its question can name a step that has a result
   std::string_view condition{};         ///< for the reference
@@ -116,37 +104,20 @@ std::string stop_name(StopKind kind);
 /// Returns a repeated change for an unknown name, which a later version may have stored.
 StopKind stored_stop_kind(std::string_view name);
 
-/// The facts that are the same for a whole session.
-struct StopContext {
-  int edition = 1;
-  Attendance attendance = Attendance::unattended;
-  bool is_ci = false;  ///< the environment variable CI is set
-};
-
 /// The facts of one finding.
 struct StopCase {
-  OnReplay on_replay = OnReplay::unset;
-  bool is_open_question = false;  ///< an operator was asked, and has not answered
-  bool is_retry = false;          ///< the recipe's `retry` has started this attempt
+  OnReplay on_replay = OnReplay::ask;
+  bool has_terminal = false;
 };
 
 /// Returns whether this `on_replay` turns off the checks for changed inputs, rollbacks and reverted
-/// deployments. From edition 3, 'repeat' decides only the conflicts within a step.
-inline bool waives_checks(OnReplay on_replay, const StopContext& context) {
-  return on_replay == OnReplay::reuse || (on_replay == OnReplay::repeat && context.edition < 3);
+/// deployments. 'repeat' decides only the conflicts within a step.
+inline bool waives_checks(OnReplay on_replay) {
+  return on_replay == OnReplay::reuse;
 }
 
-/// Returns whether a finding that no flag has answered stops the session.
-bool must_stop(StopKind kind, const StopContext& context, const StopCase& found = {});
-/// Returns whether a terminal asks about a finding that does not stop the session, which continues
-/// if nobody answers. Unlike must_stop(), this must not decide what a session records.
-bool asks_with_countdown(StopKind kind, const StopContext& context, const StopCase& found = {});
-/// Returns whether the row's `from_edition_3` applies. For a check that always stops, it decides
-/// between a prompt and a report.
-bool has_edition_3_question(StopKind kind, const StopContext& context);
-/// Returns whether the finding stops any later session of this edition, even an unattended one.
-inline bool will_stop(StopKind kind, const StopContext& context, OnReplay on_replay) {
-  return must_stop(kind, {.edition = context.edition}, {.on_replay = on_replay});
-}
+/// Returns whether a finding that no flag has answered stops the session. Always true for a row
+/// that has neither a policy nor `only_at_terminal`, so its check need not call this.
+bool must_stop(StopKind kind, const StopCase& found);
 
 }  // namespace runbook

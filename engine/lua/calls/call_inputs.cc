@@ -33,29 +33,15 @@ std::string directory_of_call(const Json& options) {
   return string_field(options, options.contains("cwd") ? "cwd" : "folder");
 }
 
-/// Normalizing every path would slow down a step that only reads a file by a tenth.
-bool is_spelled_inside(const std::filesystem::path& root, const std::string& path) {
-  const bool is_plain = !path.starts_with('/') && path.find("..") == std::string::npos;
-  return is_plain || lies_below((root / path).lexically_normal(), root);
-}
-
-/// Inputs that only a link to a directory leads to count from edition 3.
 void add_input_paths(std::vector<std::string>& paths, const Option& option, const Json& options,
                      const SessionSettings& settings, const std::string& path) {
   const std::filesystem::path& root = settings.root;
-  const bool follows_links = settings.stops.edition >= 3;
-  const auto add = [&](const std::string& file) {
-    if (follows_links || is_spelled_inside(root, file)) {
-      paths.push_back(file);
-    }
-  };
   if (option.expand_input == nullptr) {
-    add(path);
+    paths.push_back(path);
     return;
   }
-  for (const std::filesystem::path& file :
-       option.expand_input(root, root / path, options, follows_links)) {
-    add(file.native());
+  for (const std::filesystem::path& file : option.expand_input(root, root / path, options)) {
+    paths.push_back(file.native());
   }
 }
 
@@ -126,7 +112,7 @@ void add_secret_parameters(const Session& session, const Json& value,
 void track_secrets(Session& session, const Scope& scope, const Json& options) {
   if (session.vault.empty() || scope.mode != Mode::act || !scope.in_step() ||
       session.dry_run != nullptr || session.settings.replay_only ||
-      !will_stop(StopKind::stored_secret, session.settings.stops, scope.attempt->on_replay)) {
+      waives_checks(scope.attempt->on_replay)) {
     return;
   }
   if (const StepState* step = session.state().find_step(scope.attempt->path)) {
@@ -165,15 +151,14 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                  .is_once = effect == Effect::once,
                  .is_command = options.contains("argv") || options.contains("script"),
                  .is_nested = is_call_of_module(attempt),
-                 .keeps_result = waives_checks(attempt.on_replay, session.settings.stops)};
+                 .keeps_result = waives_checks(attempt.on_replay)};
   if (!call.is_nested) {
     call.may_save = options.contains("stdout_file") || (call.has_effect && names_backup(options));
     call.may_generate = options.contains("keep") || function.name == "random";
   }
-  call.is_kept_by_repeat = call.keeps_result && attempt.on_replay == OnReplay::repeat;
   if (!reads_no_input(L, session, attempt, primitive, options)) {
     call.inputs = declared_inputs(session.settings, function, options);
-    if (function.listed_patterns != nullptr && session.settings.stops.edition >= 4) {
+    if (function.listed_patterns != nullptr) {
       call.patterns = function.listed_patterns(session.settings.root, options);
     }
   }

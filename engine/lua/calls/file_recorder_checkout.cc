@@ -46,10 +46,7 @@ bool is_recordable_name(const Session& session, const std::string& name) {
 }  // namespace
 
 bool tracks_edits(const Session& session, const Host& host) {
-  if (session.dry_run != nullptr || host.answers != nullptr || host.runs_folder.empty()) {
-    return false;
-  }
-  return session.settings.stops.edition >= 2 || saves_edits(host);
+  return session.dry_run == nullptr && host.answers == nullptr && !host.runs_folder.empty();
 }
 
 void FileRecorder::add_output(const Session& session, const Host& host, const std::string& name) {
@@ -61,8 +58,7 @@ void FileRecorder::add_output(const Session& session, const Host& host, const st
 Task<void> FileRecorder::begin_call(Session& session, Host& host, Editor& editor) {
   if (!tracking_start_) {
     tracking_start_.emplace(session.loop);
-    // Edition 2 stops for every recorded ref, so finding more of them would be a new stop.
-    refs_.emplace(host.root, must_stop(StopKind::unsaved_work, session.settings.stops));
+    refs_.emplace(host.root);
   }
   if (tracks_edits(session, host) && !tracking_start_->is_past()) {
     std::function<Task<void>()> work = [this, &session, &host] {

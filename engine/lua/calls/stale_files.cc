@@ -145,7 +145,7 @@ void StaleFiles::report(const Primitive& primitive, const std::string& name, con
       primitive.name, name, step, status);
   const std::string remedy =
       fmt::format("that status means success, give the command expect = {{ 0, {} }}", status);
-  if (is_read && host_.edition >= 2) {
+  if (is_read) {
     throw Error(Code::output_incomplete, problem,
                 fmt::format("if {}; otherwise fix its failure. Then: runbook resume --rerun {}",
                             remedy, shell_word(step)))

@@ -87,7 +87,6 @@ struct Globals {
     /// True in runs that version 0.1.0 began: each() goes through lists alone, up to the first
     /// hole.
     bool has_old_lists = false;
-    int edition = 1;  ///< Host::edition
     /// Runs a called recipe to its end, and returns its outputs in stored form.
     std::function<Task<Json>(Scope& scope, RecipeCall call)> run_recipe;
     /// Like `lock`, for a called recipe.

@@ -138,14 +138,6 @@ int host_session(Globals& globals, lua_State* L) {
   });
 }
 
-// edition(): Host::edition
-int host_edition(Globals& globals, lua_State* L) {
-  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
-    lua_pushinteger(state, globals.hooks.edition);
-    return 1;
-  });
-}
-
 // record_warning(kind, text): does nothing where the code may only read.
 int host_record_warning(Globals& globals, lua_State* L) {
   const char* kind = luaL_checkstring(L, 1);
@@ -187,19 +179,6 @@ int host_step_flag(Globals& globals, lua_State* L) {
   });
 }
 
-// asked_questions(): { text, fields } of each question that the run has asked.
-int host_asked_questions(Globals& globals, lua_State* L) {
-  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
-    Json questions = Json::array();
-    for (const auto& entry : globals.session.state().questions) {
-      const event::GateOpened& asked = entry.second.asked;
-      questions.push_back(Json{{"text", asked.text}, {"fields", asked.fields}});
-    }
-    push(state, questions);
-    return 1;
-  });
-}
-
 // pause(milliseconds)
 int host_pause(Globals& globals, lua_State* L) {
   const std::chrono::milliseconds duration(luaL_checkinteger(L, 1));
@@ -217,13 +196,11 @@ std::vector<HostFunction> handle_functions() {
           {"tool_file", host_tool_file},
           {"report_setting", host_report_setting},
           {"run_purpose", host_run_purpose},
-          {"edition", host_edition},
           {"record_warning", host_record_warning},
           {"pause", host_pause},
           {"session", host_session},
           {"command_options", host_command_options},
           {"step_flag", host_step_flag},
-          {"asked_questions", host_asked_questions},
           {"report_other_state", host_report_other_state}};
 }
 

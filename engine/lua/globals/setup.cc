@@ -41,8 +41,8 @@ int global_setup(Globals& globals, lua_State* L) {
         Task<Json> call =
             is_own ? run_recipe_setup(globals, function, scope) : globals.look(function, scope);
         const Json result = co_await std::move(call);
-        // Recipes of earlier editions may compare the result with data.null.
-        const bool is_nil = result.is_null() && globals.hooks.edition >= 3;
+        const bool is_nil =
+            result.is_null() && !globals.session.state().old_rules.setup_returns_null;
         co_return [result, is_nil](lua_State* state) {
           if (is_nil) {
             lua_pushnil(state);

@@ -168,8 +168,7 @@ Task<void> confirm_other_state(Globals& globals, const Scope& scope, std::string
   }
   const std::string message = fmt::format("{}: {}", name, difference);
   const bool is_excused = std::ranges::count(globals.hooks.excused_targets, name) > 0;
-  if (is_excused || session.dry_run != nullptr ||
-      !must_stop(StopKind::other_state, session.settings.stops)) {
+  if (is_excused || session.dry_run != nullptr) {
     session.warn("other_state", ForeignText{message});
     co_return;
   }

@@ -21,7 +21,6 @@
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/variables.h"
@@ -115,10 +114,10 @@ bool is_used_only_by_failed_steps(const RunState& state, const InputHistory& his
 
 /// Returns whether this command decides about a file that a finished step has read.
 bool is_being_corrected(const RunState& state, const InputHistory& history,
-                        const RunOptions& options, const std::string& file) {
+                        const RunOptions& options, const std::string& file, bool has_terminal) {
   const bool was_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
   const bool decides = was_rewound || !options.rerun.empty() || !options.reuse.empty() ||
-                       options.countdown == Countdown::available;
+                       (has_terminal && options.dry_run == nullptr);
   return decides && history.all_reads().has_read(file);
 }
 
@@ -150,7 +149,8 @@ void adapt_note_of_modified_files(const PreparedRun& run, const RunOptions& opti
     const struct stat status = link_status(tree, file);
     const std::string name = (tree / file).lexically_relative(options.root).string();
     return is_source(file) || is_used_only_by_failed_steps(state, history, name) ||
-           is_being_corrected(state, history, options, name) ||
+           is_being_corrected(state, history, options, name,
+                              run.parts.session.settings.has_terminal) ||
            (std::ranges::count(before.files, file) > 0 && S_ISREG(status.st_mode) &&
             change_time(status) / kNanosecondsPerMillisecond <= last_step);
   };
@@ -209,7 +209,7 @@ std::optional<ContextDifference> commit_change_in_session(const RunState& state)
   const auto start = recorded_context(state.session, state.created).value_or(SessionContext()).git;
   const auto end = recorded_context(state).value_or(SessionContext()).git;
   if (!start || !end || start->commit.empty() || end->commit.empty() ||
-      start->commit == end->commit || (recorded_edition(state) >= 4 && is_own_commit(state, end))) {
+      start->commit == end->commit || is_own_commit(state, end)) {
     return std::nullopt;
   }
   const std::string abbreviated = end->commit.substr(0, 7);
@@ -248,20 +248,15 @@ std::vector<ContextDifference> establish_context(PreparedRun& run, const RunOpti
   if (options.purpose == Purpose::run && !options.follows_answer) {
     adapt_note_of_modified_files(run, options, previous->git.value_or(GitState()), differences);
   }
-  // Any difference keeps an approval from continuing the run.
-  compare_kubeconfig_targets(run.parts,
-                             !options.follows_answer || must_stop(StopKind::changed_variable,
-                                                                  run.parts.session.settings.stops),
-                             differences);
+  compare_kubeconfig_targets(run.parts, differences);
   const std::optional<GitState>& git = run.session_context.git;
-  const bool omits_own_commit = !options.follows_answer || recorded_edition(state) >= 4;
-  if (omits_own_commit && is_own_commit(state, git)) {  // a killed session has no recorded end
+  if (is_own_commit(state, git)) {  // a killed session has no recorded end
     std::erase_if(differences, [](const ContextDifference& difference) {
       return difference.kind == ContextDifference::Kind::commit;
     });
   }
   if (const auto change = commit_change_in_session(state);
-      change && !(omits_own_commit && is_own_commit(state, previous->git))) {
+      change && !is_own_commit(state, previous->git)) {
     differences.push_back(*change);
   }
   const auto lacks_repository = [](const std::optional<GitState>& side) {

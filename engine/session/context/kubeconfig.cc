@@ -78,17 +78,17 @@ void record_kubeconfig_target(EngineParts& parts) {
   }
 }
 
-void compare_kubeconfig_targets(const EngineParts& parts, bool adds_difference,
+void compare_kubeconfig_targets(const EngineParts& parts,
                                 std::vector<ContextDifference>& differences) {
   const std::string before = records::kKubeconfigTarget.find(parts.journal.state()).value_or("");
   const std::string now = kubeconfig_target(parts);
   if (before.empty() || now.empty()) {
     return;
   }
-  const auto removed = std::erase_if(differences, [](const ContextDifference& difference) {
+  std::erase_if(differences, [](const ContextDifference& difference) {
     return difference.kind == ContextDifference::Kind::variable && difference.name == "KUBECONFIG";
   });
-  if (before != now && (removed > 0 || adds_difference)) {
+  if (before != now) {
     differences.push_back({ContextDifference::Kind::variable, "KUBECONFIG", before, now});
   }
 }

@@ -13,8 +13,7 @@ namespace runbook {
 void record_kubeconfig_target(EngineParts& parts);
 
 /// Replaces a difference between the paths with that between the selections, if both are known.
-/// A change behind the same path is added only with `adds_difference`.
-void compare_kubeconfig_targets(const EngineParts& parts, bool adds_difference,
+void compare_kubeconfig_targets(const EngineParts& parts,
                                 std::vector<ContextDifference>& differences);
 
 }  // namespace runbook

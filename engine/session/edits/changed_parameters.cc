@@ -186,33 +186,6 @@ void add_applying_answers(const RunState& state, const Invocation& invocation,
   prepend_answers(state, invocation, applying, answers, detail);
 }
 
-/// Adds the answers in the order that unattended sessions have before edition 4.
-void add_released_answers(const RunState& state, const Invocation& invocation,
-                          const ParameterUse& use, std::vector<Advice::Answer>& answers,
-                          Json& detail) {
-  const bool is_complete = use.unsure.empty() && (!use.repair || use.repair->kept.empty());
-  if (use.repair) {
-    Suggestion rerun = use.repair->command;
-    for (const Suggestion::Option& option : rerun.options) {
-      detail["rerun"].push_back(option.step);
-    }
-    rerun.meaning += use.repair->kept.empty() ? "" : "; keeps the old work of " + use.repair->kept;
-    rerun.is_recommended = rerun.is_recommended && is_complete;
-    if (rerun.is_recommended) {
-      detail["recommended"] = true;
-    }
-    answers.insert(rerun.is_recommended ? answers.begin() : answers.end(),
-                   parameter_answer(state, invocation, AnswerKind::rerun, rerun));
-  }
-  if (!is_complete && !invocation.has("--from") && !state.finished && state.open_calls.empty()) {
-    const std::string first = rewind_target(state, use.all);
-    const Suggestion from = with_repeated_work(
-        state, {.command = "resume", .options = {{"--from", first}}, .name = "--from"});
-    answers.push_back(parameter_answer(state, invocation, AnswerKind::from, from));
-    detail["from"] = first;
-  }
-}
-
 }  // namespace
 
 void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options) {
@@ -275,7 +248,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   const InputHistory::Steps used = kept_steps_in(state, options, users);
   const InputHistory::Steps unsure = kept_steps_in(state, options, compared.unreached);
   Invocation invocation = typed_invocation(allowed, header.parameters);
-  invocation.can_ask = run.parts.session.settings.has_terminal();
+  invocation.can_ask = run.parts.session.settings.has_terminal;
   Advice advice = *error.advice;
   complete_start_over(state, invocation.can_ask, advice.answers.back());
   const StepTitles titles(state);
@@ -290,11 +263,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   }
   error.detail["rerun"] = Json::array();
   error.detail["head"] = state.last;
-  const bool applies_first = invocation.can_ask || confirms_risky_rewinds(state);
-  ParameterUse use{.used = used, .unsure = unsure};
-  if (applies_first) {
-    use.others = find_other_corrections(run, allowed);
-  }
+  ParameterUse use{.used = used, .unsure = unsure, .others = find_other_corrections(run, allowed)};
   const bool has_old_value = !advice.findings.empty();
   if (!has_old_value) {
     advice.findings = {"No kept step has used the old value."};
@@ -319,16 +288,11 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
     add_parameter_selection(state, users, error.detail);
   }
   if (use.repair) {
-    const CorrectionList& list = use.repair->list;
-    for (const std::string& note : applies_first ? list.notes : list.all_notes()) {
+    for (const std::string& note : use.repair->list.notes) {
       advice.findings.push_back(titled_message(titles, note));
     }
   }
-  if (applies_first) {
-    add_applying_answers(state, invocation, use, answers, error.detail);
-  } else {
-    add_released_answers(state, invocation, use, answers, error.detail);
-  }
+  add_applying_answers(state, invocation, use, answers, error.detail);
   advice.answers.insert(advice.answers.begin(), answers.begin(), answers.end());
   set_question(error, std::move(advice));
 }
@@ -351,17 +315,18 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
   }
   Advice advice = *error.advice;
   if (!steps.empty()) {
-    const std::string finding = fmt::format(
-        "The old value was passed to {}, and possibly to other steps.", listed_steps(steps));
+    const bool is_known = !state.old_rules.unrecorded_secrets.contains(steps.front()->started);
+    const std::string finding =
+        fmt::format("The old value {} passed to {}, and possibly to other steps.",
+                    is_known ? "was" : "may have been", listed_steps(steps));
     advice.findings.push_back(titled_message(StepTitles(state), finding));
   }
   advice.findings.emplace_back("Anything that was created with the old value keeps it.");
   const bool offers_repetition = options.purpose == Purpose::run &&
-                                 must_stop(StopKind::stored_secret, session.settings.stops) &&
+
                                  !kept_steps_in(state, options, paths).empty();
   Advice::Answer& accept = advice.answers.front();
-  if (options.purpose == Purpose::run &&
-      has_edition_3_question(StopKind::changed_secret, session.settings.stops)) {
+  if (options.purpose == Purpose::run && session.settings.has_terminal) {
     error.detail["head"] = state.last;
     accept.kind = AnswerKind::use_secret;
     accept.prompt = fmt::format("if it was {}: continues, and keeps the finished work",
@@ -377,7 +342,7 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
       advice.answers.erase(std::next(advice.answers.begin()));
     }
     Invocation invocation = invocation_of(allowed, options.run);
-    invocation.can_ask = session.settings.has_terminal();
+    invocation.can_ask = session.settings.has_terminal;
     const RunState outdated = with_outdated_steps(others.state ? *others.state : state, paths);
     prepend_answers(state, invocation, applying_answers(state, outdated, {"resume", options.run}),
                     advice.answers, error.detail);

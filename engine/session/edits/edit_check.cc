@@ -102,8 +102,7 @@ std::string EditCheck::version_if_edited() {
   const RunState& state = session_.state();
   bool is_edited = !state.edits.empty() || records::kEditsCompared.exists(state);
   const Json& options = state.session.options;
-  is_edited = is_edited || (compares_new_results(state) && options.contains("rerun") &&
-                            !options.at("rerun").empty());
+  is_edited = is_edited || (options.contains("rerun") && !options.at("rerun").empty());
   Json version;
   for (const auto& [path, recorded] : records::kSource.all(state)) {
     const std::optional<std::string>& text = current_text(path);
@@ -127,25 +126,6 @@ Task<RunVersions> EditCheck::read_versions() {
   };
   co_await session_.journal.on_store(std::move(read));
   co_return versions;
-}
-
-Task<ComparedSteps> EditCheck::compare_despite_repeat() {
-  const auto has_repeat = [](const auto& usage) { return usage.second.is_kept_by_repeat; };
-  RunVersions versions;
-  try {
-    if (std::ranges::none_of(records::kStepUsage.all(session_.state()), has_repeat) ||
-        version_if_edited().empty()) {
-      co_return ComparedSteps();
-    }
-    versions = co_await read_versions();
-  } catch (const Error&) {  // compare() has reported it
-    co_return ComparedSteps();
-  }
-  StepComparison comparison(
-      run_.parts, options_, [this](const std::string& path) { return current_text(path); },
-      run_.inputs.values, std::move(versions));
-  comparison.ignore_repeat();
-  co_return comparison.compare_with_baselines();
 }
 
 Task<void> EditCheck::compare() {
@@ -195,7 +175,7 @@ void EditCheck::print_notes(const ComparedSteps& compared) {
   for (const auto& [path, finding] : compared.findings) {
     for (const auto& [name, values] : finding.differences) {
       // A constant can be a password, so its value reaches no log.
-      if (session_.settings.has_terminal() && !values.empty() && !finding.is_allowed &&
+      if (session_.settings.has_terminal && !values.empty() && !finding.is_allowed &&
           !names_secret(name) && notices_.size() < kMostShownValues) {
         print(fmt::format("{} has changed from {}", name, values));
       }
@@ -356,7 +336,7 @@ std::vector<Notice> EditCheck::end_session(const std::vector<FormerResult>& form
   const bool is_over = is_for_good(phase);
   std::vector<Notice> notices;
   // A stop for a new result has named the steps that really used the old one.
-  const bool has_asked = phase == RunPhase::unknown && compares_new_results(state);
+  const bool has_asked = phase == RunPhase::unknown;
   if (!is_complete_ || (!started_.empty() && !has_asked)) {
     for (Sentence& sentence : new_results(state, run, former, is_over)) {
       notices.push_back(Notice::note(std::move(sentence)));

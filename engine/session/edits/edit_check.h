@@ -31,8 +31,6 @@ class EditCheck {
   void add_loaded(const std::string& path, const std::string& text);
   /// Records the outdated steps for input_changes(). Call it before a resume's first action.
   Task<void> compare();
-  /// Also compares the steps that on_replay = 'repeat' excuses, and records nothing.
-  Task<ComparedSteps> compare_despite_repeat();
   /// See record_result_users(). Call it after the files were compared.
   void find_result_users();
   /// Returns the findings and the command that repairs them; an empty string if there are none.

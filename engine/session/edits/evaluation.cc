@@ -79,7 +79,6 @@ class EvaluationPass {
                 .guess_used = {}}),
         scheduler_(state_, nullptr),
         loader_(state_, context.root, recipe_of_name(context.root, recipe.file), loader_host()) {
-    pure_.host().edition = context.parts.host.edition;
     pure_.host().run_folder = context.parts.host.run_folder;
   }
 
@@ -95,6 +94,7 @@ class EvaluationPass {
     host.modules = context_.parts.adapter.modules();
     host.source = recipe_.source;
     host.hides_null_fields = hides_null_fields(session_.state());
+    host.shows_mentioned_null = session_.state().old_rules.shows_mentioned_null;
     host.loaded = [this](const std::string& path, const std::string& text) {
       result_.sources[path] = text;
     };
@@ -116,7 +116,6 @@ class EvaluationPass {
                   {"opaque", kOpaqueValue},
                   {"scope", recipe_.scope},
                   {"run_id", context_.parts.run_id},
-                  {"edition", context_.parts.host.edition},
                   {"has_limit", !recorded_limit(session_.state()).empty()},
                   {"parameters", recipe_.parameters}});
     for (const luaL_Reg& native :
@@ -205,12 +204,7 @@ class EvaluationPass {
     const std::string path = lua::text_at(L, 1);
     const auto snapshot = static_cast<ValueGraph::Id>(lua_tointeger(L, 2));
     const std::string name = lua::text_at(L, 3);
-    OnReplay policy = name.empty() ? session_.root.on_replay : OnReplay::ask;
-    if (name == "reuse" || name == "repeat") {
-      policy = name == "reuse" ? OnReplay::reuse : OnReplay::repeat;
-    }
-    if (waives_checks(policy, session_.settings.stops) &&
-        !(policy == OnReplay::repeat && context_.ignores_repeat)) {
+    if (name.empty() ? waives_checks(session_.root.on_replay) : name == "reuse") {
       result_.waived.insert(path);
     }
     if (recipe_.changes_result && recipe_.changes_result(path, snapshot)) {
@@ -303,7 +297,7 @@ class EvaluationPass {
       return 1;
     }
     lua_pushstring(L, value ? "ok" : "unknown");
-    if (!value || (value->is_null() && context_.parts.host.edition >= 3)) {
+    if (!value || (value->is_null() && !session_.state().old_rules.setup_returns_null)) {
       return 1;
     }
     lua::push(L, *value);

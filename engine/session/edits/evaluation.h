@@ -62,7 +62,6 @@ struct EvaluationContext {
   std::filesystem::path root;
   RunVersions versions{};
   ValueGraph graph{};
-  bool ignores_repeat = false;                 ///< on_replay = 'repeat' excuses no step
   std::chrono::milliseconds time_left{5'000};  ///< processor time for all evaluations
 };
 

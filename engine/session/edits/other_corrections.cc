@@ -54,7 +54,7 @@ RunState state_after_comparison(const PreparedRun& run, RunOptions options) {
                            reporter,          no_hooks, run.context.writer};
   PreparedRun copy(context, options, open_run(context, options, nullptr));
   const RunState& state = copy.parts.journal.state();
-  copy.parts.session.settings.stops = run.parts.session.settings.stops;
+  copy.parts.session.settings.has_terminal = run.parts.session.settings.has_terminal;
   DirectoryChange change(context, options, copy, nullptr);
   change.check_commit();
   Header& header = copy.opened.file.header.value();
@@ -82,8 +82,8 @@ OtherCorrections find_other_corrections(const PreparedRun& run, const RunOptions
   }
   try {
     RunState state = state_after_comparison(run, allowed);
-    const bool asks_without_git =
-        must_stop(StopKind::file_without_git, run.parts.session.settings.stops);
+    const bool asks_without_git = must_stop(
+        StopKind::file_without_git, {.has_terminal = run.parts.session.settings.has_terminal});
     std::vector<InputChange> changes = input_changes(state, InputHistory(state));
     for (InputChange& change : changes) {
       const bool asks = change.evidence == ChangeEvidence::certain ||

@@ -15,9 +15,6 @@ namespace runbook {
 
 void record_result_users(PreparedRun& run, const RunOptions& options) {
   const RunState& state = run.parts.journal.state();
-  if (!compares_new_results(state)) {
-    return;
-  }
   const OutdatedSteps work(state);
   if (!work.corrects_list() || !work.has_consumers()) {
     return;

@@ -39,16 +39,21 @@ bool was_used(const RunState& state, const SecretVault& vault, const std::string
 std::set<std::string> steps_with_old_secret(const Session& session, const RunOptions& options,
                                             const std::string& secret) {
   std::set<std::string> paths;
-  if (options.purpose != Purpose::run ||
-      !must_stop(StopKind::stored_secret, session.settings.stops)) {
+  if (options.purpose != Purpose::run) {
     return paths;
   }
   const RunState& state = session.state();
   const InputHistory history(state);
+  const auto may_have_stored_it = [&](const StepState& step) {
+    const StepUsage* usage = history.usage_of(step);
+    if (state.old_rules.unrecorded_secrets.contains(step.finished)) {
+      return history.may_have_effect(step) && (usage == nullptr || !usage->keeps_result);
+    }
+    return usage != nullptr && usage->has_effect && usage->secrets.contains(secret);
+  };
   for (const StepState& step : state.steps) {
-    const StepUsage* usage = step.state == State::ok ? history.usage_of(step) : nullptr;
-    if (usage != nullptr && usage->has_effect && usage->secrets.contains(secret) &&
-        !is_ending(step.path) && !is_discarded_by(options, state, step.path)) {
+    if (step.state == State::ok && may_have_stored_it(step) && !is_ending(step.path) &&
+        !is_discarded_by(options, state, step.path)) {
       paths.insert(step.path);
     }
   }

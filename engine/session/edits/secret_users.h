@@ -17,7 +17,7 @@ std::set<std::string> secret_recipients(const RunState& state, const SecretVault
 /// true for a name by which the run has recorded no secret, such as that of a URL.
 bool was_used(const RunState& state, const SecretVault& vault, const std::string& secret);
 /// Returns the finished steps with side effects that have used the secret parameter, and that the
-/// session would keep. Returns none unless that stops the session.
+/// session would keep. If a session did not record its uses, all of its steps count.
 std::set<std::string> steps_with_old_secret(const Session& session, const RunOptions& options,
                                             const std::string& secret);
 

@@ -47,8 +47,6 @@ class StepComparison {
   StepComparison(EngineParts& parts, const RunOptions& options, SourceReader source,
                  Json parameters, RunVersions versions);
 
-  /// Also compares the steps that on_replay = 'repeat' excuses before edition 3.
-  void ignore_repeat() { context_.ignores_repeat = true; }
   /// Compares each step with the session in which it finished or was accepted.
   ComparedSteps compare_with_baselines();
   /// Compares only the effect of the parameters. The findings include calls of other recipes.

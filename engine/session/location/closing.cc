@@ -94,9 +94,8 @@ Task<void> delete_unneeded_copies(EngineParts& parts, const RunOptions& options,
   if (options.submission == 0) {
     co_await note_restored_files(parts, saved, has_ended, notes);
   }
-  const int edition = std::max(parts.host.edition, parts.session.settings.stops.edition);
-  const CopyRetention retention = choose_copies(state, saved, *supplied_secrets(parts.vault),
-                                                {.has_ended = has_ended, .edition = edition});
+  const CopyRetention retention =
+      choose_copies(state, saved, *supplied_secrets(parts.vault), has_ended);
   for (const std::string& name : retention.kept_secrets) {
     holders.push_back("its copy of " + name);
   }

@@ -112,11 +112,10 @@ DirectoryChange::DirectoryChange(const RunContext& context, const RunOptions& op
 
 void DirectoryChange::check_commit() {
   if (state_.sessions > 0 && options_.submission == 0) {
-    commit_warning_ =
-        check_run_commit(store_, state_, options_, run_.parts.session.settings.stops, has_moved_);
+    commit_warning_ = check_run_commit(store_, state_, options_, has_moved_);
   }
   old_commit_ = find_old_commit(store_, state_, options_);
-  if (old_commit_ && !asks_about_old_commit(run_.parts.session)) {
+  if (old_commit_ && options_.dry_run != nullptr) {
     add_commit_warning(kOutdatedCommit, *old_commit_);
   }
   old_git_use_ = find_old_git_use(store_, state_, options_);
@@ -191,13 +190,14 @@ void DirectoryChange::check_files() {
 }
 
 void DirectoryChange::check_other_files() {
-  const StopContext& stops = run_.parts.session.settings.stops;
-  const std::vector<std::string> others = check_uncommitted_changes(
-      state_, options_, files.run_files(), must_stop(StopKind::changed_commit, stops));
+  const std::vector<std::string> others =
+      check_uncommitted_changes(state_, options_, files.run_files(), true);
   if (others.empty()) {
     return;
   }
-  if (options_.dry_run == nullptr && must_stop(StopKind::untracked_files, stops)) {
+  if (options_.dry_run == nullptr &&
+      must_stop(StopKind::untracked_files,
+                {.has_terminal = run_.parts.session.settings.has_terminal})) {
     Prompt prompt;
     prompt.lines = {plain_text(
         fmt::format("The run last ran in {}. This checkout has uncommitted files of its own: {}.",

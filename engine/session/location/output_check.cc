@@ -14,6 +14,7 @@
 #include "engine/files/file_state.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/session/location/uncommitted_changes.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/store/shared_store.h"
 
@@ -79,9 +80,8 @@ void OutputCheck::load(SharedStore* shared, bool has_moved) {
   const bool is_job = options_.submission != 0;
   is_compared_ = has_moved_ && uses_files;
   // A CI runner may reset a checkout without replacing it.
-  may_restore_ = options_.restore_files || is_job || is_ci_variable_set() ||
-                 (is_compared_ && run_.parts.session.settings.stops.edition >= 2);
-  if (is_compared_ || may_restore_) {
+  may_restore_ = options_.restore_files || is_job || is_ci_variable_set() || is_compared_;
+  if (may_restore_) {
     load_edits(shared);
   }
   if (!is_compared_) {
@@ -96,14 +96,10 @@ void OutputCheck::load(SharedStore* shared, bool has_moved) {
   if (!edits_.deleted.empty()) {
     unrestorable_.push_back(deleted_files_work(edits_.deleted));
   }
-  for (MissingWork& work : unrestorable_) {
-    if (work.is_unsaved() &&
-        !must_stop(StopKind::unsaved_work, run_.parts.session.settings.stops)) {
-      work.kind = MissingWork::Kind::advisory;
-    }
+  if (auto work = unrecorded_edits(options_.root, state_, run_files()); work && !is_job) {
+    unrestorable_.push_back(std::move(*work));
   }
-  if (const auto warning = unknown_edits_warning(state_, is_job);
-      warning && may_restore_ && !is_new_container) {
+  if (const auto warning = unknown_edits_warning(state_, is_job); warning && !is_new_container) {
     edits_.warnings.push_back(*warning);
   }
 }
@@ -147,10 +143,6 @@ std::vector<std::string> OutputCheck::run_files() const {
 // The exception is a stop for the index, because `git add` needs the edited ones.
 void OutputCheck::check(std::vector<Notice>& notices, std::vector<Notice>& warnings) {
   compare();
-  if (stops() && found_.can_restore && options_.dry_run == nullptr &&
-      reporter_.observer.can_ask()) {
-    ask_to_restore();
-  }
   if (may_restore_ && (!stops() || lacks_only_index())) {
     restore(notices);
   }
@@ -173,17 +165,9 @@ void OutputCheck::compare() {
     }
   }
   if (has_moved_) {
-    found_.missing = missing_edits(edits_.missing, may_restore_);
+    found_.missing = missing_edits(edits_.missing);
     std::ranges::copy(unrestorable_, std::back_inserter(found_.missing));
   }
-  // Restoring is an answer only if it leaves nothing else to decide.
-  const auto is_restorable = [this](const DifferentFile& file) {
-    return edits_.restores(file.name);
-  };
-  found_.can_restore =
-      !may_restore_ && std::ranges::all_of(found_.files, is_restorable) &&
-      std::ranges::none_of(unrestorable_, &MissingWork::needs_decision) &&
-      std::ranges::none_of(missing_edits(edits_.missing, true), &MissingWork::needs_decision);
 }
 
 void OutputCheck::compare_named_file(const std::string& file, const LeftFile& writers) {
@@ -212,32 +196,13 @@ bool OutputCheck::stops() const {
   if (is_accepted_ || options_.purpose == Purpose::cancel) {
     return false;
   }
-  const StopContext& context = run_.parts.session.settings.stops;
-  return (!found_.files.empty() && must_stop(StopKind::missing_file, context)) ||
-         (std::ranges::any_of(found_.missing, &MissingWork::needs_decision) &&
-          must_stop(StopKind::missing_edit, context));
+  return !found_.files.empty() || std::ranges::any_of(found_.missing, &MissingWork::needs_decision);
 }
 
 bool OutputCheck::lacks_only_index() const {
   return found_.files.empty() && std::ranges::all_of(found_.missing, [](const MissingWork& work) {
            return !work.needs_decision() || work.kind == MissingWork::Kind::staged;
          });
-}
-
-void OutputCheck::ask_to_restore() {
-  Prompt prompt;
-  prompt.lines = {plain_text(
-      fmt::format("The run last ran in {}. This working directory lacks its edits of {}.",
-                  found_.origin, file_list(edits_.names(), ", ")))};
-  prompt.choices = {{'r', "[r]estore", "apply the edits to this checkout, and continue"},
-                    {'c', "[c]ontinue", "use the files as they are here"},
-                    {'x', "e[x]it", "change nothing"}};
-  const std::optional<std::string> choice = ask_before_session(reporter_, std::move(prompt));
-  is_accepted_ = choice == "c";
-  may_restore_ = choice == "r";
-  if (may_restore_) {
-    compare();
-  }
 }
 
 void OutputCheck::restore(std::vector<Notice>& notices) {

@@ -39,7 +39,6 @@ class OutputCheck {
   void compare_named_file(const std::string& file, const LeftFile& writers);
   bool stops() const;
   bool lacks_only_index() const;
-  void ask_to_restore();
   void restore(std::vector<Notice>& notices);
   void report(std::vector<Notice>& notices, std::vector<Notice>& warnings) const;
 

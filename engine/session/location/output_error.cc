@@ -39,10 +39,6 @@ std::string git_remedy(const OutputDifferences& found) {
 /// Says how to get the run's work into this directory.
 Advice::Answer transfer_answer(const RunOptions& options, const RunState& state,
                                const std::string& run, const OutputDifferences& found) {
-  if (found.can_restore) {
-    return {"restore the run's copies in this checkout (recommended)",
-            {repeated_command(options, run, {{"--restore-files"}})}};
-  }
   CommandLine next = repeated_command(options, run);
   next.preparation = git_remedy(found);
   if (!next.preparation.empty()) {

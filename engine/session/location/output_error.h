@@ -25,7 +25,6 @@ struct OutputDifferences {
   std::string origin;  ///< "host:/root" of the directory that has the run's files
   std::vector<DifferentFile> files;
   std::vector<MissingWork> missing;
-  bool can_restore = false;    ///< --restore-files resolves all that needs a decision
   bool can_stage = false;      ///< the files are restored, and only the index differs
   std::string revert_command;  ///< for those files, because a rerun would edit them a second time
 

@@ -56,14 +56,10 @@ bool keeps_approval(const RunState& state, const RunOptions& options) {
 
 /// In the run's own directory, another commit is usually a fix. A new container may instead be a CI
 /// job of another branch that reuses the workspace.
-bool stops_at_other_commit(const RunState& state, const RunOptions& options,
-                           const StopContext& stops, bool is_elsewhere) {
-  if (is_elsewhere) {
-    return must_stop(StopKind::changed_commit, stops);
-  }
-  return must_stop(StopKind::other_container, stops) && options.call_answers == nullptr &&
-         !is_job_session(state.session) && is_other_container(options, state.session) &&
-         keeps_approval(state, options);
+bool stops_at_other_commit(const RunState& state, const RunOptions& options, bool is_elsewhere) {
+  return is_elsewhere ||
+         (options.call_answers == nullptr && !is_job_session(state.session) &&
+          is_other_container(options, state.session) && keeps_approval(state, options));
 }
 
 }  // namespace
@@ -101,8 +97,7 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
 }
 
 std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
-                                                     const RunOptions& options,
-                                                     const StopContext& stops, bool is_elsewhere,
+                                                     const RunOptions& options, bool is_elsewhere,
                                                      const std::string& cluster) {
   const std::string here = read_git_head(options.root).commit;
   std::string left = commit_or_empty(
@@ -118,7 +113,7 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
   if (!sessions.back().later_commits.empty()) {  // a killed session has no recorded end
     left = commit_or_empty(sessions.back().later_commits.back());
   }
-  if (!options.accept_changes && stops_at_other_commit(state, options, stops, is_elsewhere)) {
+  if (!options.accept_changes && stops_at_other_commit(state, options, is_elsewhere)) {
     // The run may not have pushed its own commit. At its base, the next stop offers a fetch and a
     // rerun.
     const bool is_unavailable =
@@ -143,7 +138,7 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
     return std::nullopt;  // `run --continue` has recorded its own warning
   }
   const bool is_unreviewed = !options.accept_changes && keeps_approval(state, options) &&
-                             (is_elsewhere || state.places.back().host != host_name());
+                             state.places.back().host != host_name();
   const records::Warning warning{
       .kind = stop_name(StopKind::changed_commit),
       .call = {},

@@ -31,11 +31,10 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
 
 /// Compares the checkout with the commit that the last session left. Returns the warning to record
 /// if the run continues at another one. In another working directory, throws Error(run_outdated)
-/// instead if the table of stops requires that. Its commands submit the run to `cluster`, if one is
+/// instead, unless --accept-changes is given. Its commands submit the run to `cluster`, if one is
 /// given.
 std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
-                                                     const RunOptions& options,
-                                                     const StopContext& stops, bool is_elsewhere,
+                                                     const RunOptions& options, bool is_elsewhere,
                                                      const std::string& cluster = {});
 
 /// For another working directory: returns a warning if it is on another branch, although no step

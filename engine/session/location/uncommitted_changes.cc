@@ -68,6 +68,12 @@ Error uncommitted_error(const RunOptions& options, const std::string& message,
       Json{{"run", options.run}});
 }
 
+bool is_among_run_files(const std::string& name, const GitPaths& run_files) {
+  return std::ranges::any_of(run_files, [&name](const std::string& own) {
+    return is_under(name, own) || is_under(own, name);
+  });
+}
+
 class UncommittedChanges {
  public:
   UncommittedChanges(const RunState& state, const RunOptions& options, GitPaths run_files)
@@ -110,10 +116,7 @@ class UncommittedChanges {
 
  private:
   bool is_run_file(const std::string& path) const {
-    const std::string name = name_from_root(options_.root, top_, path);
-    return std::ranges::any_of(run_files_, [&name](const std::string& own) {
-      return is_under(name, own) || is_under(own, name);
-    });
+    return is_among_run_files(name_from_root(options_.root, top_, path), run_files_);
   }
 
   [[noreturn]] void stop(const char* difference, const GitPaths& paths,
@@ -164,6 +167,24 @@ std::vector<std::string> check_uncommitted_changes(const RunState& state, const 
            records::kSource.exists(state, name_from_root(options.root, top, path));
   });
   return files;
+}
+
+std::optional<MissingWork> unrecorded_edits(const std::filesystem::path& root,
+                                            const RunState& state,
+                                            const std::vector<std::string>& run_files) {
+  if (!state.old_rules.unguarded_sessions.contains(state.starts.back())) {
+    return std::nullopt;
+  }
+  GitState left = recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
+  const std::filesystem::path top = git_work_tree(root);
+  std::erase_if(left.files, [&](const std::string& path) {
+    return is_among_run_files(name_from_root(root, top, path), run_files);
+  });
+  if (left.files.empty() || !left.changes || inspect_git(root).changes == left.changes) {
+    return std::nullopt;
+  }
+  return MissingWork{.subject = "the uncommitted changes of " + file_list(left.files, ", "),
+                     .reason = "an earlier version of runbook kept no copy"};
 }
 
 std::string other_files_warning(const std::vector<std::string>& files) {

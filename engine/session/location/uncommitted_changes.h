@@ -1,10 +1,13 @@
 #pragma once
 // The check that another working directory has the same uncommitted files as the last session.
 
+#include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/files/edits/missing_work.h"
 #include "engine/journal/run_state.h"
 #include "engine/session/run_options.h"
 
@@ -17,6 +20,12 @@ namespace runbook {
 std::vector<std::string> check_uncommitted_changes(const RunState& state, const RunOptions& options,
                                                    std::vector<std::string> run_files,
                                                    bool may_stop);
+
+/// Returns the uncommitted changes that the last session has left without recording its edits, if
+/// this checkout has others. `run_files` have their own checks.
+std::optional<MissingWork> unrecorded_edits(const std::filesystem::path& root,
+                                            const RunState& state,
+                                            const std::vector<std::string>& run_files);
 
 /// Returns the text of the lasting warning about such files, and its record.
 std::string other_files_warning(const std::vector<std::string>& files);

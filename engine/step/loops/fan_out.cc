@@ -356,7 +356,7 @@ Task<std::vector<RawJson>> run_items(Session& session, Scope& outer, FanOutSpec 
   Scope scope = open_group(session, outer, spec.segment, spec.renamed_from);
   settle_names(session, scope.path, items);
   if (may_have_removed_items(session, scope.path)) {
-    co_await check_removed_items(session, scope.path, items.size(), scope.on_replay);
+    co_await check_removed_items(session, scope.path, items.size());
   }
   const std::string any_item = join_path(scope.path, "*");
   if (!session.settings.replay_only && !spec.keep_going && !spec.rollout &&

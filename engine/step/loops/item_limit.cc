@@ -133,12 +133,9 @@ void check_exclusions(Session& session, const std::string& path, const std::vect
     const std::string problem =
         fmt::format("{} in --limit excludes no item of {}; {}",
                     shell_word((glob.excludes ? "!" : "") + glob.text), path, advice);
-    if (must_stop(StopKind::mistyped_limit, session.settings.stops) || lacks_comma(glob)) {
-      const Error error(Code::limit_unmatched, problem, {},
-                        Json{{"loop", path}, {"exclusion", glob.text}});
-      throw SessionStop(RunPhase::interrupted, error);
-    }
-    session.warn("unmatched_limit", problem);
+    const Error error(Code::limit_unmatched, problem, {},
+                      Json{{"loop", path}, {"exclusion", glob.text}});
+    throw SessionStop(RunPhase::interrupted, error);
   }
 }
 

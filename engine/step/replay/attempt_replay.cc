@@ -42,7 +42,7 @@ void predict_stop(const Session& session, const Attempt& attempt, const replay::
     return;
   }
   const StopKind kind = repeats ? StopKind::repeated_change : StopKind::partial_load;
-  if (will_stop(kind, session.settings.stops, attempt.on_replay)) {
+  if (must_stop(kind, {.on_replay = attempt.on_replay})) {
     error.detail["next_stop"] = {{"kind", stop_name(kind)}, {"step", attempt.path}};
   }
 }
@@ -136,7 +136,6 @@ Task<void> AttemptReplay::begin(const Scope& scope) {
     co_await examine_nested_calls(scope);
   }
   earlier_ = replay::analyze(trace, finality_of(session.state(), attempt.path, trace));
-  marked_followers = find_marked_followers(session.state(), attempt.path, trace);
   for (const replay::TracedCall& call : trace.calls) {
     const replay::EarlierCall* earlier = call.is_own() ? &earlier_.at(call.key) : nullptr;
     if (earlier != nullptr && earlier->finished == &call && earlier->follower != nullptr) {
@@ -246,11 +245,7 @@ void AttemptReplay::review_failure(Error& error) {
 void AttemptReplay::list_repeated_changes(const replay::Trace& whole, Error& error) const {
   const replay::EarlierCalls calls =
       replay::analyze(whole, finality_of(session.state(), attempt.path, whole));
-  const MarkedFollowers marked = find_marked_followers(session.state(), attempt.path, whole);
   for (const replay::TracedCall* call : predict_repeated_changes(whole, calls)) {
-    if (attempt.on_replay == OnReplay::unset && marked.contains(call->key)) {
-      continue;
-    }
     Json& listed = error.detail["repeats"];
     const Json name = call->name();
     if (listed.size() < kMostListedRepeats && std::count(listed.begin(), listed.end(), name) == 0) {

@@ -66,8 +66,7 @@ class AttemptReplay {
   Attempt& attempt;
   CallTracer tracer;
   ReplayConflicts conflicts;
-  replay::Trace trace;               ///< of the earlier attempts
-  MarkedFollowers marked_followers;  ///< of `trace`
+  replay::Trace trace;  ///< of the earlier attempts
 
   // See replay::PresentCall.
   replay::Targets rewritten, touched, reused, misread;
@@ -76,8 +75,6 @@ class AttemptReplay {
   bool has_change = false;  ///< an idempotent call has finished
   bool has_reader =
       false;  ///< it has made a call that a new attempt repeats, and that may read any file
-  /// The call in `trace` whose mark as done has made this attempt skip a change; else null.
-  const replay::TracedCall* marked_call = nullptr;
   std::string failed_script;  ///< the error message of the last failed once script
 
   /// The outermost primitive written in Lua that is running. Its inner calls are not compared.

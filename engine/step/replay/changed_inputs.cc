@@ -84,15 +84,10 @@ void find_outdated_tags(Session& session) {
             "whole step: ",
             GitRefs(session.settings.root).resolve("HEAD"), fmt::join(tags, ", ")) +
         Sentence(rerun);
-    if (asks_about_old_commit(session)) {
-      record_replay_warning(session.journal,
-                            {.step = step,
-                             .kind = "outdated_tag",
-                             .text = session.vault.conceal(sentence_text(text))},
-                            0);
-    } else {
-      session.warn("outdated_tag", text, step);
-    }
+    record_replay_warning(
+        session.journal,
+        {.step = step, .kind = "outdated_tag", .text = session.vault.conceal(sentence_text(text))},
+        0);
   }
 }
 
@@ -106,16 +101,6 @@ void accept_steps_kept_after_rerun(Session& session) {
       session.journal.append(records::kChangesAccepted.event(session.state().last), step->path);
     }
   }
-}
-
-/// Before edition 3, --reuse of a file's first user accepts the file for all its users.
-OutdatedWork finding_of_file(Session& session, const InputChange& change) {
-  OutdatedWork finding;
-  finding.conflict.kind = StopKind::changed_input;
-  finding.conflict.step = change.steps.front()->path;
-  finding.conflict.text = change.text();
-  finding.accept = [&session, file = change.file] { session.inputs.accept(file); };
-  return finding;
 }
 
 /// Removes the steps that --reuse names from the changes, and records that they stay as they are.
@@ -134,9 +119,7 @@ void accept_reused_steps(Session& session, std::vector<InputChange>& changes) {
         session.journal.append(records::kChangesAccepted.event(session.state().last), step->path);
       }
       // If the flag names a loop, it must not also answer a conflict in the loop's failed item.
-      if (must_stop(StopKind::changed_command_input, session.settings.stops)) {
-        session.used_reuse.insert(*flag);
-      }
+      session.used_reuse.insert(*flag);
       reused.steps.push_back(step);
       return true;
     });
@@ -158,7 +141,7 @@ bool is_edited_value(const InputChange& change) {
 }
 
 /// Edited values decide the kind and the step, which scripts read, only if nothing else differs.
-OutdatedWork finding_of_changes(const Session& session, std::vector<InputChange> changes) {
+OutdatedWork finding_of_changes(std::vector<InputChange> changes) {
   OutdatedWork finding;
   finding.conflict.text = changes_text(changes);
   if (!std::ranges::all_of(changes, is_edited_value)) {
@@ -170,29 +153,21 @@ OutdatedWork finding_of_changes(const Session& session, std::vector<InputChange>
   const auto first = std::ranges::min_element(
       changes, {}, [](const InputChange& change) { return change.steps.front()->index; });
   finding.conflict.kind = is_declared ? StopKind::changed_input : StopKind::changed_command_input;
-  finding.warning_kind = kind_of_changes(changes, stop_name(finding.conflict.kind));
   finding.conflict.step = first->steps.front()->path;
-  if (!must_stop(finding.conflict.kind, session.settings.stops)) {
-    finding.conflict.text += ". That work is kept. With edition = 3, the resume would stop and ask";
-  }
   return finding;
 }
 
-/// EditCheck warns of edited values if they do not stop the session.
 void add_finding_of_changes(Session& session, std::vector<InputChange> changes,
                             std::vector<OutdatedWork>& findings) {
-  const StopContext& stops = session.settings.stops;
-  const bool asks = must_stop(StopKind::changed_command_input, stops);
-  session.has_compared_work = true;
+  const bool asks_without_git =
+      must_stop(StopKind::file_without_git, {.has_terminal = session.settings.has_terminal});
   accept_reused_steps(session, changes);
-  std::erase_if(changes, [&](const InputChange& change) {
-    return change.evidence == ChangeEvidence::weak || (is_edited_value(change) && !asks) ||
-           (change.evidence == ChangeEvidence::without_git &&
-            !must_stop(StopKind::file_without_git, stops));
+  std::erase_if(changes, [asks_without_git](const InputChange& change) {
+    return change.evidence == ChangeEvidence::weak ||
+           (change.evidence == ChangeEvidence::without_git && !asks_without_git);
   });
-  if (!changes.empty() && (must_stop(StopKind::edited_value, stops) ||
-                           !std::ranges::all_of(changes, is_edited_value))) {
-    findings.push_back(finding_of_changes(session, changes));
+  if (!changes.empty()) {
+    findings.push_back(finding_of_changes(std::move(changes)));
   }
 }
 
@@ -266,22 +241,13 @@ std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& st
 }
 
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) {
-  const SessionSettings& settings = session.settings;
-  const bool asks = must_stop(StopKind::changed_command_input, settings.stops);
   for (const std::string& note : session.inputs.compare()) {
     session.notice(note);
   }
   find_outdated_tags(session);
   record_input_answers(session);
-  std::vector<InputChange> changes;
-  for (InputChange& change : input_changes(session.state(), InputHistory(session.state()))) {
-    if (change.cause == InputChange::Cause::declared && !asks) {
-      findings.push_back(finding_of_file(session, change));
-    } else {
-      changes.push_back(std::move(change));
-    }
-  }
-  add_finding_of_changes(session, std::move(changes), findings);
+  add_finding_of_changes(session, input_changes(session.state(), InputHistory(session.state())),
+                         findings);
   warn_of_possible_changes(session);
   warn_of_unconfirmed_changes(session);
   accept_steps_kept_after_rerun(session);

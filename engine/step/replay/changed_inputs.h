@@ -15,7 +15,7 @@ std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& st
                                                               const std::filesystem::path& root);
 
 /// Compares the inputs, prints the notes, and adds one finding for all outdated steps, which
-/// belongs to the first of them. Before edition 3, each declared input has a finding of its own.
+/// belongs to the first of them.
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings);
 
 /// Asks only about edited values, which a new result can change during a session. May throw
@@ -27,7 +27,8 @@ void check_edited_values(Session& session);
 /// REQUIRES: session.inputs.is_paused().
 void check_inputs_after_pause(Session& session, const std::string& step);
 /// Call it before an attempt takes the recorded result of a once call. If an input of that call has
-/// changed since, warns or throws SessionStop.
+/// changed since, throws SessionStop, unless
+/// --reuse or `on_replay` accepts that.
 void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const CallState& call);
 
 }  // namespace runbook

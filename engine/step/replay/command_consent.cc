@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <chrono>
 #include <optional>
 #include <vector>
 
@@ -16,15 +15,12 @@
 namespace runbook {
 namespace {
 
-/// A probe that can lead only to a warning neither delays the run nor uses up a test's mocks.
 Task<Outcome::Kind> probe_failed_step(Session& session, const Scope& outer, const CallState& call,
                                       const StepSpec& spec) {
-  const bool can_stop = must_stop(StopKind::failed_command, session.settings.stops);
-  if (!spec.options.probe || (!can_stop && session.settings.has_mocks)) {
+  if (!spec.options.probe) {
     co_return Outcome::Kind::cannot_tell;
   }
-  const auto limit =
-      can_stop ? spec.options.timeout.value_or(kSettleLimit) : std::chrono::milliseconds(0);
+  const auto limit = spec.options.timeout.value_or(kSettleLimit);
   Outcome outcome = co_await ask_step_probe(session, call.step, spec, limit, outer.cancel);
   outcome.evidence = outcome.evidence.value_or(spec.options.evidence);
   co_return unless_unproven(session, call, outcome).kind;
@@ -40,24 +36,17 @@ Task<bool> has_created_nothing(Session& session, const Scope& outer, const CallS
 }
 
 /// That question is asked even of an operator who resumes, so it replaces this one.
-bool asks_about_partial_load(const Session& session, const Scope& outer, const CallState& call,
+bool asks_about_partial_load(const Scope& outer, const CallState& call,
                              const StepOptions& options) {
   const OnReplay policy =
       options.on_replay == OnReplay::unset ? outer.on_replay : options.on_replay;
-  return is_partial_load(call) &&
-         must_stop(StopKind::partial_load, session.settings.stops, {.on_replay = policy});
+  return is_partial_load(call) && must_stop(StopKind::partial_load, {.on_replay = policy});
 }
 
 Task<void> report_failed_command(Session& session, const Scope& outer, const CallState& call,
                                  bool looks_done) {
   const char* evidence =
       looks_done ? "the step's probe reports that it is done" : "it may be partly done";
-  if (!must_stop(StopKind::failed_command, session.settings.stops)) {
-    session.warn(stop_name(StopKind::failed_command),
-                 fmt::format("the failed {} is repeated, although {}", call.primitive, evidence),
-                 call.step);
-    co_return;
-  }
   Error error(Code::command_unconfirmed,
               fmt::format("the failed {} in {} was not repeated, because {}", call.primitive,
                           call.step, evidence),
@@ -88,7 +77,7 @@ Task<void> require_command_consent(Session& session, const Scope& outer, const S
   }
   if (probed == Outcome::Kind::not_done || step.session <= session.settings.consented_sessions ||
       spec.options.on_unknown == OnUnknown::rerun ||
-      asks_about_partial_load(session, outer, *call, spec.options)) {
+      asks_about_partial_load(outer, *call, spec.options)) {
     co_return;
   }
   const bool is_absent = co_await has_created_nothing(session, outer, *call);

@@ -166,10 +166,6 @@ void ConcurrentWrites::check(const ItemWrite& write) {
       fmt::format("fs.write: the concurrent step \"{}\" has written {} since this item read it",
                   write.other_writer, short_file_name(session_, write.target));
   std::string hint = "set jobs = 1 on the loop, so that its items edit the file one at a time";
-  if (!must_stop(StopKind::overwritten_edit, session_.settings.stops)) {
-    session_.warn("concurrent write", problem + ", so an edit may be lost; " + hint, write.step);
-    return;
-  }
   std::erase_if(files_.at(write.target).open,
                 [&write](const auto& entry) { return entry.lock().get() == &write; });
   record_outdated_reads(write.target);

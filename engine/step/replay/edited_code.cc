@@ -28,8 +28,7 @@ void note_step_code(Session& session, const StepState* step, const StepSpec& spe
   const OnReplay policy =
       spec.options.on_replay == OnReplay::unset ? session.root.on_replay : spec.options.on_replay;
   if (session.is_replaying() && step->state == State::ok && !step->marked &&
-      !only_waits(step->kind) && !is_ending(step->path) &&
-      !waives_checks(policy, session.settings.stops) &&
+      !only_waits(step->kind) && !is_ending(step->path) && !waives_checks(policy) &&
       is_project_code(session.settings.root, spec.site)) {
     session.replayed.edited[step->index] = spec.body_hash;
   }

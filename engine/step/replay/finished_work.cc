@@ -12,37 +12,16 @@
 namespace runbook {
 namespace {
 
-/// Before edition 3, --reuse also keeps finished work when it answers a predicted question, or one
-/// about a step inside the named one.
-bool is_kept_by_other_answer(const SessionSettings& settings, const std::string& step) {
-  return settings.stops.edition < 3 &&
-         std::ranges::any_of(settings.reuse, [&](const std::string& name) {
-           return is_under(step, name) &&
-                  std::ranges::count(settings.open_questions, name, &OpenConflict::step) == 0;
-         });
-}
-
 /// Returns false if the finding needs an operator's decision.
 bool resolve_finding(Session& session, const OutdatedWork& finding) {
-  const SessionSettings& settings = session.settings;
   const ReplayConflict& conflict = finding.conflict;
-  if (waives_checks(finding.on_replay, settings.stops) ||
-      reuse_flag_for(settings, conflict.step) != nullptr) {
-    session.notice("keeping " + shown_step(session.state(), conflict.step) + ", although " +
-                   conflict.text);
-    finding.accept();
-    return true;
-  }
-  const bool is_open = std::ranges::find(settings.open_questions, stop_name(conflict.kind),
-                                         &OpenConflict::kind) != settings.open_questions.end();
-  if (finding.accept && is_kept_by_other_answer(settings, conflict.step)) {
-    finding.accept();
-  } else if (must_stop(conflict.kind, settings.stops,
-                       {.on_replay = finding.on_replay, .is_open_question = is_open})) {
+  if (must_stop(conflict.kind, {.on_replay = finding.on_replay}) &&
+      reuse_flag_for(session.settings, conflict.step) == nullptr) {
     return false;
   }
-  session.warn(finding.warning_kind.empty() ? stop_name(conflict.kind) : finding.warning_kind,
-               ForeignText{conflict.text}, conflict.step);
+  session.notice("keeping " + shown_step(session.state(), conflict.step) + ", although " +
+                 conflict.text);
+  finding.accept();
   return true;
 }
 
@@ -61,11 +40,6 @@ const std::string* reuse_flag_for(const SessionSettings& settings, const std::st
                : question->row().is_about_finished_work;
   });
   return flag == settings.reuse.end() ? nullptr : &*flag;
-}
-
-bool needs_decision(const SessionSettings& settings, const OutdatedWork& finding) {
-  return reuse_flag_for(settings, finding.conflict.step) == nullptr &&
-         must_stop(finding.conflict.kind, settings.stops, {.on_replay = finding.on_replay});
 }
 
 void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings) {

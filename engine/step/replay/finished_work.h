@@ -10,19 +10,15 @@ namespace runbook {
 
 struct OutdatedWork {
   ReplayConflict conflict;  ///< its step did the work, and its row is_about_finished_work
-  OnReplay on_replay = OnReplay::unset;  ///< of that step
+  OnReplay on_replay = OnReplay::ask;  ///< of that step
   /// Records that the work is kept, so that later sessions do not report the same finding.
   std::function<void()> accept{};
-  std::string warning_kind{};  ///< if it only warns; default: the name of the conflict's row
 };
 
 /// Returns the name of --reuse that keeps this finished step; null if there is none.
 const std::string* reuse_flag_for(const SessionSettings& settings, const std::string& step);
 
-/// Returns whether resolve_outdated_work() would stop a session at a terminal for this finding.
-bool needs_decision(const SessionSettings& settings, const OutdatedWork& finding);
-
-/// Accepts the findings that --reuse or `on_replay` answers. Warns of the others, or throws
+/// Accepts the findings that --reuse or `on_replay` answers. For the others, throws
 /// SessionStop with one question for each of their steps.
 void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings);
 

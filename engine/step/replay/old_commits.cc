@@ -22,7 +22,7 @@ void record_old_commit_work(Session& session, const std::string& step, const cha
   const auto known = records::kOldCommitWork.find(session.state(), step, key);
   const bool is_known = known && known->fact == work.fact;
   work.found = is_known ? known->found : session.state().last + 1;
-  work.is_asked = !work.fact.empty() && asks_about_old_commit(session);
+  work.is_asked = !work.fact.empty() && session.dry_run == nullptr;
   if (!is_known || known->is_asked != work.is_asked) {
     session.journal.append(records::kOldCommitWork.event(work, key), step);
   }
@@ -38,10 +38,6 @@ bool are_tags_at_head(const Session& session, std::vector<std::string> tags) {
 }
 
 }  // namespace
-
-bool asks_about_old_commit(const Session& session) {
-  return session.dry_run == nullptr && must_stop(StopKind::old_commit, session.settings.stops);
-}
 
 void record_old_commit_result(Session& session, const std::string& step, const std::string& commit,
                               const std::string& head) {

@@ -10,8 +10,6 @@
 
 namespace runbook {
 
-bool asks_about_old_commit(const Session& session);
-
 /// Replaces the earlier finding. `step` is empty if no result names an old commit.
 void record_old_commit_result(Session& session, const std::string& step, const std::string& commit,
                               const std::string& head);

@@ -126,7 +126,7 @@ class JournalDeploymentLog final : public DeploymentLog {
             .before = {change.before},
             .is_once = change.is_once,
             .is_partial = change.is_partial,
-            .is_waived = waives_checks(attempt_->on_replay, session_.settings.stops)};
+            .is_waived = waives_checks(attempt_->on_replay)};
   }
 
   std::optional<ContentChange> checked_change(const std::string& step, const std::string& key,
@@ -161,11 +161,10 @@ class JournalDeploymentLog final : public DeploymentLog {
   }
 
   /// An earlier record continues to decide the check. A patch is added after it, because it must
-  /// be repeated if that step deploys again. Before edition 3, the check only warns.
+  /// be repeated if that step deploys again.
   void record_unchanged(const std::string& step, const std::string& key, ContentChange change,
                         DeploymentStatus& status) {
     change.is_once = change.is_once && !change.is_partial;  // the patch may have been rejected
-    change.is_waived = change.is_waived || session_.settings.stops.edition < 3;
     const std::optional<ContentChange> last = last_change(key, status);
     if (!last) {
       record_change(step, key, std::move(change), status);

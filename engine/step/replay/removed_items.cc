@@ -12,11 +12,6 @@
 namespace runbook {
 namespace {
 
-/// From edition 3, the list may also come from a command or from edited code.
-bool checks_any_list(const Session& session) {
-  return must_stop(StopKind::changed_command_input, session.settings.stops);
-}
-
 bool has_finished_work(const RunState& state, const InputHistory& history, const StepState& item) {
   return std::ranges::any_of(state.steps, [&](const StepState& step) {
     return is_under(step.path, item.path) &&
@@ -36,9 +31,7 @@ bool was_input_read_again(const Session& session, const InputHistory& history,
       return false;
     }
     // An enclosing step runs again in every resume, and may list only the work that is left.
-    return !usage->inputs.empty() ||
-           (checks_any_list(session) &&
-            (!usage->reads.files.empty() || !is_under(item.path, step.path)));
+    return !usage->inputs.empty() || !usage->reads.files.empty() || !is_under(item.path, step.path);
   });
 }
 
@@ -74,12 +67,10 @@ InputHistory::Steps find_removed_items(const Session& session, const std::string
 
 bool may_have_removed_items(const Session& session, const std::string& loop) {
   return session.settings.resumed && !session.settings.replay_only && session.dry_run == nullptr &&
-         !is_ending(loop) && session.state().loop_sizes.contains(loop) &&
-         (checks_any_list(session) || records::kInputsVerified.exists(session.state()));
+         !is_ending(loop) && session.state().loop_sizes.contains(loop);
 }
 
-Task<void> check_removed_items(Session& session, std::string loop, std::size_t size,
-                               OnReplay on_replay) {
+Task<void> check_removed_items(Session& session, std::string loop, std::size_t size) {
   if (find_removed_items(session, loop, size).empty()) {
     co_return;
   }
@@ -98,12 +89,6 @@ Task<void> check_removed_items(Session& session, std::string loop, std::size_t s
       "the list of \"{}\" no longer has {}, whose work is done. A new item may repeat that work "
       "under another key",
       loop, listed_steps(removed));
-  const StopCase found{.on_replay = on_replay,
-                       .is_open_question = !session.settings.open_questions.empty()};
-  if (!must_stop(StopKind::removed_item, session.settings.stops, found)) {
-    session.warn(stop_name(conflict.kind), conflict.text, conflict.step);
-    co_return;
-  }
   Error error(Code::replay_conflict, conflict.text, {}, conflict_fields_json(conflict));
   error.path = conflict.step;
   session.open_conflicts.push_back(std::move(conflict));

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/step/replay/rollback_watch.h"
 
@@ -79,25 +78,6 @@ OnReplay ReplayConflicts::take_flag() {
   return reuse > repeat ? OnReplay::reuse : OnReplay::repeat;
 }
 
-// Repeating could revert work that did not exist when the operator answered. An interruption alone
-// does not end an answer: the questions of a step and its nested step would alternate forever.
-void ReplayConflicts::expire_repeats() {
-  const auto is_repeat = [](const auto& answer) { return answer.second == OnReplay::repeat; };
-  if (must_stop(StopKind::outdated_answer, session_.settings.stops)) {
-    std::erase_if(answers_.by_subject, is_repeat);
-    return;
-  }
-  for (const auto& answer : answers_.by_subject) {
-    if (is_repeat(answer) && attempt_.on_replay != OnReplay::repeat) {
-      outdated_.insert(answer.first);
-    }
-  }
-}
-
-bool ReplayConflicts::is_outdated(const std::string& subject) const {
-  return outdated_.contains(answers_.by_subject.contains(subject) ? subject : kAllConflicts);
-}
-
 void ReplayConflicts::load_answers(const replay::Trace& trace) {
   const RunState& state = session_.state();
   answers_ = trace.answers;
@@ -107,14 +87,16 @@ void ReplayConflicts::load_answers(const replay::Trace& trace) {
       (has_ended || has_waited_since(state, attempt_.path, answers_.sequence))) {
     answers_.by_subject.clear();
   }
+  // Repeating could revert work that did not exist when the operator answered. An interruption
+  // alone does not end an answer: the questions of a step and its nested step would alternate.
   if (!answers_.by_subject.empty() &&
       has_kept_work_since(state, attempt_.path, trace, answers_.sequence)) {
-    expire_repeats();
+    std::erase_if(answers_.by_subject,
+                  [](const auto& answer) { return answer.second == OnReplay::repeat; });
   }
   if (const OnReplay answer = take_flag(); answer != OnReplay::unset) {
     if (answers_.question.empty()) {
       answers_.by_subject = {{kAllConflicts, answer}};
-      outdated_.clear();
     } else {
       answers_.by_subject[answers_.question] = answer;
     }
@@ -139,14 +121,7 @@ OnReplay ReplayConflicts::answer_for(const std::string& subject) const {
   return OnReplay::unset;
 }
 
-void ReplayConflicts::reuse_by_default(const std::string& subject) {
-  if (answer_for(subject) == OnReplay::unset) {
-    answers_.by_subject[subject] = OnReplay::reuse;
-  }
-}
-
-OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse,
-                                     StopKind kind) const {
+OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse) const {
   OnReplay policy = answer_for(subject);
   if (policy == OnReplay::unset) {
     policy = awaits_kept_call() ? OnReplay::reuse : attempt_.on_replay;
@@ -154,18 +129,11 @@ OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse,
   // An inserted call has never been made, so only an answer to its own question skips it.
   can_reuse =
       can_reuse && (!subject.starts_with(kEditedCall) || answers_.by_subject.contains(subject));
-  const StopCase found{.on_replay = policy,
-                       .is_open_question = !session_.settings.open_questions.empty(),
-                       .is_retry = attempt_.is_retry};
-  const StopKind row = subject == kOverwrittenExport ? StopKind::overwritten_export : kind;
-  if (must_stop(row, session_.settings.stops, found) || (policy == OnReplay::reuse && !can_reuse)) {
-    return OnReplay::ask;
-  }
-  return policy;
+  return policy == OnReplay::reuse && !can_reuse ? OnReplay::ask : policy;
 }
 
 bool ReplayConflicts::resolve_external(const ReplayConflict& conflict, const std::string& subject) {
-  const OnReplay policy = policy_for(subject, true, conflict.kind);
+  const OnReplay policy = policy_for(subject, true);
   if (!conflict.can_reuse && answer_for(subject) == OnReplay::unset &&
       (policy == OnReplay::reuse || policy == OnReplay::repeat)) {
     session_.warn("unreusable_call", conflict.text);
@@ -177,7 +145,7 @@ bool ReplayConflicts::resolve_external(const ReplayConflict& conflict, const std
 bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subject,
                               const std::function<std::string()>& details) {
   conflict.step = attempt_.path;
-  const OnReplay policy = policy_for(subject, conflict.can_reuse, conflict.kind);
+  const OnReplay policy = policy_for(subject, conflict.can_reuse);
   if (policy == OnReplay::ask) {
     conflict.details = details();
     const auto rollback = RollbackWatch::of(session_).interrupted_rollback(attempt_);
@@ -187,26 +155,10 @@ bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subjec
     }
     throw SessionStop(RunPhase::unknown, ask(std::move(conflict), subject, Code::replay_conflict));
   }
-  const bool is_new = reported_.insert(stop_name(conflict.kind) + conflict.call).second;
-  if (is_new && policy == OnReplay::reuse) {
+  if (policy == OnReplay::reuse &&
+      reported_.insert(stop_name(conflict.kind) + conflict.call).second) {
     session_.notice(
         fmt::format("{}: reusing the earlier result of {}", attempt_.path, conflict.call));
-  } else if (is_new && policy == OnReplay::unset) {
-    record_replay_warning(session_.journal,
-                          {conflict.step, stop_name(conflict.kind), conflict.call, conflict.text},
-                          attempt_.number);
-    if (session_.warn_of_conflict) {
-      conflict.details = details();
-      session_.warn_of_conflict(conflict);
-    }
-  } else if (is_new && is_outdated(subject)) {
-    session_.warn(
-        stop_name(conflict.kind),
-        fmt::format("{} is repeated because of an earlier --repeat, and may revert work that the "
-                    "step has finished since. To stop in this case, set edition = 3 in the "
-                    "recipe's header",
-                    conflict.call),
-        attempt_.path);
   }
   has_reused_ |= policy == OnReplay::reuse;
   has_repeated_ |= policy != OnReplay::reuse;

@@ -35,11 +35,8 @@ class ReplayConflicts {
 
   /// Returns the operator's answer, or `unset`.
   OnReplay answer_for(const std::string& subject) const;
-  /// Answers with `reuse` for the rest of the attempt, unless the operator has given an answer.
-  void reuse_by_default(const std::string& subject);
-  /// Returns `reuse`, `repeat`, `ask`, or `unset` for a repeat with a warning.
-  OnReplay policy_for(const std::string& subject, bool can_reuse,
-                      StopKind kind = StopKind::repeated_change) const;
+  /// Returns `reuse`, `repeat` or `ask`.
+  OnReplay policy_for(const std::string& subject, bool can_reuse) const;
   /// Returns true to reuse the earlier result and false to repeat the call, or throws SessionStop.
   /// `details` is called only if the conflict is shown.
   bool resolve(ReplayConflict conflict, const std::string& subject,
@@ -69,16 +66,13 @@ class ReplayConflicts {
 
  private:
   OnReplay take_flag();
-  void expire_repeats();
-  bool is_outdated(const std::string& subject) const;
   Error ask(ReplayConflict conflict, const std::string& subject, Code code);
 
   Session& session_;
   const Attempt& attempt_;
   CallTracer& tracer_;
   replay::Answers answers_;
-  std::set<std::string> outdated_;  ///< the subjects of answers that edition 3 would discard
-  Sequence kept_call_ = 0;          ///< the last call for which keeps_call() is true
+  Sequence kept_call_ = 0;  ///< the last call for which keeps_call() is true
   std::set<std::string> reported_;
   bool has_asked_ = false;
   bool has_reused_ = false;

@@ -172,7 +172,7 @@ std::optional<Json> ReplayedCall::replay_change() {
     if (policy != OnReplay::reuse && find_applied_plan(replay_, call_) != nullptr) {
       return std::nullopt;  // the new plan shows whether the applied one is still right
     }
-    if (can_preview_ && (policy == OnReplay::ask || policy == OnReplay::unset)) {
+    if (can_preview_ && policy == OnReplay::ask) {
       conflicting_ = earlier;
       return std::nullopt;
     }
@@ -195,20 +195,6 @@ std::optional<Json> ReplayedCall::replay_after_preview(bool is_unchanged) {
 std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierCall& earlier) {
   const TracedCall& finished = *earlier.finished;
   const bool is_identical = &earlier == earlier_;
-  const bool is_undecided = replay_.conflicts.policy_for(kAllChanges, true) == OnReplay::unset;
-  if (is_undecided && is_identical && finished.end.has_value &&
-      replay_.marked_followers.contains(finished.key)) {
-    const TracedCall* marked = replay_.marked_followers.at(finished.key);
-    replay_.session.warn(
-        "call_before_mark",
-        fmt::format("{}: {} is not repeated, because the later {} was marked as done. If the "
-                    "step fails without that change, resume with --repeat {}",
-                    replay_.attempt.path, call_.name(), marked->name(),
-                    shell_word(replay_.attempt.path)));
-    replay_.marked_call = marked;
-    RollbackWatch::of(replay_.session).resolve_skipped_change(replay_.attempt, finished);
-    return reuse(finished);
-  }
   const bool may_be_inserted =
       !is_identical && call_.target.empty() && replay_.is_edited_since(finished.sequence);
   if (!resolve(StopKind::repeated_change, may_be_inserted ? kEditedCall + call_.key : kAllChanges,
@@ -228,17 +214,6 @@ std::optional<Json> ReplayedCall::resolve_overwritten_edit() {
   }
   Session& session = replay_.session;
   const std::string subject = kOverwrittenEdit + replay_.tracer.stored.hash_of(Json(call_.target));
-  if (!must_stop(StopKind::overwritten_edit, session.settings.stops)) {
-    if (replay_.conflicts.policy_for(subject, true) != OnReplay::repeat) {
-      session.warn(
-          stop_name(StopKind::repeated_change),
-          fmt::format("{} is repeated, and overwrites an edit of {} from outside the step. To stop "
-                      "in this case, set edition = 3 in the recipe's header",
-                      call_.name(), short_file_name(session, call_.target)),
-          replay_.attempt.path);
-    }
-    return std::nullopt;
-  }
   if (!resolve(StopKind::repeated_change, subject, *finished,
                "{} is about to be repeated, and would overwrite an edit from outside the step",
                true)) {

@@ -81,11 +81,6 @@ const TracedCall* ReplayedCall::compare_read() {
   if (is_undo) {
     throw RecordEnds();
   }
-  // The read may depend on the skipped change, or on the state before the marked call.
-  const bool precedes_marked_call = replay_.marked_call != nullptr && earlier < replay_.marked_call;
-  if (precedes_marked_call && can_reuse && earlier->end.status == CallStatus::ok) {
-    replay_.conflicts.reuse_by_default(call_.key);
-  }
   if (!replay_.conflicts.awaits_kept_call() || !can_reuse) {
     call_.keeps_record = depends_on_input(*earlier_, replay_.present(call_));
     if (!call_.keeps_record ||

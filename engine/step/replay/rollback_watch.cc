@@ -127,7 +127,7 @@ void RollbackWatch::add_inside_step(std::vector<Rollback> found, const Attempt& 
     if (!rollback.needs_rewind) {
       rollback.restart = failed;
     }
-    if (will_stop(kind_of(rollback), session_.settings.stops, attempt.on_replay)) {
+    if (must_stop(kind_of(rollback), {.on_replay = attempt.on_replay})) {
       rollback.question = failed;
     }
     record_rollback(session_.journal, rollback);
@@ -196,7 +196,7 @@ void RollbackWatch::update_failed_run() {
     rollback.needs_rewind = was_rethrown_;
     rollback.reacting_steps = listed_calls(changes_.since(*run_failure_, alerts_, true));
     const OnReplay policy = failed_work_.empty() ? session_.root.on_replay : failed_policy_;
-    if (will_stop(kind_of(rollback), session_.settings.stops, policy)) {
+    if (must_stop(kind_of(rollback), {.on_replay = policy})) {
       rollback.question = failed_work_.empty() ? rollback.step : failed_work_;
     }
     record_rollback(session_.journal, rollback);
@@ -263,7 +263,7 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
   }
   std::vector<Rollback> found = module_rollbacks(state, attempt.path, failure);
   const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, earlier);
-  if (found.empty() && !waives_checks(attempt.on_replay, session_.settings.stops) &&
+  if (found.empty() && !waives_checks(attempt.on_replay) &&
       (has_failed || reaction.ends_with_effect)) {
     found = possible_rollback(attempt.path, failure, reaction.effects);
   }
@@ -277,10 +277,7 @@ void RollbackWatch::resolve_bypassed_failures(Attempt& attempt) {
   }
   const AttemptReplay& replay = *attempt.replay;
   for (const replay::TracedCall* call : failures_before_interruption(replay.trace)) {
-    // Without an edition, a new path from fs.temp also changes a call's arguments.
-    const bool may_be_corrected = session_.settings.stops.edition >= 2 || replay.has_new_input ||
-                                  replay.is_edited_since(call->sequence);
-    if (may_be_corrected && !replay.has_reached(*call)) {
+    if (!replay.has_reached(*call)) {
       resolve_new_branch(attempt, *call);
     }
   }
@@ -314,8 +311,7 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
     record(Status::dismissed);
     return;
   }
-  if (must_stop(kind_of(rollback), session_.settings.stops,
-                {.on_replay = attempt.on_replay, .is_open_question = is_open})) {
+  if (must_stop(kind_of(rollback), {.on_replay = attempt.on_replay})) {
     rollback.question = attempt.path;
     record(Status::asked);
     const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;

@@ -60,7 +60,7 @@ class RollbackWatch {
   std::vector<std::string> alerts_;
   std::optional<Sequence> run_failure_;
   std::string failed_work_;  ///< the outermost step or loop around the run's error
-  OnReplay failed_policy_ = OnReplay::unset;
+  OnReplay failed_policy_ = OnReplay::ask;
   bool was_rethrown_ = false;  ///< the recipe caught the run's error before it escaped
 };
 

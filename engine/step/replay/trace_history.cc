@@ -31,18 +31,6 @@ bool precedes_effect(const replay::Trace& trace, const TracedCall& earlier) {
   });
 }
 
-bool is_marked_done(const RunState& state, const std::string& step, const TracedCall& call) {
-  if (!call.is_own() || call.type != CallClass::once || call.end.status == CallStatus::ok) {
-    return false;
-  }
-  for (const CallState* recorded : state.calls_of(*state.find_step(step))) {
-    if (recorded->begun > call.sequence) {
-      return recorded->said_done.value_or(false);
-    }
-  }
-  return false;
-}
-
 }  // namespace
 
 bool has_led_to_fail(const replay::Trace& trace, const TracedCall& read) {
@@ -123,21 +111,6 @@ bool has_failed_after_reuse(const replay::Trace& trace, const TracedCall* latest
                              call.end.status == CallStatus::ok;
     return &call > latest && call.attempt == latest->attempt && !call.is_skipped && !only_writes;
   });
-}
-
-MarkedFollowers find_marked_followers(const RunState& state, const std::string& step,
-                                      const replay::Trace& trace) {
-  MarkedFollowers followers;
-  const TracedCall* marked = nullptr;
-  for (std::size_t index = trace.calls.size(); index-- > 0;) {
-    const TracedCall& call = trace.calls[index];
-    if (marked == nullptr || marked->attempt != call.attempt) {
-      marked = is_marked_done(state, step, call) ? &call : nullptr;
-    } else if (call.is_own()) {
-      followers.try_emplace(call.key, marked);
-    }
-  }
-  return followers;
 }
 
 }  // namespace runbook

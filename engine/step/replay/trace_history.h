@@ -38,10 +38,4 @@ std::vector<const replay::TracedCall*> failures_before_interruption(const replay
 /// Returns whether an attempt has reused this result, and reached `fail` without any new one.
 bool has_failed_after_reuse(const replay::Trace& trace, const replay::TracedCall* latest);
 
-/// By the key of a call: the step's last once call that an operator has marked as done, and that
-/// followed that call in some attempt.
-using MarkedFollowers = std::map<std::string, const replay::TracedCall*>;
-MarkedFollowers find_marked_followers(const RunState& state, const std::string& step,
-                                      const replay::Trace& trace);
-
 }  // namespace runbook

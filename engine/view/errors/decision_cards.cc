@@ -301,10 +301,9 @@ std::string waiting_card(const CardFacts& facts, const Style& style,
 std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
                           const Style& style) {
   const bool is_open = !unanswered_conflicts(facts.state).empty();  // not cancelled or marked since
-  const Suggestions steps = card_steps(facts, [&](const RunState& state) {
-    return is_open ? steps_for_conflicts(state, facts.run, conflicts)
-                   : next_steps(state, facts.run, facts.phase, facts.now);
-  });
+  const Suggestions steps =
+      card_steps(facts, is_open ? steps_for_conflicts(facts.state, facts.run, conflicts)
+                                : next_steps(facts.state, facts.run, facts.phase, facts.now));
   if (std::ranges::all_of(conflicts, [&facts](const OpenConflict& one) {
         return asks_about_correction(facts.state, one);
       })) {

@@ -9,6 +9,7 @@
 
 #include "engine/advice/after_failure.h"
 #include "engine/advice/command_scanner.h"
+#include "engine/advice/correction_answers.h"
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
@@ -155,9 +156,7 @@ void add_failed_line(Card& card, const Error& error) {
 }
 
 Suggestions steps_of_card(const CardFacts& facts) {
-  return card_steps(facts, [&facts](const RunState& state) {
-    return next_steps(state, facts.run, facts.phase, facts.now);
-  });
+  return card_steps(facts, next_steps(facts.state, facts.run, facts.phase, facts.now));
 }
 
 std::string failure_title(const CardFacts& facts, const StepState* step) {
@@ -290,11 +289,10 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
   }
 }
 
-Suggestions card_steps(const CardFacts& facts,
-                       const std::function<Suggestions(const RunState&)>& advise) {
+Suggestions card_steps(const CardFacts& facts, Suggestions steps) {
   return facts.is_for_scripts
-             ? steps_for_scripts(facts.state, advise)
-             : offered_steps(facts.state, facts.run, advise(facts.state), !facts.can_ask);
+             ? with_change_applied_first(facts.state, std::move(steps))
+             : offered_steps(facts.state, facts.run, std::move(steps), !facts.can_ask);
 }
 
 void add_commands(Card& card, const CardFacts& facts, const Suggestions& steps) {

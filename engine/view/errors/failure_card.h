@@ -48,9 +48,8 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
 std::string log_of(const CardFacts& facts, const StepState* step);
 /// Returns a list of arguments as a command line, or the first line of a script.
 std::string failed_command_text(const Json& command);
-/// Returns the commands of `advise` as the card offers them.
-Suggestions card_steps(const CardFacts& facts,
-                       const std::function<Suggestions(const RunState&)>& advise);
+/// Returns the commands as the card offers them.
+Suggestions card_steps(const CardFacts& facts, Suggestions steps);
 void add_commands(Card& card, const CardFacts& facts, const Suggestions& steps);
 /// Adds the commands that can continue or end the run.
 void add_next_steps(Card& card, const CardFacts& facts);

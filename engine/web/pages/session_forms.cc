@@ -8,7 +8,6 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/session_context.h"
-#include "engine/journal/stops/edition.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
@@ -45,10 +44,7 @@ Html restoration_field(const RunState& state) {
   if (recorded_edits(state, {}).kept.empty()) {
     return {};
   }
-  if (recorded_edition(state) >= 2) {
-    return html("<p>The resume restores the run's saved edits in the server's checkout.</p>");
-  }
-  return checkbox_field("restore-files", "Restore the run's saved edits in the server's checkout");
+  return html("<p>The resume restores the run's saved edits in the server's checkout.</p>");
 }
 
 Html secret_fields(const ResumeNeeds& needs) {
@@ -118,8 +114,7 @@ Html resume_choices(const RunView& run, const ResumeNeeds& needs) {
     fields +=
         checkbox_field("accept-changes",
                        "Run the server's version of the recipe, under the approvals already given");
-  } else if (needs.is_elsewhere && needs.has_changed_checkout &&
-             must_stop(StopKind::changed_commit, {.edition = recorded_edition(run.state)})) {
+  } else if (needs.is_elsewhere && needs.has_changed_checkout) {
     fields += checkbox_field(
         "accept-changes", "Use the server's commit and files, under the approvals already given");
   } else if (needs.has_newer_run) {

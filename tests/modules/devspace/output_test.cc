@@ -86,27 +86,6 @@ TEST_CASE("The configuration tells which helm releases a deploy makes", "[devspa
   CHECK(named[0].space == "other");
 }
 
-TEST_CASE("Hooks and a pipeline's own commands may not be safe to repeat", "[devspace]") {
-  Json config = devspace::printed_config(plain("print-crib.out")).at("config");
-  CHECK(devspace::unrepeatable_work(config, "deploy").empty());
-  config["hooks"] = {{{"command", "sync"}, {"events", {"after:initialSync:app"}}}};
-  CHECK(devspace::unrepeatable_work(config, "deploy").empty());
-  config["hooks"].push_back({{"command", "seed"}, {"events", {"after:deploy:app"}}});
-  CHECK(devspace::unrepeatable_work(config, "deploy") == "its hook for after:deploy:app");
-  const std::map<std::string, std::string> found{
-      {"create_deployments app \\\n  --set 'a;b' 2>&1\nkubectl label ns a b=c", ""},
-      {"create_deployments --all && ./seed.sh hunter22", "its command ./seed.sh"},
-      {"if true; then\n  kubectl create job x\nfi", "its command kubectl"},
-      {"PASSWORD=\"$A $B\" ./migrate", "its command ./migrate"},
-      {"echo \"id: $(./seed \"a b\")\"  # ./other", "its command ./seed"},
-      {"tag=`get_flag tag`; x=$(sed -n 's/\\(a\\);$(b)/c/p' \"$F\")", ""},
-      {"echo x | psql", "its command psql"},
-      {"exec_container -- sh -c 'migrate\n'", "its command exec_container"}};
-  for (const auto& [script, work] : found) {
-    CHECK(devspace::unrepeatable_work(with_pipeline(script), "deploy") == work);
-  }
-}
-
 TEST_CASE("A pipeline ends with its releases only if nothing can come after them", "[devspace]") {
   const Json crib = devspace::printed_config(plain("print-crib.out")).at("config");
   CHECK(devspace::ends_with_releases(crib, "deploy"));
