@@ -2,7 +2,7 @@
 # The tools "released", "last_release" and "older_release" of setup.sh: released programs and their recipes, built from history
 # into CACHE/released/COMMIT. RUNBOOK_RELEASED replaces all commits. tests/support/released.mjs reads the defaults from this file.
 # The newest release comes first.
-recent_releases='c8d54039 4073d7dc 38e9010f 9802a88 8c30fcf'
+recent_releases='c58099b8'
 # The first release with a shared store. Its schedules and images stay in use after an upgrade.
 older_release=7fbe7c6
 
