@@ -24,7 +24,7 @@ TEST_CASE("options are read as the surface documents them") {
     "retry": {"attempts": 4, "initial": "2s", "max": "5s", "factor": 3, "jitter": false,
               "on": ["RB0613", "RB0612"]},
     "timeout": "10m", "idempotent": true, "reads": true, "on_unknown": "fail",
-    "renamed_from": "old", "inputs": {"a": 1}})"));
+    "renamed_from": "old"})"));
   CHECK(options.retry.attempts == 4);
   CHECK(options.retry.on == std::vector<Code>{Code::process_timed_out, Code::process_failed});
   CHECK(options.timeout == std::chrono::minutes(10));
@@ -32,7 +32,6 @@ TEST_CASE("options are read as the surface documents them") {
   CHECK(options.reads);
   CHECK(options.on_unknown == OnUnknown::fail);
   CHECK(options.renamed_from == "old");
-  CHECK(options.inputs == Json{{"a", 1}});
   CHECK(read_step_options(Json{{"retry", 3}}).retry.attempts == 3);
   CHECK(read_step_options(nullptr).retry.attempts == 1);
 }

@@ -100,8 +100,8 @@ StepRun::End StepRun::session(const Recipe& recipe, SessionSettings settings) {
   session.probe_call = probe_call;
   session.before_first_action = before_first_action;
   session.notice = [this](const Sentence& sentence) { notices.push_back(sentence_text(sentence)); };
-  session.show = [this, &session](const Notice& notice) {
-    if (!notice_kind(notice.kind).is_in_quiet_output(session.settings.stops.edition)) {
+  session.show = [this](const Notice& notice) {
+    if (!notice_kind(notice.kind).is_in_quiet_output) {
       notices.push_back(notice.line());
     }
   };
