@@ -5,7 +5,6 @@
 --     -p ocr3_bytecode_file=OCR3Capability.bin -p forwarder_bytecode_file=KeystoneForwarder.bin
 
 local contract_steps = require 'contract_steps'
-local contracts_stage = require 'contracts_stage'
 local parameters = require 'parameters'
 
 local key = param.secret(parameters.of { 'key' }.key) --[[@as table]]
@@ -14,7 +13,6 @@ key.unless = 'signer'
 local p = recipe {
   name = 'crib/01_deploy_contracts',
   summary = 'Deploy the OCR3 and forwarder contracts, configure them and fund the transmitters',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'era', 'artefacts', 'ocr2_bundles',
     'ocr_config', 'ocr_seed', 'ocr3_bytecode_file', 'ocr3_bytecode_sha256', 'forwarder_bytecode_file',
@@ -58,11 +56,6 @@ local p = recipe {
     return 'crib/' .. p.namespace
   end,
 }
-
-if contracts_stage ~= contract_steps.run_all then -- the project has its own lib/contracts_stage.lua
-  output(contracts_stage(p))
-  return
-end
 
 -- 1. Read the chain and the nodes, and check the inputs. No transaction is sent yet.
 local contracts = contract_steps.connect(p)

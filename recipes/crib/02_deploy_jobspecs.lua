@@ -5,13 +5,11 @@
 
 local consensus = require 'consensus'
 local job_steps = require 'job_steps'
-local jobs_stage = require 'jobs_stage'
 local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/02_deploy_jobspecs',
   summary = "Create the bootstrap and oracle jobs, and make the nodes replay the contract's configuration events",
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles',
     'p2p_port', 'templates', 'dons',
@@ -32,11 +30,6 @@ local p = recipe {
     return 'crib/' .. p.namespace
   end,
 }
-
-if jobs_stage ~= job_steps.run_all then -- the project has its own lib/jobs_stage.lua, which needs an era
-  output(jobs_stage(setmetatable({ era = p.era or '2024-06' }, { __index = p })))
-  return
-end
 
 -- 1. Read the OCR3 configuration from the chain, and the keys from the nodes.
 local don = job_steps.connect(p)

@@ -4,13 +4,11 @@
 --   runbook run recipes/crib/03_gen_crib -p namespace=crib-henry -p context=main-stage-cluster-crib -p redeploy=true
 
 local override_steps = require 'override_steps'
-local overrides_stage = require 'overrides_stage'
 local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/03_gen_crib',
   summary = "Write the contract addresses to the nodes' helm overrides, and optionally redeploy the cluster",
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
     'ocr2_bundles', 'devspace_folder', 'dons', 'capabilities_port', 'usual_ttl',
@@ -38,11 +36,6 @@ local p = recipe {
     return 'crib/' .. p.namespace
   end,
 }
-
-if overrides_stage ~= override_steps.run_all then -- the project has its own lib/overrides_stage.lua
-  output(overrides_stage(p))
-  return
-end
 
 -- 1. Read the contract addresses and the nodes' keys.
 local cluster = override_steps.connect(p)

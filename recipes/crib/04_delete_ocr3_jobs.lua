@@ -13,7 +13,6 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'crib/04_delete_ocr3_jobs',
   summary = 'Delete the OCR3 jobs of the cluster, by contract, name or external id',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
   }, {

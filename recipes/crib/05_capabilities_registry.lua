@@ -15,7 +15,6 @@ local registry = require 'registry'
 local p = recipe {
   name = 'crib/05_capabilities_registry',
   summary = 'Deploy the capabilities registry, and register capabilities, nodes and DONs',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles',
     'dons', 'operator', 'registry_bytecode_file', 'registry_bytecode_sha256',
@@ -45,7 +44,7 @@ local found = step('look for the registry', function()
   end
   return { registry = there, dons = capability_ids.resolve(p, known or dons.KEYSTONE, chain, there and there.address) }
 end)
-known = found.dons or known -- a run of an earlier version has not recorded them
+known = found.dons
 local list = dons.of(known, everybody)
 
 local keys = dons.keys(list, dons.members(list), { chain_id = p.chain_id, bundles = p.ocr2_bundles })

@@ -21,7 +21,6 @@ own.era = param.enum {
 local p = recipe {
   name = 'crib/06_deploy_workflows',
   summary = 'Create the workflow job on every node except the bootstrap node',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'dons', 'artefacts',
   }, own),

@@ -10,7 +10,6 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'crib/07_delete_workflows',
   summary = 'Delete workflow jobs by name, external id or workflow id (default: all)',
-  on_replay = 'repeat',
   params = parameters.of({ 'namespace', 'node_list', 'context', 'kubeconfig' }, {
     names = param.list { default = {}, help = 'names of jobs to delete' },
     external_ids = param.list { default = {}, help = 'external ids of jobs to delete' },

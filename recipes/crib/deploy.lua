@@ -19,7 +19,6 @@ own.clean = param.boolean {
 local p = recipe {
   name = 'crib/deploy',
   summary = 'Deploy the pods of the cluster with devspace, and wait for them',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'artefacts', 'devspace_folder', 'usual_ttl',
     'at', 'relative',
@@ -31,9 +30,7 @@ local p = recipe {
 }
 
 local to = deployment.at(p)
-if deployment.with_stored_settings then -- a project's older copy of lib/deployment.lua requires all settings
-  p = deployment.with_stored_settings(to, p)
-end
+p = deployment.with_stored_settings(to, p)
 deployment.check(to.project, p.overrides)
 logins.check(p)
 deployment.check_overrides(p.overrides, p.namespace)

@@ -19,7 +19,6 @@ own.new_namespace = param.string { may_change = true, help = 'namespace of the n
 local p = recipe {
   name = 'crib/fresh',
   summary = 'Show the funds that would be lost, remove the cluster after approval, and redeploy in a new namespace',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'artefacts', 'devspace_folder', 'usual_ttl',
     'at', 'relative', 'node_list', 'return_to',

@@ -11,7 +11,6 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'crib/preprovision',
   summary = 'Write the overrides for the first deployment of a cluster with several DONs',
-  on_replay = 'repeat',
   params = parameters.of { 'dons', 'artefacts' },
 }
 

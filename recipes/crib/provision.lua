@@ -20,7 +20,6 @@ own.consensus_timeout = consensus.timeout_parameter '5m'
 local p = recipe {
   name = 'crib/provision',
   summary = 'Provision a cluster of several DONs: contracts, registry, jobs, feeds, funds and workflow',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles',
     'dons', 'operator', 'p2p_port', 'capabilities_port', 'ocr_config', 'ocr_seed', 'fresh_contracts', 'receiver',

@@ -11,7 +11,6 @@ local removal = require 'removal'
 local p = recipe {
   name = 'crib/purge',
   summary = 'Show the funds that would be lost, remove the cluster and namespace after approval, and create a new one',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'devspace_folder', 'node_list', 'return_to',
   }, {

@@ -19,7 +19,6 @@ local tolerant = require 'tolerant'
 local p = recipe {
   name = 'crib/status',
   summary = "Show the cluster's nodes, jobs, balances, configuration, consensus and reports (read-only)",
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles', 'ocr_config',
     'ocr_seed',

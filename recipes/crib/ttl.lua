@@ -10,7 +10,6 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'crib/ttl',
   summary = "Set the lifetime of the cluster's namespace",
-  on_replay = 'repeat',
   params = parameters.of({ 'namespace', 'any_namespace', 'kubeconfig', 'ttl', 'at', 'relative' }, {
     context = param.string { help = 'kube context of the cluster' },
   }),

@@ -8,23 +8,22 @@
 local capability_ids = require 'capability_ids'
 local connections = require 'connections'
 local consensus = require 'consensus'
-local contracts_stage = require 'contracts_stage'
+local contract_steps = require 'contract_steps'
 local deployed = require 'deployed'
 local deployment = require 'deployment'
 local dons = require 'dons'
 local dons_stage = require 'dons_stage'
 local eth = require 'eth'
 local job_errors = require 'job_errors'
-local jobs_stage = require 'jobs_stage'
+local job_steps = require 'job_steps'
 local logins = require 'logins'
 local nodes = require 'nodes'
 local ocr3_settings = require 'ocr3_settings'
+local override_steps = require 'override_steps'
 local overrides = require 'overrides'
 local overrides_file = require 'overrides_file'
-local overrides_stage = require 'overrides_stage'
 local parameters = require 'parameters'
 local reports = require 'reports'
-local strictness = require 'strictness'
 local workflow_stage = require 'workflow_stage'
 local workflows = require 'workflows'
 
@@ -54,7 +53,6 @@ own.report_timeout = param.duration {
 local p = recipe {
   name = 'crib/up',
   summary = 'Bring up a keystone cluster: deploy and provision it, then wait until it reaches consensus',
-  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'kubeconfig', 'artefacts',
     'devspace_folder', 'usual_ttl', 'at', 'relative', 'ocr2_bundles', 'dons', 'operator', 'p2p_port',
@@ -149,15 +147,15 @@ if late then
   end)
 else
   local contracts = stage('contracts', function()
-    return contracts_stage(with { set_forwarder_config = true, receiver = receiver })
+    return contract_steps.run_all(with { set_forwarder_config = true, receiver = receiver })
   end)
   ocr3, forwarder = contracts.ocr3_contract, contracts.forwarder_contract
   local jobs = stage('jobs', function()
-    return jobs_stage(p)
+    return job_steps.run_all(p)
   end)
-  config_logs.block = jobs and jobs.from_block
+  config_logs.block = jobs.from_block
   stage('overrides', function()
-    return overrides_stage(with { redeploy = true, outpath = p.artefacts })
+    return override_steps.run_all(with { redeploy = true, outpath = p.artefacts })
   end)
   since = latest_block()
   stage('workflow', function()
@@ -174,16 +172,7 @@ local first_report = expects_report
   and reports.wait(chain, { forwarder = forwarder, since = since, timeout = p.report_timeout }) or nil
 -- The first check may be from an earlier session.
 local consensus_state = stage('final check', function()
-  if strictness.is_strict() then
-    return consensus.wait(members, ocr3, p.consensus_timeout)
-  end
-  return step('check consensus', function()
-    local result = consensus.measure(members, ocr3, p.consensus_timeout)
-    if #result.problems > 0 then
-      strictness.warn('consensus', table.concat(result.problems, '; '))
-    end
-    return result.state
-  end)
+  return consensus.wait(members, ocr3, p.consensus_timeout)
 end)
 output {
   nodes = pods.nodes,

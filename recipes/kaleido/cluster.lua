@@ -14,7 +14,6 @@ local webapp = require 'webapp'
 local p = recipe {
   name = 'kaleido/cluster',
   summary = 'Bring up a Quorum chain and its web application on minikube',
-  on_replay = 'repeat',
   params = {
     nodes = param.integer { default = 5, min = 3, max = 50, may_change = true, help = 'number of nodes in the chain' },
     racecourse = param.path {
@@ -59,9 +58,8 @@ local made = step('start minikube', { timeout = '30m' }, function()
 end)
 local cluster = kubectl.cluster { context = made.context, namespace = 'default' }
 step('check for another chain', function() existing.check(cluster, p) end)
-local has_final_check = step('bring the images', { timeout = '30m' }, function()
+step('bring the images', { timeout = '30m' }, function()
   images.load(chain.IMAGES, p.profile)
-  return true
 end)
 
 -- The first Service of a cluster is its own: "10.96.0.1".
@@ -80,8 +78,5 @@ if web then
   output { web = web }
 end
 
--- Nodes may have gone since the proof, which a resume does not repeat. The runs of version 0.4 and earlier get no
--- check, because their parent recipe may since have changed the cluster on purpose.
-if has_final_check and check_again then -- a project's copy of an older proof.lua returns none
-  check_again(web)
-end
+-- Nodes may have gone since the proof, which a resume does not repeat.
+check_again(web)

@@ -3,12 +3,10 @@
 --   runbook run recipes/kaleido/down
 
 local minikube = require 'minikube'
-local reworded = require 'reworded'
 
 local p = recipe {
   name = 'kaleido/down',
   summary = 'Delete the cluster and its chain',
-  on_replay = 'repeat',
   params = { profile = param.string { default = 'minikube', help = 'minikube profile' } },
   needs = { minikube = '>=1.24' },
   lock = 'kaleido',
@@ -20,8 +18,8 @@ if p.profile == '' then -- as of a variable that is not set
   fail { 'the profile parameter is empty', hint = 'to list the profiles, run: minikube profile list', exit = 2 }
 end
 local is_agreed, problem = pcall(gate, 'delete the cluster', {
-  text = reworded.down('This permanently deletes the minikube cluster %s, with the chain and all other workloads and '
-    .. 'data. Your local key files are kept.', p.profile),
+  text = ('This permanently deletes the minikube cluster %s, with the chain and all other workloads and '
+    .. 'data. Your local key files are kept.'):format(p.profile),
 })
 if not is_agreed then
   fail { 'nothing was deleted: ' .. problem.message, final = true }

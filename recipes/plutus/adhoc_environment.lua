@@ -20,7 +20,6 @@ local source = require 'source'
 local p = recipe {
   name = 'plutus/adhoc_environment',
   summary = 'Add an environment to plutus-ops, and deploy it',
-  on_replay = 'repeat',
   params = parameters.of({
     'ops', 'github', 'github_token', 'nomad', 'nomad_token', 'vault', 'vault_token', 'core',
   }, {
@@ -175,8 +174,7 @@ if edit ~= '' then
       unbuilt[key] = found.checks
     end
   end
-  -- Showing other values would reopen an approval from an earlier release.
-  local shown = (next(unbuilt) or not branch.omits_empty_table) and unbuilt or nil
+  local shown = next(unbuilt) and unbuilt or nil
   branches.approve(edit, next(unbuilt)
     and 'Push these edits? Some revisions are not built yet: the first deployment takes an hour, and may fail.'
     or 'Push these edits, and ask for their merge?', shown)

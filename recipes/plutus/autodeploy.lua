@@ -17,7 +17,6 @@ local upstream = require 'upstream'
 local p = recipe {
   name = 'plutus/autodeploy',
   summary = 'Set up automatic deployment of a branch to an environment',
-  on_replay = 'repeat',
   params = parameters.of({ 'ops', 'environment', 'github', 'github_token' }, {
     branch = param.string { help = 'branch to deploy; to deploy every date tag instead, pass the literal text '
       .. 'vYYYY-MM-DD' },

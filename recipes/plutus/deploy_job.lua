@@ -6,12 +6,10 @@ local jobs = require 'jobs'
 local leftovers = require 'leftovers'
 local parameters = require 'parameters'
 local rendering = require 'rendering'
-local reworded = require 'reworded'
 
 local p = recipe {
   name = 'plutus/deploy_job',
   summary = 'Deploy one job or all jobs of an environment',
-  on_replay = 'repeat',
   params = parameters.of({ 'ops', 'environment', 'nomad', 'nomad_token' }, {
     job = param.string { required = false, help = 'job name, such as marlowe-run (default: all jobs)' },
   }),
@@ -35,7 +33,7 @@ for name, plan in pairs(plans) do
 end
 if changes[1] then
   gate('approve', {
-    text = reworded.deploy_jobs('Deploy these changes to %s?\n\n%s', p.environment, table.concat(changes, '\n')),
+    text = ('Deploy these changes to %s?\n\n%s'):format(p.environment, table.concat(changes, '\n')),
   })
 end
 -- Unchanged jobs are included: a failed one is retried, and a running one is left alone.

@@ -10,7 +10,6 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'plutus/redeploy_changed',
   summary = 'Redeploy the jobs that a commit has changed',
-  on_replay = 'repeat',
   params = parameters.of({ 'ops', 'nomad', 'nomad_token' }, {
     before = param.string {
       default = 'HEAD~1',

@@ -19,7 +19,6 @@ local source = require 'source'
 local p = recipe {
   name = 'plutus/remove_environment',
   summary = 'Stop an environment, and remove it from plutus-ops',
-  on_replay = 'repeat',
   params = parameters.of({
     'ops', 'environment', 'github', 'github_token', 'nomad', 'nomad_token', 'vault', 'vault_token', 'core',
   }),

@@ -13,7 +13,6 @@ local source = require 'source'
 local p = recipe {
   name = 'plutus/update_revisions',
   summary = 'Choose which commits run in an environment',
-  on_replay = 'repeat',
   params = parameters.of({ 'ops', 'environment', 'github', 'github_token' }, {
     revisions = param.json { help = 'revisions to deploy, as {"marlowe": "BRANCH, TAG OR COMMIT", "marloweWebsite": '
       .. '…}' },

@@ -98,19 +98,4 @@ function configuration.send(chain, options)
   return on_chain
 end
 
---- Sends the configuration in a step if it differs. Only a project's older copy of another library calls this.
---- @param options table as those of compare
---- @return table what is then on chain
---- @return number transactions sent
-function configuration.settle(chain, options)
-  local choice = configuration.compare(options)
-  log(choice.why)
-  if not choice.send then
-    return options.on_chain, 0
-  end
-  return step('set the OCR3 configuration', function()
-    return configuration.send(chain, options)
-  end), 1
-end
-
 return configuration

@@ -31,8 +31,7 @@ local contract_steps = {}
 --- @field don_id? number the ID of the workflow DON in a cluster with several DONs
 
 --- @class crib.ContractSteps: crib.ContractSetup
---- @field found table<string, any> the existing contracts by kind, `on_chain` and `compares_late`; set by read_deployed
---- @field ocr_config table<string, any> the contents of ocr_config.json; set by check_ocr3_config
+--- @field found table<string, any> the existing contracts by kind, and `on_chain`; set by read_deployed
 --- @field oracles table[] the public keys of the signers; set by read_node_keys or by the caller
 --- @field signer_nodes table[]
 --- @field addresses table<string, string> the contracts by kind; filled by deploy
@@ -156,7 +155,7 @@ function Steps:read_deployed(optional)
       end
     end
     check_missing(self, found)
-    found.on_chain, found.compares_late = { count = 0 }, true
+    found.on_chain = { count = 0 }
     if found.ocr3 then
       found.on_chain = configuration.on_chain(self.chain, found.ocr3.address, self.multichain)
     end
@@ -233,7 +232,7 @@ end
 
 --- Validates ocr_config.json before the first transaction. set_ocr3_config reads the file again.
 function Steps:check_ocr3_config()
-  self.ocr_config = step('check the OCR3 configuration', { on_replay = 'reuse' }, function()
+  step('check the OCR3 configuration', { on_replay = 'reuse' }, function()
     return ocr3_update.read(self)
   end)
 end
@@ -262,7 +261,7 @@ function Steps:set_ocr3_config()
   local on_chain = ocr3_update.run(self)
   signers.check_unchanged(on_chain.set.signers, self.oracles)
   self.config_block = on_chain.block
-  self.f = on_chain.f or bigint(on_chain.set.f):to_number() -- earlier versions did not record `f`
+  self.f = on_chain.f
   if on_chain.count ~= self.found.on_chain.count then
     self.sent.configurations = self.sent.configurations + 1
   end

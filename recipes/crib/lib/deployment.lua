@@ -257,7 +257,7 @@ local function file_with(project, path, text)
   return merged
 end
 
---- Earlier versions read only `overrides`, which is the merged text.
+--- `overrides` is the merged text.
 local function remember(to, settings, wanted, text)
   local record = { settings = json.encode(settings), overrides = text }
   if wanted.user then
@@ -364,9 +364,8 @@ function deployment.deploy(to, p, options)
   end)
   local expiry = lifetime.label(to.cluster, to.namespace, lives_until, p)
   if tag then
-    step('check the image tags', function() -- earlier versions recorded neither the image nor the tag
-      local image = deployed.image or p.image or before.settings.DEVSPACE_IMAGE
-      check_image_tags(to.cluster, image, deployed.image_tag or tag)
+    step('check the image tags', function()
+      check_image_tags(to.cluster, deployed.image, deployed.image_tag)
     end)
   end
   pod_configuration.renew(to.cluster, before.nodes, p.pod_timeout)

@@ -89,8 +89,7 @@ return function(p)
   local told = registry.fill(chain, addresses.registry,
     registry.wanted(dons.of(resolved, everybody), keys, { admin = chain.sender, name = p.operator }))
   local registered = step('remember which DONs there are', function()
-    -- Resolved again, because a run of an earlier version may have registered other IDs.
-    return dons.remember(place, capability_ids.resolve(p, known, chain, addresses.registry))
+    return dons.remember(place, resolved)
   end)
 
   -- Configure the contracts for the workflow DON, and create its jobs.

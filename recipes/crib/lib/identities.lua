@@ -1,8 +1,9 @@
 -- Keeps a resumed run from paying or authorizing lost keys. A node creates new keys when its database is replaced,
 -- which its peer ID shows.
 
+local _, handles = ...
+
 local nodes = require 'nodes'
-local strictness = require 'strictness'
 
 local identities = {
   RESTART_HINT = 'run "runbook cancel @last", and start again without fresh_contracts, which keeps the contracts. '
@@ -37,7 +38,7 @@ local function verify_node(node, peer_id)
   local is_read, result = pcall(has_peer_id, node, peer_id)
   if not is_read then -- an outage of one node does not hold up the work for the others
     local problem = result --[[@as table]]
-    strictness.warn('keys of ' .. node.name,
+    handles.warn('keys of ' .. node.name,
       ('cannot check that %s still has the keys that this run has read: %s'):format(node.name, problem.message))
   elseif not result then
     fail { -- the error of a loop repeats the message, but not the hint

@@ -70,9 +70,6 @@ function Steps:read_configuration()
     return { contract = contract, block = on_chain.block, signers = on_chain.set.signers, multichain = multichain }
   end)
   self.found, self.multichain = found, found.multichain
-  if found.multichain == nil then -- recorded by a version in which the era parameter always has a value
-    self.multichain = p.era ~= '2024-06'
-  end
 end
 
 --- Reads the nodes' public keys, and creates the keys that a node lacks.

@@ -1,11 +1,12 @@
 -- One job on one node, whatever was there before: found by its id, which holds the hash of its text; else what has its
 -- name, or its type and contract, is replaced; else it is created.
 
+local _, handles = ...
+
 local at_every_start = require 'at_every_start'
 local data = require 'data'
 local nodes = require 'nodes'
 local state = require 'state'
-local strictness = require 'strictness'
 
 local jobs = {}
 
@@ -23,7 +24,6 @@ end
 --- @param role string 'bootstrap', 'oracle' or 'workflow'
 --- @return table { external_id, text, name, type, contract }
 function jobs.wanted(text, peer_id, role)
-  text = require('job_format').apply(text) -- a project's older copy of jobspecs.lua does not apply it
   return {
     external_id = require('jobspecs').external_job_id { peer_id = peer_id, role = role, text = text },
     text = text,
@@ -265,15 +265,17 @@ local function check_deleted(list, is_meant)
       return matching_jobs(node, is_meant)
     end)
     if not found then
-      strictness.warn('jobs of ' .. node.name, node.name .. ' is unreachable, so its jobs were not checked again')
+      handles.warn('jobs of ' .. node.name, node.name .. ' is unreachable, so its jobs were not checked again')
     end
     for _, job in ipairs(found or {}) do
       table.insert(remaining, ('%s on %s'):format(job.name, node.name))
     end
   end
   if #remaining > 0 then
-    strictness.fail_or_warn('remaining jobs', 'matching jobs still exist: ' .. table.concat(remaining, ', '),
-      "to delete them, run: runbook resume --rerun 'delete jobs'")
+    fail {
+      'matching jobs still exist: ' .. table.concat(remaining, ', '),
+      hint = "to delete them, run: runbook resume --rerun 'delete jobs'",
+    }
   end
 end
 

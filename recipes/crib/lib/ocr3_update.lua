@@ -4,7 +4,6 @@ local configuration = require 'configuration'
 local identities = require 'identities'
 local ocr3_settings = require 'ocr3_settings'
 local signers = require 'signers'
-local strictness = require 'strictness'
 
 local ocr3_update = {}
 
@@ -27,19 +26,6 @@ local function config_options(contracts, config)
   return options
 end
 
---- Whether version 0.4 or earlier started the run, and found the configuration up to date. Such a run has no step that
---- sets it, and adding one on a resume could revert the configuration of a later step.
---- @param contracts crib.ContractSteps
---- @return boolean
-local function was_kept_by_earlier_version(contracts)
-  if contracts.found.compares_late then
-    return false
-  end
-  local options = config_options(contracts, contracts.ocr_config)
-  options.on_chain = contracts.found.on_chain
-  return not configuration.compare(options).send
-end
-
 --- Calls setConfig unless the contract already has the configuration of ocr_config.json. Call it in a step.
 --- @param contracts crib.ContractSteps
 --- @return table<string, any> on_chain the result of configuration.on_chain afterwards, and `f`
@@ -50,21 +36,15 @@ local function apply(contracts)
   local choice = configuration.compare(options)
   log(choice.why)
   local on_chain = choice.send and configuration.send(contracts.chain, options) or options.on_chain
-  -- A new record counts as a change in a dry run, which would fail the drift checks of existing projects.
-  if on_chain.count > contracts.found.on_chain.count or strictness.is_strict() then
-    signers.record(contracts)
-  end
+  signers.record(contracts)
   on_chain.f = options.set_config.f
   return on_chain
 end
 
---- Sets the configuration if it differs. May run a step.
+--- Sets the configuration if it differs. Runs a step.
 --- @param contracts crib.ContractSteps
 --- @return table<string, any> on_chain the result of configuration.on_chain afterwards
 function ocr3_update.run(contracts)
-  if was_kept_by_earlier_version(contracts) then
-    return contracts.found.on_chain
-  end
   return step('set the OCR3 configuration', function()
     return apply(contracts)
   end)

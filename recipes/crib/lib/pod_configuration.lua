@@ -6,7 +6,6 @@ local crypto = require 'crypto'
 local data = require 'data'
 local json = require 'json'
 local kubernetes_nodes = require 'kubernetes_nodes'
-local strictness = require 'strictness'
 
 local pod_configuration = {}
 
@@ -91,8 +90,10 @@ local function check_not_deleted(cluster, objects)
     deleted[#deleted + 1] = not exists[object] and object or nil
   end
   if #deleted > 0 then
-    strictness.fail_or_warn('deleted workloads', 'deployed workloads no longer exist: ' .. table.concat(deleted, ', '),
-      'run "runbook cancel @last", then deploy them again with crib/deploy or crib/up')
+    fail {
+      'deployed workloads no longer exist: ' .. table.concat(deleted, ', '),
+      hint = 'run "runbook cancel @last", then deploy them again with crib/deploy or crib/up',
+    }
   end
 end
 

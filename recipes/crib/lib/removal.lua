@@ -1,13 +1,13 @@
 -- Removing a cluster: what its transmitters have on the chain is lost with the keys in its namespace. What cannot be
 -- looked at, a chain that was stopped or nodes that are gone, does not keep it from being removed.
 
+local _, handles = ...
+
 local balances = require 'balances'
 local eth = require 'eth'
 local kubernetes_nodes = require 'kubernetes_nodes'
 local namespaces = require 'namespaces'
 local nodes = require 'nodes'
-local reworded = require 'reworded'
-local strictness = require 'strictness'
 local tolerant = require 'tolerant'
 
 local removal = {}
@@ -74,7 +74,7 @@ end
 local function are_nodes_gone(p, to)
   local is_gone = not p.node_list and not to.cluster:get('namespace/' .. p.namespace)
   if is_gone then
-    strictness.warn('lost funds', ('the namespace %s does not exist, so its nodes cannot return any remaining funds')
+    handles.warn('lost funds', ('the namespace %s does not exist, so its nodes cannot return any remaining funds')
       :format(p.namespace))
   end
   return is_gone
@@ -82,11 +82,11 @@ end
 
 local function approval_text(p)
   if p.return_to then
-    return reworded.purge_with_refund("This permanently deletes the namespace %s, with the nodes' keys. Their "
-      .. 'native coins are first sent to %s.', p.namespace, p.return_to)
+    return ("This permanently deletes the namespace %s, with the nodes' keys. Their "
+      .. 'native coins are first sent to %s.'):format(p.namespace, p.return_to)
   end
-  return reworded.purge("This permanently deletes the namespace %s, with the nodes' keys. The balances below will "
-    .. 'be lost. To recover them first, run `runbook resume -p return_to=ADDRESS`.', p.namespace)
+  return ("This permanently deletes the namespace %s, with the nodes' keys. The balances below will "
+    .. 'be lost. To recover them first, run `runbook resume -p return_to=ADDRESS`.'):format(p.namespace)
 end
 
 --- Removes the cluster, once somebody who saw the balances says so, and makes another namespace. Steps.

@@ -1,11 +1,12 @@
 -- Compares the signers of an OCR3 contract with the nodes, so that the nodes of another cluster do not take the
 -- contract from a running DON.
 
+local _, handles = ...
+
 local chainlink = require 'chainlink'
 local data = require 'data'
 local identities = require 'identities'
 local state = require 'state'
-local strictness = require 'strictness'
 
 local signers = {}
 
@@ -63,7 +64,7 @@ local function responding_former_signers(contracts)
   return responding
 end
 
---- Warns if most signers would be replaced. From edition 3, asks instead if one of them still responds. Runs steps.
+--- If most signers would be replaced, asks if one of them still responds, and otherwise warns. Runs steps.
 --- @param contracts crib.ContractSteps
 function signers.confirm_replacement(contracts)
   local configured = contracts.found.on_chain.count > 0 and contracts.found.on_chain.set.signers or {}
@@ -75,9 +76,9 @@ function signers.confirm_replacement(contracts)
   local change = ('%s%d of the %d signers of the OCR3 contract %s'):format(
     unread > 0 and 'at least ' or '', replaced, #configured, contracts.found.ocr3.address)
   local responding = step('check the former signers', function()
-    local urls = strictness.is_strict() and responding_former_signers(contracts) or {}
+    local urls = responding_former_signers(contracts)
     if #urls == 0 then
-      strictness.warn('replaced signers', ('this run replaces %s. If their nodes still run, they are no longer '
+      handles.warn('replaced signers', ('this run replaces %s. If their nodes still run, they are no longer '
         .. 'authorized'):format(change))
     end
     return urls
@@ -92,16 +93,18 @@ function signers.confirm_replacement(contracts)
   end
 end
 
---- Reports nodes that were added or removed after an earlier session had set the configuration. May run a step.
+--- Fails if nodes were added or removed after an earlier session had set the configuration. May run a step.
 --- @param configured string[] the signers on the chain
 --- @param oracles table[] the nodes' public keys
 function signers.check_unchanged(configured, oracles)
   local kept = count_configured(configured, oracles)
   if kept ~= #configured or kept ~= #oracles then -- a dry run cannot apply < to an unknown value
     step('compare the nodes with the signers', function()
-      strictness.fail_or_warn('changed nodes', ('the oracles have changed since this run configured the OCR3 contract: '
-        .. '%d removed, %d added'):format(#configured - kept, #oracles - kept),
-        'restore the nodes, then runbook resume, or ' .. identities.RESTART_HINT)
+      fail {
+        ('the oracles have changed since this run configured the OCR3 contract: %d removed, %d added')
+          :format(#configured - kept, #oracles - kept),
+        hint = 'restore the nodes, then runbook resume, or ' .. identities.RESTART_HINT,
+      }
     end)
   end
 end

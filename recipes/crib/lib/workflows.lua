@@ -5,6 +5,7 @@ local capability_ids = require 'capability_ids'
 local deployed = require 'deployed'
 local feeds = require 'feeds'
 local fs = require 'fs'
+local job_format = require 'job_format'
 local jobs = require 'jobs'
 local jobspecs = require 'jobspecs'
 local keys = require 'keys'
@@ -56,7 +57,7 @@ end
 
 local function read(p, place, era, list)
   local own = recipe_file(('templates/%s/workflow.toml'):format(era))
-  local text = p.workflow and fs.text(p.workflow)
+  local text = p.workflow and job_format.apply(fs.text(p.workflow))
     or jobspecs.workflow {
       template = fs.text(own),
       owner = p.workflow_owner,

@@ -8,7 +8,6 @@ local fs = require 'fs'
 local json = require 'json'
 local minikube = require 'minikube'
 local process = require 'process'
-local service = require 'service'
 local state = require 'state'
 local webapp = require 'webapp'
 local yaml = require 'yaml'
@@ -125,7 +124,6 @@ local FOLDER = '.runbook/kaleido-files'
 local ARCHIVE = '/data/kaleido-files.tar' -- on the cluster's machine
 
 local function take_files_back()
-  service.stop 'minikube-mount' -- only runs of older versions have it
   fs.remove(FOLDER, { recursive = true })
 end
 
@@ -153,20 +151,14 @@ local function bring_files(p, count, range)
   for number = 0, count do
     folders[number + 1] = 'qdata_' .. number
   end
-  local function upload()
-    process.run { cwd = FOLDER, idempotent = true, 'tar', '-cf', 'files.tar', unpack(folders) }
-    minikube.run { 'cp', FOLDER .. '/files.tar', ARCHIVE, profile = p.profile, idempotent = true }
-    return true
-  end
   local function on_machine(command)
     minikube.run { 'ssh', '--', command, profile = p.profile, idempotent = true }
   end
-  -- In older versions, this step mounted the directory and had no result.
-  local is_uploaded = step('show them to the cluster', upload)
+  step('show them to the cluster', function()
+    process.run { cwd = FOLDER, idempotent = true, 'tar', '-cf', 'files.tar', unpack(folders) }
+    minikube.run { 'cp', FOLDER .. '/files.tar', ARCHIVE, profile = p.profile, idempotent = true }
+  end)
   each('copy', folders, { retry = 5 }, function(folder)
-    if not is_uploaded then
-      upload()
-    end
     on_machine(('sudo tar -xof %s -C /data %s'):format(ARCHIVE, folder))
   end)
   step('take them back', function()

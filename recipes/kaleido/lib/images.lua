@@ -1,6 +1,5 @@
 -- Loads the chain's images into the cluster.
 
-local _, handles = ...
 local docker = require 'docker'
 local minikube = require 'minikube'
 
@@ -30,9 +29,7 @@ end
 --- @param names string[] each as OWNER/NAME:TAG
 --- @param profile string
 function images.load(names, profile)
-  if handles.edition() >= 2 then -- in edition 1, minikube.images skips every image that the cluster has
-    names = to_load(names, profile)
-  end
+  names = to_load(names, profile)
   if #names > 0 then
     minikube.images(names, { profile = profile })
   end

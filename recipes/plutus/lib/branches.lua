@@ -16,7 +16,6 @@ local branches = {}
 --- @field from string the commit at which it has left the base
 --- @field repository string "owner/name"
 --- @field replaces? string an old commit of the remote's branch, which is merged or given up
---- @field omits_empty_table? boolean nil if an earlier release started the run, and showed `{}` for approval
 
 local function run(branch, words)
   words.folder = branch.folder or branch.checkout
@@ -99,7 +98,6 @@ function branches.open(p, checkout, name, base)
     -- Two --force flags replace the registration of an earlier attempt's worktree, even a locked one.
     run(opened, { 'worktree', 'add', '--quiet', '--force', '--force', '--detach', folder, begin, idempotent = true })
     opened.folder, opened.password = folder, nil
-    opened.omits_empty_table = true
     return opened
   end)
   finally(function()

@@ -7,7 +7,6 @@ local checkout = require 'checkout'
 local environments = require 'environments'
 local nix = require 'nix'
 local process = require 'process'
-local reworded = require 'reworded'
 local ssh = require 'ssh'
 
 local core = {}
@@ -104,7 +103,7 @@ end
 function core.deploy(p, cluster, branch, is_needed, what)
   if not p.core then
     if is_needed then
-      manual('have core-1 deployed', { text = reworded.manual_core(BY_HAND, what) })
+      manual('have core-1 deployed', { text = BY_HAND:format(what) })
     end
     return
   end
@@ -113,8 +112,8 @@ function core.deploy(p, cluster, branch, is_needed, what)
     return
   end
   gate('deploy core-1', {
-    text = reworded.deploy_core('Deploy core-1? This includes all changes that were merged since its last '
-      .. 'deployment:\n\n%s', next_one.units),
+    text = ('Deploy core-1? This includes all changes that were merged since its last '
+      .. 'deployment:\n\n%s'):format(next_one.units),
     show = { deletes_namespaces = next_one.deletes },
   })
   step('switch core-1', { timeout = '1h' }, function()

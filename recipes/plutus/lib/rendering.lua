@@ -1,8 +1,6 @@
 -- Renders an environment's jobs, and notices if the checkout defines other jobs at a resume. runbook's own check of
 -- changed files misses a checkout outside the project, and would also stop for an edit of another environment.
 
-local _, handles = ...
-
 local jobs = require 'jobs'
 local json = require 'json'
 
@@ -24,7 +22,7 @@ end
 --- Runs the step `render`.
 --- @param p table parameters ops, environment, job
 --- @return table<string, table> jobs by name
---- @return fun() check fails if the jobs are outdated, or warns before edition 3. Call it inside a step
+--- @return fun() check fails if the jobs are outdated. Call it inside a step
 function rendering.run(p)
   local tools = jobs.tools(p.ops)
   local current = setup(function() -- a failure here would also block `runbook cancel`
@@ -37,8 +35,7 @@ function rendering.run(p)
   local change = find_change(rendered, current)
   return rendered, function()
     if change then -- the error of a loop omits its items' hints
-      handles.fail_from_edition_3('changed jobs', { ('%s. %s'):format(change, ADVICE:format(run_id())) },
-        change .. '. This run deploys the earlier jobs')
+      fail(('%s. %s'):format(change, ADVICE:format(run_id())))
     end
   end
 end

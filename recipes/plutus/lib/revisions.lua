@@ -2,7 +2,6 @@
 
 local environments = require 'environments'
 local github = require 'github'
-local reworded = require 'reworded'
 local sharing = require 'sharing'
 local source = require 'source'
 
@@ -51,10 +50,10 @@ function revisions.update(p, ops, base, folder, found, are_chosen, shared_with)
     shown[key], are_built = found[key], are_built and found[key].built
   end
   if changed[1] and not (are_chosen and are_built) then
-    local text = reworded.built_commits('Deploy these commits to %s?', folder)
+    local text = ('Deploy these commits to %s?'):format(folder)
     if not are_built then
-      text = reworded.unbuilt_commits('Deploy these commits to %s? CI has not built all of them, so the cluster '
-        .. 'must. That takes about an hour, and the deployment may time out.', folder)
+      text = ('Deploy these commits to %s? CI has not built all of them, so the cluster '
+        .. 'must. That takes about an hour, and the deployment may time out.'):format(folder)
     end
     gate('deploy these commits', { text = text, show = shown })
   end

@@ -1,4 +1,0 @@
--- All steps of 02_deploy_jobspecs as one function, which takes the recipe's parameters and returns its outputs.
--- If a project overrides this file, both that recipe and up call the project's function instead of their own steps.
-
-return require('job_steps').run_all
