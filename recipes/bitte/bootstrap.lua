@@ -10,7 +10,6 @@ local bootstrap_tokens = require 'bootstrap_tokens'
 local certificates = require 'certificates'
 local clients = require 'clients'
 local clusters = require 'clusters'
-local compatibility = require 'compatibility'
 local consul_acl = require 'consul_acl'
 local encrypted = require 'encrypted'
 local first_start = require 'first_start'
@@ -92,7 +91,6 @@ local p = recipe {
   end,
 }
 
-compatibility.check_overrides()
 parameters.check(p)
 local domain = p.domain:lower():gsub('%.$', '')
 local organization = p.organization or p.cluster
@@ -159,7 +157,7 @@ if is_new_repository then
     local has_boot_disk = clients.has_boot_disk(account, wanted.client_image, p.cluster)
     return repository.write_cluster(repo, copied, wanted, has_boot_disk)
   end)
-  gate('approve the repository', repository.review(repo, flake, diff))
+  gate('approve the repository', repository.review(repo, diff))
   step('see that nothing of its former owners is left', { on_replay = 'reuse' }, function()
     repository.check_leftovers(repo, copied, wanted)
   end)
@@ -191,10 +189,8 @@ step('commit the repository', function()
 end)
 
 -- 7. Build and upload the systems while no machine costs money. Then `bitte terraform network`.
-if flake.builds_early then
-  each('prebuild', evaluated.machines, function(name) first_start.build(cluster, name) end)
-  step('prebuild and upload the client systems', { timeout = '12h' }, function() clients.cache_systems(cluster) end)
-end
+each('prebuild', evaluated.machines, function(name) first_start.build(cluster, name) end)
+step('prebuild and upload the client systems', { timeout = '12h' }, function() clients.cache_systems(cluster) end)
 workspaces.bitte_terraform(cluster, 'network')
 step('remember where terraform keeps its state', function() workspaces.save_backend(cluster) end)
 
@@ -224,7 +220,7 @@ if is_generation_c then
   end)
 end
 local first_machines, later_machines = new_machines, {}
-if is_generation_c and flake.builds_early then
+if is_generation_c then
   first_machines, later_machines = first_start.split(new_machines)
 end
 machines.bitte_rebuild(cluster, first_machines)
@@ -241,9 +237,7 @@ step('commit the tokens', function()
   return git.commit(('Save the tokens of %s'):format(p.cluster), { folder = p.folder, files = { 'encrypted' } })
 end)
 local consul_token = proof.read_consul_token(cluster)
-if flake.registers_early then
-  vault_registration.repair(servers, consul_token)
-end
+vault_registration.repair(servers, consul_token)
 if later_machines[1] then
   group('start the other machines', function() machines.bitte_rebuild(cluster, later_machines) end)
 end
@@ -265,9 +259,6 @@ for _, machine in ipairs(all_machines) do
     services.wait(servers)
   end)
 end
-if not flake.registers_early then -- an older run must first finish an interrupted switch
-  vault_registration.repair(servers, consul_token)
-end
 if is_generation_c then
   step('check the public certificate', function()
     first_start.check_public_certificate(cluster, tunnels.vault, user)
@@ -275,11 +266,7 @@ if is_generation_c then
 end
 
 -- 12. `bitte terraform consul`, if the cluster has its own intentions.
-local applies_consul = flake.has.consul
-if applies_consul and flake.builds_early then
-  applies_consul = step('check the Consul intentions', function() return intentions.are_managed(cluster) end)
-end
-if applies_consul then
+if flake.has.consul and step('check the Consul intentions', function() return intentions.are_managed(cluster) end) then
   workspaces.bitte_terraform(cluster, 'consul', { CONSUL_HTTP_TOKEN = consul_token })
 end
 
@@ -289,9 +276,7 @@ step('cache the client systems', { timeout = '12h' }, function() clients.cache_s
 workspaces.bitte_terraform(cluster, 'clients')
 
 -- 14. Wait until the cluster is healthy.
-local client_count = step('count the clients', function()
-  return late_edits.count_clients(cluster, evaluated.clients)
-end)
+local client_count = step('count the clients', function() return late_edits.count_clients(cluster) end)
 proof.wait_until_healthy(cluster, servers, tunnels, client_count, consul_token, vault_registration.problem)
 
 output { consul = 'https://consul.' .. domain, nomad = 'https://nomad.' .. domain, vault = 'https://vault.' .. domain }

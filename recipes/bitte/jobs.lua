@@ -11,7 +11,6 @@ local names = require 'names'
 local nix = require 'nix'
 local nomad = require 'nomad'
 local process = require 'process'
-local reworded = require 'reworded'
 local template = require 'template'
 
 -- Patterns of variable names that suggest a secret.
@@ -249,7 +248,7 @@ end)
 local plan = planned.its
 if plan.changed then
   gate('approve', {
-    text = reworded.deploy_job('Deploy these changes to the cluster?\n\n%s', plan.text),
+    text = 'Deploy these changes to the cluster?\n\n' .. plan.text,
     show = { warnings = plan.warnings },
   })
 end

@@ -95,7 +95,7 @@ end)
 
 quotas.check(account, tonumber(p.core_nodes))
 local located = images.locate(account, owner, p)
-if parent and delegation.check_parent then -- a project's older copy of the library lacks this function
+if parent then
   step('check the parent zone', function() delegation.check_parent(parent, domain) end)
 end
 

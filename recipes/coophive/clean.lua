@@ -7,7 +7,6 @@ local eth = require 'eth'
 local node = require 'node'
 local parameters = require 'parameters'
 local programs = require 'programs'
-local reworded = require 'reworded'
 local teardown = require 'teardown'
 
 local p = recipe {
@@ -23,8 +22,8 @@ local lost = step('see what would be lost', function()
   return answers and ('%s blocks'):format(tostring(head.number)) or 'a chain that does not run now'
 end)
 local is_agreed, problem = pcall(gate, 'remove the chain', {
-  text = reworded.clean('This permanently deletes the local chain, with its contracts, balances and jobs. The keys '
-    .. 'in .env are kept.'),
+  text = 'This permanently deletes the local chain, with its contracts, balances and jobs. The keys '
+    .. 'in .env are kept.',
   show = { lost = lost },
 })
 if not is_agreed then

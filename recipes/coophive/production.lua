@@ -22,7 +22,6 @@ local programs = require 'programs'
 local proxy = require 'proxy'
 local public = require 'public'
 local sources = require 'sources'
-local strict = require 'strict'
 
 local p = recipe {
   name = 'coophive/production',
@@ -274,10 +273,10 @@ step('check the programs', function()
   end
   local responds, failure = pcall(http.get, p.url .. '/api/v1/resource_offers?active=true', { decode = 'json' })
   if not responds then
-    strict.report('public URL', {
+    fail {
       'the solver no longer responds at its public URL: ' .. failure.message,
       hint = ('make the proxy forward to port %d on %s; then runbook resume'):format(p.solver_port, p.host),
-    })
+    }
   end
   faucets.check_previous(p.saas_host)
 end)

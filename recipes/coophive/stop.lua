@@ -2,7 +2,6 @@
 --
 --   runbook run recipes/coophive/stop
 
-local strict = require 'strict'
 local teardown = require 'teardown'
 
 recipe {
@@ -16,6 +15,6 @@ teardown.stop()
 step('check that the stack has stopped', function()
   local failure = teardown.failure()
   if failure then
-    strict.report('still running', failure)
+    fail(failure)
   end
 end)

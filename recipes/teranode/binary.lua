@@ -102,7 +102,6 @@ local config = step('see that what it needs is there', function()
   local resolved = configuration.resolve(p, {
     kind = p.apart and 'processes' or 'one process', network = p.network,
     existing = configuration.existing_services(p.folder .. '/' .. p.network),
-    library = folder, library_file = 'lib/folder.lua',
   })
   for _, one in ipairs(dependencies.given(p, {
     blockchain_store = 'postgres sqlite', utxostore = p.apart and 'aerospike postgres' or 'aerospike postgres sqlite',
@@ -113,23 +112,18 @@ local config = step('see that what it needs is there', function()
   end
   resolved.overrides = final_check.read_overrides(p.overrides)
   return resolved
-end) or configuration.shipped(p, p.network)
+end)
 local place = program.get(p.folder, p.from)
 
-local function write_settings()
-  local nodes = folder.describe(p, config.services, place)
-  for _, one in ipairs(nodes) do
-    one.settings, one.has_peer_settings = config.settings, true
+local nodes = step('write the settings', function()
+  local described = folder.describe(p, config.services, place)
+  for _, one in ipairs(described) do
+    one.settings = config.settings
   end
-  starting.refuse_others(nodes)
-  folder.write(nodes, p)
-  return nodes
-end
-
-local nodes = step('write the settings', write_settings)
-if not nodes[1].has_peer_settings then -- an earlier release started this run
-  nodes = step('update the settings', write_settings)
-end
+  starting.refuse_others(described)
+  folder.write(described, p)
+  return described
+end)
 
 --- Identifies the nodes' settings and program. If they change before a resume, the resume restarts the nodes.
 local function read_stamps()

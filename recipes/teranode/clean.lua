@@ -4,7 +4,6 @@
 
 local fs = require 'fs'
 local node = require 'node'
-local reworded = require 'reworded'
 local teardown = require 'teardown'
 local ways = require 'ways'
 
@@ -26,8 +25,8 @@ local lost = each('see what would be lost of', nodes, { key = 'name' }, function
   return ways[one.way].keeps(one)
 end)
 local is_agreed, problem = pcall(gate, 'remove the nodes', {
-  text = reworded.clean('This permanently deletes these nodes, with their chain data, settings and wallet keys. '
-    .. 'Their coins will be lost. External databases are kept.'),
+  text = 'This permanently deletes these nodes, with their chain data, settings and wallet keys. '
+    .. 'Their coins will be lost. External databases are kept.',
   show = lost,
 })
 if not is_agreed then

@@ -99,9 +99,7 @@ end
 local place = step('see what is there', function()
   local found = storage.classes(home, p.storage_class)
   found.image = miner.image(home, names, p.image)
-  found.config = configuration.resolve(p, {
-    kind = 'kubernetes', network = 'regtest', library = miner, library_file = 'lib/miner.lua',
-  })
+  found.config = configuration.resolve(p, { kind = 'kubernetes', network = 'regtest' })
   found.deployments = read_deployments()
   for _, name in ipairs(p.utxo_store and names or {}) do
     utxo_store_of(name)
@@ -109,7 +107,7 @@ local place = step('see what is there', function()
   log 'note: this recipe creates volumes and pods, and has not been tested on a cloud cluster'
   return found
 end)
-local config = place.config or configuration.shipped(p, 'regtest')
+local config = place.config
 local miners = {}
 for index, name in ipairs(names) do
   miners[index] = miner.of(home, name, 'regtest', config.services)
@@ -126,14 +124,13 @@ local members = {}
 for index, name in ipairs(names) do
   members[index] = { host = ('peer.%s.svc.cluster.local'):format(name), port = 9905, id = ids[name] }
 end
-local function write_settings(one)
+each('write the settings', miners, { key = 'name' }, function(one)
   local values = peers.settings({ id = ids[one.name] }, members)
   values.network, values.KAFKA_HOSTS = 'regtest', 'queue:9092'
   values.KAFKA_REPLICATION_FACTOR, values.KAFKA_PARTITIONS_HIGH = '1', '1' -- there is one broker
   definitions.add_settings(values, config.services, config.settings)
   miner.configure(one, values)
-end
-each('write the settings', miners, { key = 'name' }, write_settings)
+end)
 each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, function(name)
   local store = utxo_store_of(name)
   local there = releases:in_namespace(name):status 'dependencies'
@@ -146,26 +143,14 @@ each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, fun
   }
 end)
 
-local started = each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
-  if not place.deployments then -- an earlier release started this run, and wrote invalid peer settings
-    write_settings(one)
-  end
+each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
   miner.make(one, {
     image = place.image, is_small = true, secrets = { 'teranode' },
     storage_class = place.shared, storage = p.storage,
   })
   cluster_services.store(one, config.custom, true, p.patience)
   miner.bring_up(one, config.services, p.patience, true)
-  return true
 end)
-for _, one in ipairs(miners) do
-  if started[one.name] ~= true then -- an earlier release finished that step, and could not remove settings
-    step('update the services of ' .. one.name, { timeout = '2h' }, function()
-      cluster_services.store(one, config.custom, true, p.patience)
-      miner.wait(one, config.services, p.patience)
-    end)
-  end
-end
 transactions.check(miners, p.patience, config.settings)
 local is_unchanged = step('check for changes', function()
   return read_deployments() == place.deployments

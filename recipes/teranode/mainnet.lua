@@ -100,12 +100,10 @@ local found = step('see what is there', function()
   return {
     class = storage.classes(home, p.storage_class).shared,
     image = miner.image(home, { name }, p.image),
-    config = configuration.resolve(p, {
-      kind = 'kubernetes', network = p.network, existing = existing, library = miner, library_file = 'lib/miner.lua',
-    }),
+    config = configuration.resolve(p, { kind = 'kubernetes', network = p.network, existing = existing }),
   }
 end)
-local config = found.config or configuration.shipped(p, p.network)
+local config = found.config
 local one = miner.of(home, name, p.network, config.services)
 operator.watch(home, releases, p, { name })
 -- The check has its own Secret, so that a wrong address does not replace that of a running node.
@@ -165,28 +163,18 @@ local is_public = step('write the settings', function()
   miner.configure(one, values)
   return values.listen_mode == 'full'
 end)
-if is_public == nil then -- an earlier release finished that step
-  is_public = p.public_url and p.public_address
-end
 local made = {
   image = found.image, storage_class = found.class, storage = p.storage, secrets = { 'teranode', 'teranode-given' },
 }
 if p.seed then
   snapshot.plant(one, made, p.seed)
 end
-local is_started = step('start', { timeout = '3h' }, function()
+step('start', { timeout = '3h' }, function()
   snapshot.expect_whole(one)
   miner.make(one, made)
   cluster_services.store(one, config.custom, false, p.patience)
   miner.bring_up(one, config.services, p.patience, true)
-  return true
 end)
-if not is_started then -- an earlier release finished that step, and could not remove settings
-  step('update the services', { timeout = '3h' }, function()
-    cluster_services.store(one, config.custom, false, p.patience)
-    miner.wait(one, config.services, p.patience)
-  end)
-end
 transactions.check({ one }, p.patience, node_settings())
 if p.seed then
   snapshot.forget(one)

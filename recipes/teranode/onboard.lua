@@ -11,7 +11,6 @@ local final_check = require 'final_check'
 local fs = require 'fs'
 local machine = require 'machine'
 local node = require 'node'
-local reworded = require 'reworded'
 local services = require 'services'
 
 local p = recipe {
@@ -40,8 +39,8 @@ local has = step('look at this machine', function()
 end)
 if #has.lacks > 0 then
   gate('go on with too little', {
-    text = reworded.small_machine('This machine is below the minimum requirements for: %s. The node may be slow or '
-      .. 'crash. Continue?', table.concat(has.lacks, ', ')),
+    text = ('This machine is below the minimum requirements for: %s. The node may be slow or '
+      .. 'crash. Continue?'):format(table.concat(has.lacks, ', ')),
   })
 end
 
@@ -56,7 +55,7 @@ its.network = 'regtest'
 if p.images then
   containers.load_images(p.images)
 end
-local one = containers.write(its, configuration.services_for_copy(containers, its))[1]
+local one = containers.write(its)[1]
 containers.up(its, { one })
 
 local first = dashboard.make_block(one, 'make a block of yours')

@@ -6,7 +6,6 @@ local cluster = require 'cluster'
 local helm = require 'helm'
 local miner = require 'miner'
 local operator = require 'operator'
-local reworded = require 'reworded'
 local teardown = require 'teardown'
 
 local p = recipe {
@@ -41,12 +40,12 @@ local lost = step('see what would be lost', function()
   }
 end)
 local is_agreed, problem = pcall(gate, 'remove ' .. one.name, {
-  text = reworded.remove_miner([[
+  text = ([[
 This permanently deletes the miner %s on %s, with its wallet key and these volumes: %s.
 To back up the key, first run `kubectl --namespace %s get secret teranode --output yaml`
 
 To stop the miner and keep its data, deny this request and run
-`kubectl --namespace %s patch %s --type merge --patch '{"spec": {"enabled": false}}'`]], one.name, one.network,
+`kubectl --namespace %s patch %s --type merge --patch '{"spec": {"enabled": false}}'`]]):format(one.name, one.network,
     lost.disks, one.name, one.name, name),
 })
 if not is_agreed then

@@ -53,7 +53,7 @@ containers.check_dependencies(its)
 if p.images then
   containers.load_images(p.images)
 end
-local nodes = containers.write(its, configuration.services_for_copy(containers, its))
+local nodes = containers.write(its)
 containers.up(its, nodes)
 final_check.nodes(nodes, p.patience)
 

@@ -44,7 +44,7 @@ its.network = 'regtest'
 if p.images then
   containers.load_images(p.images)
 end
-local nodes = containers.write(its, configuration.services_for_copy(containers, its))
+local nodes = containers.write(its)
 containers.up(its, nodes)
 final_check.nodes(nodes, p.patience)
 

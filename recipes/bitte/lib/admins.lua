@@ -3,7 +3,6 @@
 local data = require 'data'
 local fs = require 'fs'
 local git_ignore = require 'git_ignore'
-local reworded = require 'reworded'
 local state = require 'state'
 
 local admins = {}
@@ -117,8 +116,8 @@ function admins.make(account, p)
   for _, key in ipairs(keys.unused) do
     local answer = ask(('say whether %s has the secret of %s'):format(key.user, key.id), {
       has_it = param.boolean {
-        help = reworded.unused_key('this access key has never been used. true: the user has its secret, so keep it; '
-          .. 'false: delete it and create a new key'),
+        help = 'this access key has never been used. true: the user has its secret, so keep it; '
+          .. 'false: delete it and create a new key',
       },
     })
     if answer.has_it then

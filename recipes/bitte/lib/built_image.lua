@@ -9,9 +9,6 @@ local built_image = {}
 -- This revision builds both images without EFI. bitte's systems cannot install their boot loader on an EFI image.
 built_image.BITTE = 'github:input-output-hk/bitte/d8ce1b130bd37e8e7389d3e0a5b0b1a5491854a6'
 
--- The default of older versions, which their unfinished runs keep.
-local EFI_REVISION = 'fa2a561f'
-
 -- AWS reads disks out of a bucket by a role of this name.
 local ROLE = 'vmimport'
 
@@ -62,10 +59,6 @@ end
 
 --- Builds both images, and returns one. Their order in the upload script depends on bitte's revision.
 local function build(p, kind)
-  if p.bitte:find(EFI_REVISION, 1, true) then
-    log('warning: bitte withdrew the images of this revision, because they did not boot. To build others, run: runbook '
-      .. 'cancel @last, then start a new run without -p bitte')
-  end
   local built = process.run {
     'nix', '--extra-experimental-features', 'nix-command flakes', 'build', '--no-link', '--json',
     p.bitte .. '#uploadAMIs', decode = 'json', idempotent = true,

@@ -1,7 +1,5 @@
 -- Vault's intermediate CA, and the certificate chain of the machines. Call these functions in a step.
 
-local compatibility = require 'compatibility'
-local crypto = require 'crypto'
 local encrypted = require 'encrypted'
 local fs = require 'fs'
 local json = require 'json'
@@ -29,14 +27,13 @@ local function trimmed(text)
   return text:match '^%s*(.-)%s*$'
 end
 
---- Whether a file contains this chain. Version 0.4 and earlier wrote blank lines between the certificates. In their
---- runs the certificates are also secrets, so a joined chain can be compared only by its hash.
+--- Whether a file contains this chain. Version 0.4 and earlier wrote blank lines between the certificates.
 --- @param path string
 --- @param chain string
 --- @return boolean
 local function has_chain(path, chain)
   local saved = fs.exists(path) and fs.read(path) or ''
-  return crypto.sha256(saved) == crypto.sha256(chain) or saved:gsub('\n', '') == chain:gsub('\n', '')
+  return saved:gsub('\n', '') == chain:gsub('\n', '')
 end
 
 --- `bitte certs`: signs vault's intermediate CA with the root CA, and writes the chain. A signed CA is kept. Vault
@@ -108,4 +105,4 @@ function certificates.check_installed(c, machine)
   end
 end
 
-return compatibility.with_old_interface('certificates', certificates)
+return certificates

@@ -1,6 +1,5 @@
 -- The cluster that a recipe works on: what its libraries need to know, and the programs of its repository.
 
-local compatibility = require 'compatibility'
 local nix = require 'nix'
 
 local clusters = {}
@@ -53,4 +52,4 @@ function clusters.dev_shell(c, domain, account, backend)
   end
 end
 
-return compatibility.with_old_interface('clusters', clusters)
+return clusters

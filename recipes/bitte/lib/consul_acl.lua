@@ -3,7 +3,6 @@
 local machines = require 'machines'
 local repository = require 'repository'
 local services = require 'services'
-local state = require 'state'
 
 local consul_acl = {}
 
@@ -39,11 +38,7 @@ function consul_acl.check_plan(c, planned, count)
     end
   end
   if created == count then
-    step('check the Consul ACL setting', function()
-      if not state.get(('bitte/%s/machines'):format(c.name)) then -- an older version may have applied this plan
-        require_setting(c, 'create the servers')
-      end
-    end)
+    step('check the Consul ACL setting', function() require_setting(c, 'create the servers') end)
   end
 end
 

@@ -1,7 +1,6 @@
 -- The NS record by which the world finds the zone of a cluster: it stands in the zone above.
 
 local process = require 'process'
-local reworded = require 'reworded'
 
 local delegation = {}
 
@@ -104,8 +103,9 @@ local function write_by_hand(domain, servers)
     return
   end
   manual('write the NS record of ' .. domain, {
-    text = reworded.ns_record('Add this record to the parent zone of `%s`, at your registrar or DNS provider:\n\n- '
-      .. 'name: `%s`\n- type: `NS`\n- TTL: `300`\n- values: `%s`', domain, domain, table.concat(servers, '`, `')),
+    text = ('Add this record to the parent zone of `%s`, at your registrar or DNS provider:\n\n- '
+      .. 'name: `%s`\n- type: `NS`\n- TTL: `300`\n- values: `%s`')
+      :format(domain, domain, table.concat(servers, '`, `')),
   })
   local seen = {}
   wait_until('the zone above names our servers', {
@@ -144,9 +144,9 @@ function delegation.write(parent, domain, zone, check_zone)
   end
   if above.servers[1] then
     gate('take the domain from the zone that has it', {
-      text = reworded.delegation('The parent zone `%s` lists %s as the name servers of `%s`. If you replace this '
-        .. 'delegation, the DNS records on those servers stop resolving.',
-        above.name, table.concat(above.servers, ', '), domain),
+      text = ('The parent zone `%s` lists %s as the name servers of `%s`. If you replace this '
+        .. 'delegation, the DNS records on those servers stop resolving.')
+        :format(above.name, table.concat(above.servers, ', '), domain),
     })
   end
   step('write the NS record', { retry = { attempts = 5 } }, function() -- Route 53 takes one change at a time

@@ -2,13 +2,11 @@
 -- once. The repository's own scripts make most of them, and look only at one of the two places: so what a fresh clone
 -- lacks is brought back before they run. Call these functions in a step.
 
-local compatibility = require 'compatibility'
 local crypto = require 'crypto'
 local fs = require 'fs'
 local nix = require 'nix'
 local process = require 'process'
 local repository = require 'repository'
-local reworded = require 'reworded'
 local sops = require 'sops'
 
 local encrypted = {}
@@ -232,7 +230,7 @@ function encrypted.oauth_question(c)
     addresses[index] = ('   - `https://%s.%s/oauth2/callback`'):format(name, c.domain)
   end
   return {
-    text = reworded.oauth_client(GOOGLE, table.concat(addresses, '\n')),
+    text = GOOGLE:format(table.concat(addresses, '\n')),
     ask = {
       client_id = param.string { help = '….apps.googleusercontent.com' }, client_secret = param.secret {},
     },
@@ -261,4 +259,4 @@ function encrypted.save_root_token(c, server)
   fs.write(c.folder .. '/encrypted/vault.enc.json', found.stdout)
 end
 
-return compatibility.with_old_interface('encrypted', encrypted)
+return encrypted

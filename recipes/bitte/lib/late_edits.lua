@@ -1,7 +1,6 @@
 -- Edits of the repository during a run. runbook does not see which files nix reads, so these functions evaluate the
 -- flake again. Call them in a step.
 
-local _, handles = ...
 local fs = require 'fs'
 local nix = require 'nix'
 local repository = require 'repository'
@@ -15,11 +14,12 @@ local function read_settings(file)
   return (fs.read(file):gsub('/store/%w+%-', '/store/'))
 end
 
+--- Fails if an edit has changed a workspace's configuration since it was planned.
 --- @param c bitte.Cluster
 --- @param workspace string
---- @param planned_file string
---- @param has_gate boolean
-local function require_unchanged(c, workspace, planned_file, has_gate)
+--- @param planned_file string the configuration of the plan
+--- @param has_gate boolean whether the plan needed an approval
+function late_edits.check_plan(c, workspace, planned_file, has_gate)
   local current_file = planned_file .. '.current'
   repository.stage(c.folder)
   nix.build(('clusters.%s.tf.%s.output'):format(c.name, workspace), { folder = c.folder, link = current_file })
@@ -35,31 +35,15 @@ local function require_unchanged(c, workspace, planned_file, has_gate)
   end
 end
 
---- Fails if an edit has changed a workspace's configuration since it was planned. Before edition 3, only warns.
---- @param c bitte.Cluster
---- @param workspace string
---- @param planned_file string the configuration of the plan
---- @param has_gate boolean whether the plan needed an approval
-function late_edits.check_plan(c, workspace, planned_file, has_gate)
-  local is_unchanged, problem = pcall(require_unchanged, c, workspace, planned_file, has_gate)
-  if not is_unchanged then
-    ---@cast problem table
-    handles.fail_from_edition_3('outdated plan', problem,
-      problem.message .. '. To apply the current files, run bootstrap again afterwards')
-  end
-end
-
 local COUNT_CLIENTS = [[cluster: {
   clients = builtins.foldl' (sum: group: sum + group.desiredCapacity) 0 (builtins.attrValues cluster.autoscalingGroups);
 }]]
 
---- The number of clients to wait for. Before edition 3, the applied plan may lack those that an edit has added.
+--- The number of clients to wait for.
 --- @param c bitte.Cluster
---- @param initial integer the number at the start of the run
 --- @return integer
-function late_edits.count_clients(c, initial)
-  local current = repository.eval(c, 'proto.config.cluster', COUNT_CLIENTS).clients
-  return handles.edition() >= 3 and current or math.min(initial, current)
+function late_edits.count_clients(c)
+  return repository.eval(c, 'proto.config.cluster', COUNT_CLIENTS).clients
 end
 
 return late_edits

@@ -2,7 +2,6 @@
 
 local _, handles = ...
 
-local compatibility = require 'compatibility'
 local fs = require 'fs'
 local json = require 'json'
 local nix = require 'nix'
@@ -224,4 +223,4 @@ function machines.open_tunnels(c, server)
   end)
 end
 
-return compatibility.with_old_interface('machines', machines)
+return machines

@@ -120,8 +120,7 @@ end
 --- @param account aws.Account
 --- @param configuration table
 --- @return table { zones, disks, servers, providers, peering }: the availability zone of each subnet, the root device
----   name for each launch configuration that must become a launch template, and three kinds of corrections. Runs of
----   older versions may not have recorded those, and keep the configuration of their approved plan
+---   name for each launch configuration that must become a launch template, and three kinds of corrections.
 function overrides.needed(account, configuration)
   local resources, by_region, disks = configuration.resource or {}, {}, {}
   for name, one in pairs(resources.aws_launch_configuration or {}) do
@@ -199,7 +198,7 @@ end
 function overrides.of(configuration, backend, needed)
   local resources, machines, subnets = configuration.resource or {}, {}, {}
   for name in pairs(resources.aws_instance or {}) do
-    local server = (needed.servers or {})[name] or {}
+    local server = needed.servers[name] or {}
     -- The reference makes the instance wait for its Elastic IP, which AWS cannot attach while the instance is pending.
     -- An override file cannot set depends_on.
     local command = server.address and 'true ' .. server.address or 'true'

@@ -1,6 +1,5 @@
 -- The final health check: all members are present, and the servers have elected a leader.
 
-local compatibility = require 'compatibility'
 local consul = require 'consul'
 local nomad = require 'nomad'
 local services = require 'services'
@@ -78,4 +77,4 @@ function proof.wait_until_healthy(c, servers, at, clients, management, find_prob
   end)
 end
 
-return compatibility.with_old_interface('proof', proof)
+return proof

@@ -1,6 +1,5 @@
 -- The cluster's git repository: creating it from a skeleton, and evaluating its flake. Call these functions in a step.
 
-local compatibility = require 'compatibility'
 local fs = require 'fs'
 local git = require 'git'
 local git_ignore = require 'git_ignore'
@@ -8,7 +7,6 @@ local json = require 'json'
 local names = require 'names'
 local nix = require 'nix'
 local process = require 'process'
-local reworded = require 'reworded'
 local skeleton = require 'skeleton'
 
 local repository = {}
@@ -22,8 +20,6 @@ local repository = {}
 --- @field backend string type of its terraform backend
 --- @field has table<string, boolean> its terraform workspaces
 --- @field folder? string directory of a skeleton
---- @field builds_early? boolean absent in runs of version 0.3 and earlier, which keep their order of steps
---- @field registers_early? boolean absent in runs of version 0.4 and earlier
 
 --- @class bitte.Copy: bitte.Flake
 --- @field tree string git tree of the unedited copy
@@ -94,9 +90,7 @@ local function inspect_flake(options, name)
       exit = 12, final = true,
     }
   end
-  return {
-    name = name or all[1], backend = found.backends[1], has = has, builds_early = true, registers_early = true,
-  }
+  return { name = name or all[1], backend = found.backends[1], has = has }
 end
 
 --- The generation of bitte that a flake uses. B (until March 2021) stores terraform's state in Terraform Cloud, and C
@@ -239,9 +233,7 @@ end
 --- @return bitte.Flake
 function repository.inspect_skeleton(c, place)
   if place == c.folder then
-    local copied = json.decode(fs.read(mark_of(place)))
-    copied.builds_early, copied.registers_early = true, true
-    return copied
+    return json.decode(fs.read(mark_of(place)))
   end
   local path = process.run({ 'realpath', '--', place, reads = true }).text
   local found = inspect_flake { flake = 'path:' .. path }
@@ -298,15 +290,13 @@ end
 
 --- The options of the gate that shows the diff. Does no I/O.
 --- @param c bitte.Repository
---- @param _ bitte.Flake unused, but projects' copies of bootstrap.lua pass it
 --- @param diff string[]
 --- @return { text: string, show: table }
-function repository.review(c, _, diff)
-  local text = reworded.repository('Review the changes to the skeleton. Before you approve, you can edit the files '
+function repository.review(c, diff)
+  local text = ('Review the changes to the skeleton. Before you approve, you can edit the files '
     .. 'in `%s`, for example to resize the auto scaling groups. To use other parameters, run `runbook cancel '
-    .. '@last`, remove `%s`, and start a new run.', c.folder, c.folder)
-  -- The former wording showed a list, whose bullets looked like removed lines.
-  return { text = text, show = { changes = text:find '^Review' and table.concat(diff, '\n') or diff } }
+    .. '@last`, remove `%s`, and start a new run.'):format(c.folder, c.folder)
+  return { text = text, show = { changes = table.concat(diff, '\n') } }
 end
 
 --- Fails if the repository still names accounts, images or keys of the skeleton's owners. Otherwise marks it complete.
@@ -385,4 +375,4 @@ function repository.evaluate(c, wanted)
   return { kms = found.kms, clients = found.clients, machines = names.of(found.machines) }
 end
 
-return compatibility.with_old_interface('repository', repository)
+return repository

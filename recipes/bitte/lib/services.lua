@@ -1,6 +1,5 @@
 -- What runs on the servers of a cluster, in the order in which one needs the other.
 
-local compatibility = require 'compatibility'
 local systemd = require 'systemd'
 
 local services = {}
@@ -235,4 +234,4 @@ function services.told(failed, servers)
   end)
 end
 
-return compatibility.with_old_interface('services', services)
+return services

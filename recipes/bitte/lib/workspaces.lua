@@ -1,14 +1,12 @@
 -- Terraform's workspaces of a cluster. Each has a configuration that nix makes, and all run in the repository's own
 -- folder, one after another.
 
-local compatibility = require 'compatibility'
 local fs = require 'fs'
 local json = require 'json'
 local late_edits = require 'late_edits'
 local nix = require 'nix'
 local overrides = require 'overrides'
 local repository = require 'repository'
-local reworded = require 'reworded'
 local state = require 'state'
 local terraform = require 'terraform'
 local cloud = require 'terraform_cloud'
@@ -102,7 +100,7 @@ function workspaces.confirm_backend(c, backend)
   local text = 'The terraform state of %s is in `%s`, but this run would use `%s`. Approve only if you have moved the '
     .. 'state there; otherwise terraform creates a second cluster. To keep the backend, run `runbook cancel @last`, '
     .. 'and start a new run with the `backend`, `state_url` and `organization` parameters of the previous run.'
-  gate('look for the state in another place', { text = reworded.backend(text, c.name, before, backend.place) })
+  gate('look for the state in another place', { text = text:format(c.name, before, backend.place) })
 end
 
 --- Records the backend for `confirm_backend` in later runs. Call it in a step.
@@ -184,4 +182,4 @@ function workspaces.bitte_terraform(c, name, more, check_plan)
   end)
 end
 
-return compatibility.with_old_interface('workspaces', workspaces)
+return workspaces

@@ -5,7 +5,6 @@ local deals = require 'deals'
 local health = require 'health'
 local json = require 'json'
 local loopback = require 'loopback'
-local reworded = require 'reworded'
 local ssh = require 'ssh'
 local state = require 'state'
 local systemd = require 'systemd'
@@ -255,9 +254,6 @@ function hosts.wait_for_jobs(host, folder, name)
     seen = count == 1 and 'one job is running' or count .. ' jobs are running'
     return count == 0 and keys
   end)
-  if abandoned == true then -- recorded by an earlier version, which waited for all deals
-    abandoned = {}
-  end
   return function()
     if not abandoned then
       return
@@ -322,8 +318,8 @@ function hosts.remember(units)
   end)
   for _, host in ipairs(silent) do
     gate(('nothing runs on %s any more'):format(host), {
-      text = reworded.unreachable_host('This previous host is unreachable. Approve only if its CoopHive programs are '
-        .. 'stopped and cannot start again, because they use the same keys as the new ones.'),
+      text = 'This previous host is unreachable. Approve only if its CoopHive programs are '
+        .. 'stopped and cannot start again, because they use the same keys as the new ones.',
     })
   end
   step('remember where the programs are', function()

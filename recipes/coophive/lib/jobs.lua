@@ -10,7 +10,6 @@ local process = require 'process'
 local programs = require 'programs'
 local service = require 'service'
 local state = require 'state'
-local strict = require 'strict'
 
 local jobs = {}
 
@@ -56,16 +55,16 @@ local function check_connections()
   end
 end
 
---- Reports contracts that were replaced after this run looked them up. An unfinished job does not block a redeploy.
+--- Fails if the contracts were replaced after this run looked them up. An unfinished job does not block a redeploy.
 --- @param known table of deployment.known
 local function check_contracts(known)
   local current = state.get 'coophive/contracts/geth'
   local controller = current and current.contracts.CoopHiveController
   if controller ~= known.contracts.CoopHiveController then
-    strict.report('replaced contracts', {
+    fail {
       'the contracts were replaced or removed after this run started, so the job would be paid to the old ones',
       hint = 'run this recipe again', exit = 12, final = true,
-    })
+    }
   end
 end
 

@@ -2,7 +2,6 @@
 
 local http = require 'http'
 local service = require 'service'
-local strict = require 'strict'
 
 local ports = {}
 
@@ -31,7 +30,7 @@ local function is_started(name)
   return is_known and status.supervised
 end
 
---- Reports another program on the port of a readiness check. Call it inside the step that starts the program.
+--- Fails if another program uses the port of a readiness check. Call it inside the step that starts the program.
 --- Errors: RB1212, exit 12
 --- @param program { name: string, ready: { port: integer?, http: string? }? } the options of service.start
 function ports.check_free(program)
@@ -46,12 +45,10 @@ function ports.check_free(program)
       .. 'that program (to find it, run: ss -ltnp sport = :%s), then runbook resume'):format(port),
     exit = 12,
   }
-  if program.name == 'solver' then
-    fail(failure) -- unlike a chain or bacalhau, another solver can never replace this project's
-  elseif program.name == 'chain' then
+  if program.name == 'chain' then
     failure.hint = failure.hint .. '. To use it as the chain, run: runbook resume -p node=running'
   end
-  strict.report('port in use', failure)
+  fail(failure)
 end
 
 return ports

@@ -68,12 +68,6 @@ end
 --- Returns the definitions to store: those of the overrides file, and of the added services that it no longer lists.
 local function definitions_to_store(one, object, custom)
   local stored = data.array(definitions.storable(custom))
-  local propagation = definitions.named(stored, 'propagation')
-  if propagation and next(propagation.own_settings or {}) then -- an earlier release started this run
-    log('warning: ignoring services.propagation.settings, which the operator cannot apply. Move these settings to the '
-      .. 'node-wide `settings`, and run this recipe again')
-    propagation.own_settings = nil
-  end
   for _, service in ipairs(cluster_services.custom(object)) do
     local is_dropped = not definitions.named(services.all, service.name) and not definitions.named(custom, service.name)
     if is_dropped and object.spec[service.kubernetes.spec].enabled then

@@ -28,8 +28,6 @@ local UTXOPERSISTER_WARNING = 'warning: this node runs utxopersister. In Teranod
 --- @field kind 'one process'|'processes'|'containers'|'kubernetes'
 --- @field network string
 --- @field existing? string[] the services that the node already has
---- @field library table the library that writes the node
---- @field library_file string its path, for messages
 
 local function reject(message, hint)
   fail { message, hint = hint, exit = 2, final = true }
@@ -81,13 +79,6 @@ local function find_file(p)
     end
   end
   return p.overrides
-end
-
---- Fails because the project's own copy of a file would ignore the overrides.
---- @param file string such as 'lib/folder.lua'
-function configuration.reject_copy(file)
-  reject(("the project's copy of recipes/teranode/%s does not support the overrides file"):format(file),
-    'delete the copy, or make your changes again in a copy of the installed file')
 end
 
 --- Rejects port changes that the deployment cannot make: containers and pods listen on Teranode's default ports.
@@ -177,9 +168,6 @@ function configuration.resolve(p, deployment)
   local file, custom = find_file(p), { settings = {}, services = {} }
   if file then
     log('using the overrides in ' .. file)
-    if not deployment.library.SUPPORTS_OVERRIDES then
-      configuration.reject_copy(deployment.library_file)
-    end
     custom = overrides.parse(fs.read(file), file, deployment.network)
   end
   local list = definitions.choose(custom.services, p.services, deployment.network)
@@ -213,14 +201,6 @@ function configuration.resolve(p, deployment)
   }
 end
 
---- Returns the configuration of a resumed run whose journal has none: the shipped services, including the archive.
---- @param p { services: string[]? }
---- @param network string
---- @return teranode.Configuration
-function configuration.shipped(p, network)
-  return { services = services.choose(p.services, network), custom = {}, settings = {} }
-end
-
 --- Returns the services of the node in a directory, or nil if there is no node. Call it inside a step.
 --- @param directory string
 --- @return string[]?
@@ -230,31 +210,6 @@ function configuration.existing_services(directory)
     return nil
   end
   return json.decode(fs.read(path)).services
-end
-
---- Returns the deployment of a compose project. Call it inside a step.
---- @param containers table the library lib/containers.lua
---- @param project { network: string, place: string } the result of containers.project
---- @return teranode.Deployment
-function configuration.in_containers(containers, project)
-  return {
-    kind = 'containers', network = project.network, existing = configuration.existing_services(project.place),
-    library = containers, library_file = 'lib/containers.lua',
-  }
-end
-
---- Returns the second argument of containers.write. That is nil, so that it resolves the configuration in its own step,
---- unless the project has a copy of lib/containers.lua that expects the list of services.
---- @param containers table the library lib/containers.lua
---- @param project table the result of containers.project
---- @return teranode.Service[]?
-function configuration.services_for_copy(containers, project)
-  if containers.SUPPORTS_OVERRIDES then
-    return nil
-  end
-  return setup(function()
-    return configuration.resolve(project, configuration.in_containers(containers, project)).services
-  end)
 end
 
 return configuration

@@ -20,9 +20,6 @@ local stores = require 'stores'
 
 local containers = {}
 
---- Tells lib/configuration.lua that this file applies the settings of an overrides file.
-containers.SUPPORTS_OVERRIDES = true
-
 -- The address from Teranode's own settings for containers, which limits the connections of each service.
 local AEROSPIKE = 'aerospike://aerospike:3000/utxo-store?WarmUp=0&ConnectionQueueSize=16'
   .. '&LimitConnectionsToQueueSize=true&MinConnectionsPerNode=8&set=utxo&externalStore=file:///app/data/external'
@@ -147,15 +144,13 @@ function containers.project(p, place, names)
 end
 
 --- Writes settings.SERVICE.env for each service that has its own settings, and removes the files of other services.
-local function write_service_settings(one, compose_text)
+local function write_service_settings(one)
   for _, its in ipairs(one.definitions) do
     local file, text = ('settings.%s.env'):format(its.name), definitions.own_settings_text { its }
     if text == '' then
       fs.remove(one.folder .. '/' .. file)
-    elseif compose_text:find(file, 1, true) then
-      fs.write(one.folder .. '/' .. file, text, { parents = true })
     else
-      configuration.reject_copy 'templates/compose.yaml or lib/compose_file.lua'
+      fs.write(one.folder .. '/' .. file, text, { parents = true })
     end
   end
 end
@@ -165,7 +160,7 @@ local function write_files(p, config)
   local nodes, files, values = {}, {}, {}
   for index, name in ipairs(p.names) do
     nodes[index], files[index] = describe(p, name, p.ports + 2000 * (index - 1), config.services)
-    nodes[index].settings, nodes[index].has_peer_settings = config.settings, true
+    nodes[index].settings = config.settings
     git_ignore.directory(nodes[index].folder)
     values[index] = settings_of(nodes[index], p, files[index].starts)
   end
@@ -174,7 +169,7 @@ local function write_files(p, config)
   end
   local compose_text = compose_file.text(p, files)
   for index, one in ipairs(nodes) do
-    write_service_settings(one, compose_text)
+    write_service_settings(one)
     definitions.add_settings(values[index], config.services, config.settings)
     settings.write(one, values[index])
     node.write(one)
@@ -189,25 +184,15 @@ end
 --- Writes the files of nodes. Data, passwords and your own settings stay.
 --- @param p table names, place (the folder of the compose file), project, network, image, ports (added to each), and if
 ---   they are given blockchain_store, utxostore, queue
---- @param chosen? teranode.Service[] default: resolved from the parameters services, archive and overrides
 --- @return teranode.Node[]
-function containers.write(p, chosen)
+function containers.write(p)
   if starts_of(p).postgres then
     make_passwords(p)
   end
-  local nodes = step('write the compose file and the settings', function()
-    local config = { services = chosen, settings = {} }
-    if not chosen then
-      config = configuration.resolve(p, configuration.in_containers(containers, p))
-    end
-    return write_files(p, config)
-  end)
-  if nodes[1].has_peer_settings or p.network ~= 'regtest' then
-    return nodes
-  end
-  return step('update the settings', function() -- an earlier release started this run
-    local recorded = nodes[1].definitions or configuration.shipped(p, p.network).services
-    return write_files(p, { services = recorded, settings = nodes[1].settings })
+  return step('write the compose file and the settings', function()
+    return write_files(p, configuration.resolve(p, {
+      kind = 'containers', network = p.network, existing = configuration.existing_services(p.place),
+    }))
   end)
 end
 
@@ -294,16 +279,12 @@ function containers.up(p, nodes)
       'pull', '--policy', 'missing', project = p.project, folder = p.place, timeout = '2h', idempotent = true,
     }
   end)
-  local function start() -- in one step, so that a resume applies corrected settings
+  local after = step('start the containers', function() -- in one step, so that a resume applies corrected settings
     remove_incomplete(project)
     project:up { orphans = true }
     containers.wait_until_healthy(nodes, p.patience, 'wait for the services')
     return start_times(project)
-  end
-  local after = step('start the containers', start)
-  if not after then -- an earlier release finished that step, without waiting
-    after = step('update the containers', start)
-  end
+  end)
   containers.wait_until_healthy(nodes, p.patience) -- finds a service that has exited while the others started
   starting.wait_for_blocks(nodes, p.patience, after == before)
 end

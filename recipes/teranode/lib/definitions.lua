@@ -1,6 +1,5 @@
 -- Service definitions beyond the list in lib/services.lua: the services that an overrides file can add, and lookups in
--- the definitions that are stored with a node. A project may have its own copy of lib/services.lua, so this file uses
--- only `all`, `find` and `choose` from it.
+-- the definitions that are stored with a node.
 
 local services = require 'services'
 

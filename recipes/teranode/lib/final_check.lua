@@ -11,23 +11,12 @@ local final_check = {}
 
 local ADVICE = 'If it does not recover, run `runbook cancel %s`, and run this recipe again'
 
---- Waits until no node has a problem. Before edition 3, checks once and warns.
+--- Waits until no node has a problem.
 local function check(nodes, patience, find_problem)
-  if handles.edition() >= 3 then
-    return node.wait_for(nodes, 'wait for all services', { timeout = patience, every = '2s' }, function(one)
-      local problem = find_problem(one)
-      return not problem, problem and ('%s. %s'):format(problem, ADVICE:format(run_id())) or ''
-    end)
-  end
-  for _, one in ipairs(nodes) do
-    local is_read, problem = pcall(find_problem, one)
-    if not is_read then
-      handles.warn('health of ' .. one.name, ('cannot check %s: %s'):format(one.name, problem.message or problem))
-    elseif problem then
-      handles.fail_from_edition_3('health of ' .. one.name,
-        { problem .. '. If it does not recover, run this recipe again' })
-    end
-  end
+  node.wait_for(nodes, 'wait for all services', { timeout = patience, every = '2s' }, function(one)
+    local problem = find_problem(one)
+    return not problem, problem and ('%s. %s'):format(problem, ADVICE:format(run_id())) or ''
+  end)
 end
 
 local function unready_service(one)

@@ -11,9 +11,6 @@ local settings = require 'settings'
 
 local folder = {}
 
---- Tells lib/configuration.lua that this file applies the settings of an overrides file.
-folder.SUPPORTS_OVERRIDES = true
-
 local SCRIPT = [[
 #!/bin/sh
 # %s

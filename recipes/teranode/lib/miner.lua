@@ -19,9 +19,6 @@ local upgrade_history = require 'upgrade_history'
 
 local miner = {}
 
---- Tells lib/configuration.lua that this file finds the services that an overrides file adds.
-miner.SUPPORTS_OVERRIDES = true
-
 --- Where the operator is.
 miner.HOME = 'teranode-operator'
 

@@ -24,7 +24,6 @@ local node = {}
 --- @field processes? table<string, string[]> services by process; each has one of its own if absent
 --- @field project? string the compose project of a node in containers
 --- @field prefix? string the prefix of its compose services; empty for a single node
---- @field has_peer_settings? boolean nil if an earlier release wrote the settings, with which it cannot connect
 --- @field cli string[] the words before `getfsmstate`
 --- @field run? fun(call: table): table instead of process.run, where teranode-cli runs elsewhere
 --- @field call? fun(method: string, params: any[], options: table?): any instead of HTTP, for JSON-RPC

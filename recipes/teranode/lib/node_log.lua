@@ -26,7 +26,7 @@ local READ = [["$@" 2>&1 | sed 's/\(miner_wallet_private_keys[^=]*=\).*/\1(left 
 local secret_values = {}
 
 local function redact(one, line)
-  if not secret_values[one.folder] and secrets.values then -- a project's older copy of secrets.lua lacks `values`
+  if not secret_values[one.folder] then
     secret_values[one.folder] = secrets.values(one)
   end
   for _, value in ipairs(secret_values[one.folder] or {}) do

@@ -27,16 +27,16 @@ local function remaining_processes(one)
   }
 end
 
---- Fails if a stopped node is still running. Before edition 3, only warns.
+--- Fails if a stopped node is still running.
 --- @param one teranode.Node
 function teardown.check_stopped(one)
   local failure = remaining_processes(one)
   if failure then
-    handles.fail_from_edition_3('processes of ' .. one.name, failure)
+    fail(failure)
   end
 end
 
---- Fails in every edition if a process still uses the node's data.
+--- Fails if a process still uses the node's data.
 --- @param one teranode.Node
 function teardown.check_unused(one)
   local failure = remaining_processes(one)
@@ -46,16 +46,16 @@ function teardown.check_unused(one)
   end
 end
 
---- Fails if a miner's Cluster is not the one that the approval described. Before edition 3, only warns.
+--- Fails if a miner's Cluster is not the one that the approval described.
 --- @param one teranode.Miner
---- @param approved? string its UID at that time; earlier releases did not record it
+--- @param approved? string its UID at that time
 --- @param current? string nil if the Cluster is gone
 function teardown.check_same_miner(one, approved, current)
-  if approved and current and approved ~= current then
-    handles.fail_from_edition_3('replaced miner', {
+  if current and approved ~= current then
+    fail {
       message = one.name .. ' was deleted and created again after this run listed its disks', exit = 12, final = true,
       hint = 'to remove the new miner, run this recipe again',
-    })
+    }
   end
 end
 

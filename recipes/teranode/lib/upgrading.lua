@@ -7,7 +7,6 @@ local hints = require 'hints'
 local json = require 'json'
 local miner = require 'miner'
 local node = require 'node'
-local reworded = require 'reworded'
 local starting = require 'starting'
 local timeouts = require 'timeouts'
 local transactions = require 'transactions'
@@ -91,7 +90,7 @@ end
 --- @param image_of fun(one: teranode.Miner, current: table): string, string?, teranode.Upgrade? the image, the one that
 --- a rollback restores, and the upgrade to record. `current` has the miner's `image` and `previous` at that moment
 --- @param patience string
---- @return table<string, string?> images by miner; earlier versions did not record them
+--- @return table<string, string?> images by miner
 local function bring_to(miners, image_of, patience)
   return each('change the image', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
     local image, previous, record = image_of(one, read_images(one))
@@ -257,8 +256,8 @@ function upgrading.run(all, chosen, image_of, p, undone)
   end)
   if not share_a_chain then -- the comparison after each batch could not pass either, so it is skipped
     gate('upgrade miners that are not well', {
-      text = reworded.diverged_miners('The miners are not on the same chain: %s. If you approve, their chains are '
-        .. 'not compared after the upgrade.', difference.message),
+      text = ('The miners are not on the same chain: %s. If you approve, their chains are '
+        .. 'not compared after the upgrade.'):format(difference.message),
     })
   end
   while #waiting > 0 do
