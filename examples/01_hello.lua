@@ -4,7 +4,6 @@
 --   runbook run examples/01_hello.lua
 
 local process = require 'process'
-recipe { edition = 4 }
 
 local kernel = step('ask for the kernel', function()
   return process.run { 'uname', '-s', reads = true }.text

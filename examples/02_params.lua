@@ -4,7 +4,6 @@
 --   runbook run examples/02_params.lua -p region=eu -p replicas=3 -p wait=90s
 
 local p = recipe {
-  edition = 4,
   name = 'examples/params',
   summary = 'Show the parameter values',
   params = {

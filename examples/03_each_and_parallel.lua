@@ -4,7 +4,6 @@
 --   runbook run examples/03_each_and_parallel.lua
 
 local crypto = require 'crypto'
-recipe { edition = 4 }
 
 local members = {
   { name = 'ada', role = 'admin' },

@@ -4,7 +4,6 @@
 
 local fs = require 'fs'
 local process = require 'process'
-recipe { edition = 4 }
 
 local file = '.runbook/example-04'
 

@@ -7,7 +7,6 @@ local fs = require 'fs'
 local process = require 'process'
 
 local p = recipe {
-  edition = 4,
   name = 'examples/once',
   params = { ledger = param.path { default = 'ledger.txt' } },
 }

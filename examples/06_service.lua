@@ -5,7 +5,6 @@
 
 local process = require 'process'
 local service = require 'service'
-recipe { edition = 4 }
 
 local server = step('start the server', function()
   return service.start {

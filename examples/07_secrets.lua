@@ -6,7 +6,6 @@
 local process = require 'process'
 
 local p = recipe {
-  edition = 4,
   name = 'examples/secrets',
   params = { token = param.secret { env = 'EXAMPLE_TOKEN', help = 'any string of at least 6 characters' } },
 }

@@ -6,7 +6,6 @@
 local fs = require 'fs'
 local json = require 'json'
 local state = require 'state'
-recipe { edition = 4 }
 
 -- Read and write in separate steps. In a single step, a crash just after the write would make the
 -- next attempt read the new value and count twice.

@@ -6,7 +6,6 @@
 --   runbook resume                                            (if the run has exited)
 
 local process = require 'process'
-recipe { edition = 4 }
 
 local plan = step('plan', function()
   return { version = '1.4.0', hosts = { 'a', 'b' } }

@@ -7,8 +7,6 @@
 --
 -- In a script: runbook run examples/10_ask.lua --answer where.region=eu
 
-recipe { edition = 4 }
-
 local where = ask('where', {
   region = param.enum { values = { 'eu', 'us' }, help = 'where it shall run' },
   replicas = param.integer { default = 2, min = 1, max = 9 },

@@ -4,7 +4,6 @@
 --   runbook run examples/11_undo.lua; runbook undo @last --yes
 
 local fs = require 'fs'
-recipe { edition = 4 }
 
 local folder = step('make a folder', {
   undo = function(made)

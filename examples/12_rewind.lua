@@ -5,7 +5,6 @@
 --   echo 3 > size.txt; runbook rewind @last --to 'read the size' --yes; runbook resume
 
 local fs = require 'fs'
-recipe { edition = 4 }
 
 local name = step('choose a name', function()
   return 'cluster-' .. uuid():sub(1, 8) -- finished before the size was read, so it is kept

@@ -5,7 +5,6 @@
 --   runbook cancel @last --reason 'not today'      (in another terminal, or after Ctrl-C)
 
 local fs = require 'fs'
-recipe { edition = 4 }
 
 local scratch = '.runbook/example-13'
 

@@ -6,7 +6,6 @@
 --   runbook resume                                                  (if the run has exited)
 
 local process = require 'process'
-recipe { edition = 4 }
 
 local organisation = manual('create the organisation', {
   text = [[

@@ -4,7 +4,6 @@
 --   runbook run examples/16_lib.lua
 
 local hosts = require 'hosts'
-recipe { edition = 4 }
 
 local inventory = step('list the hosts', function()
   return hosts.all('eu')

@@ -4,7 +4,6 @@
 --   runbook run examples/17_amounts.lua -p budget='0.5 ether'
 
 local p = recipe {
-  edition = 4,
   name = 'examples/amounts',
   summary = 'Split a budget',
   params = {

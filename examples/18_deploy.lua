@@ -10,7 +10,6 @@ local anvil = require 'anvil'
 local eth = require 'eth'
 
 local p = recipe {
-  edition = 4,
   summary = 'Deploy a coin and pay the team',
   params = {
     key = param.secret { env = 'DEPLOYER_KEY', help = 'private key of the deploying account' },

@@ -5,7 +5,6 @@
 
 local anvil = require 'anvil'
 local eth = require 'eth'
-recipe { edition = 4 }
 
 local chain = eth.chain {
   url = anvil.start(),

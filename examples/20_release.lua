@@ -6,7 +6,6 @@ local http = require 'http'
 local process = require 'process'
 
 local p = recipe {
-  edition = 4,
   summary = 'Publish the site, and roll back if it is not healthy',
   params = { host = param.string { default = 'web1' } },
 }

@@ -5,7 +5,6 @@
 local helm, http = require 'helm', require 'http'
 
 local p = recipe {
-  edition = 4,
   summary = 'Upgrade the shop, and roll it back if customers cannot reach it',
   params = {
     context = param.string { help = 'kube context' },

@@ -6,7 +6,6 @@
 local terraform = require 'terraform'
 
 local p = recipe {
-  edition = 4,
   summary = 'Show the terraform plan, and apply it after approval',
   params = {
     workspace = param.string { default = 'default' },

@@ -5,7 +5,6 @@
 local nomad = require 'nomad'
 
 local p = recipe {
-  edition = 4,
   summary = 'Deploy the website on Nomad',
   params = {
     address = param.url { env = 'NOMAD_ADDR' },

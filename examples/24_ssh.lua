@@ -6,7 +6,6 @@
 local ssh, systemd = require 'ssh', require 'systemd'
 
 local p = recipe {
-  edition = 4,
   summary = 'Run the shop on a host',
   params = { host = param.string { help = 'ssh destination' }, version = param.string { help = 'such as 2.1' } },
 }

@@ -4,7 +4,6 @@
 --   runbook run examples/25_own_tool.lua
 
 local parcel = require 'parcel'
-recipe { edition = 4 }
 
 local numbers = each('send', { 'books', 'tea' }, function(box)
   return parcel.send(box, { to = 'Oslo' })

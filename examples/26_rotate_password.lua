@@ -4,7 +4,6 @@
 
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 local p = recipe {
-  edition = 4,
   params = { host = param.string {}, admin_password = param.secret { env = 'PGPASSWORD' } },
 }
 

@@ -7,7 +7,6 @@
 local http, ssh = require 'http', require 'ssh'
 
 local p = recipe {
-  edition = 4,
   summary = 'Upgrade the shop, batch by batch',
   params = { hosts = param.list { help = 'ssh destinations' }, version = param.string { help = 'such as 2.1' } },
 }

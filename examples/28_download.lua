@@ -5,7 +5,6 @@
 local http, process = require 'http', require 'process'
 
 local p = recipe {
-  edition = 4,
   summary = 'Unpack a release archive',
   params = {
     url = param.string { help = 'address of the .tar.gz' },

@@ -5,7 +5,6 @@
 local process = require 'process'
 
 local p = recipe {
-  edition = 4,
   summary = 'Back up a database',
   params = { database = param.string {} },
   needs = { 'pg_dump', 'pg_restore' },

@@ -5,7 +5,7 @@
 
 local process = require 'process'
 
-recipe { edition = 4, summary = 'Back up two databases, then upgrade PostgreSQL' }
+recipe { summary = 'Back up two databases, then upgrade PostgreSQL' }
 
 local shop = run_recipe('29_child', { database = 'shop' }, { name = 'back up the shop' })
 local blog = run_recipe('29_child', { database = 'blog' }, { name = 'back up the blog' })

@@ -7,7 +7,6 @@
 local process = require 'process'
 
 local p = recipe {
-  edition = 4,
   summary = 'Back up the shop',
   params = { day = param.string { help = 'such as 2026-12-01' } },
 }

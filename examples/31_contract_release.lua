@@ -4,7 +4,7 @@
 local eth, helm, process, safe = require 'eth', require 'helm', require 'process', require 'safe'
 local fs, json = require 'fs', require 'json'
 
-local p = recipe { edition = 4, summary = 'Release a new implementation of the vault', lock = 'vault', params = {
+local p = recipe { summary = 'Release a new implementation of the vault', lock = 'vault', params = {
   from = param.string { help = 'live contract, in live/' }, to = param.string { help = 'new contract, in out/' },
   url = param.url { help = 'JSON-RPC endpoint' }, deployer = param.string { help = 'address of the KMS key' },
   safe = param.string { help = 'address of the Safe' }, context = param.string { help = 'kube context' },

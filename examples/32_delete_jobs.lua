@@ -6,7 +6,6 @@
 local chainlink = require 'chainlink'
 
 local p = recipe {
-  edition = 4,
   summary = 'Delete jobs by name on several Chainlink nodes',
   params = {
     nodes = param.list { of = 'url', help = 'URLs of the nodes' },

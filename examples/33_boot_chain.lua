@@ -7,7 +7,6 @@
 local eth, service = require 'eth', require 'service'
 
 local p = recipe {
-  edition = 4,
   summary = 'Start a local chain and fund accounts',
   params = {
     accounts = param.list { of = 'address', help = 'accounts to fund' },

@@ -5,7 +5,6 @@
 local process = require 'process'
 
 local p = recipe {
-  edition = 4,
   summary = 'Upgrade a PostgreSQL server to a new major version',
   params = {
     old_bin = param.path { help = 'directory of the old programs' },

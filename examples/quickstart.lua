@@ -6,7 +6,7 @@
 local anvil = require 'anvil'
 local eth = require 'eth'
 
-recipe { edition = 4, name = 'quickstart', summary = 'Start a local chain and fund six accounts' }
+recipe { name = 'quickstart', summary = 'Start a local chain and fund six accounts' }
 
 local url = anvil.start { '--block-time', '2' }
 local chain = eth.chain { url = url, account = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266' } -- unlocked by anvil

@@ -123,51 +123,27 @@ export function exitCodes() {
   return [...output('man').matchAll(/^\.B ([\d/]+)$/gm)].flatMap((match) => match[1].split('/'));
 }
 
-/**
- * The rows of `runbook explain stops`. `stopsFrom` is the first edition in which a row stops an unattended run, and
- * `asksFrom` the first in which it asks or stops at a terminal. A row without an error has no `code`.
- */
+/** The rows of `runbook explain stops`. A row without an error has no `code`. */
 export function stopTable() {
   return output('explain', 'stops').trim().split('\n\n').slice(1).map((entry) => {
     const [head, ...fields] = entry.split('\n');
     const [, kind, code, exit] = /^(\w+): (?:(RB\d+)|no error), exit code (\d+)$/.exec(head);
-    const [condition, answers, withoutEdition, onReplay] = fields.map((field) => field.slice(field.indexOf(': ') + 2));
-    const edition = Number(/stops only from edition (\d)/.exec(withoutEdition)?.[1] ?? (withoutEdition.startsWith('Stops') ? 1 : 2));
-    const stopsFrom = withoutEdition.includes('never stops') ? Infinity : edition;
-    const asksFrom = withoutEdition.startsWith('Asks') ? 1 : Math.min(stopsFrom, withoutEdition.includes('from edition 3, asks') ? 3 : Infinity);
-    return { kind, code, exit: Number(exit), condition, answers, withoutEdition, onReplay, stopsFrom, asksFrom };
+    const [condition, answers, unattended, onReplay] = fields.map((field) => field.slice(field.indexOf(': ') + 2));
+    return { kind, code, exit: Number(exit), condition, answers, stopsUnattended: unattended === 'Stops', onReplay };
   });
 }
 
-/** What `on_replay` does to a stop in the latest edition, by the text of `runbook explain stops`. */
+/** What `on_replay` does to a stop, by the text of `runbook explain stops`. */
 const ON_REPLAY = {
   Ignored: undefined,
   Decides: "`'reuse'` or `'repeat'` answers in advance",
-  "'reuse' continues, and so does 'repeat' before edition 3": "`'reuse'` turns the check off",
-  "Without an edition, 'reuse' and 'repeat' continue": undefined,
+  "'reuse' continues": "`'reuse'` turns the check off",
 };
 
-/** The paragraph and list that open a stop's section in docs/stops.md, which describes only the latest edition. */
+/** The paragraph and list that open a stop's section in docs/stops.md. */
 export function stopSummary({ code, condition, answers, onReplay }) {
   if (!(onReplay in ON_REPLAY)) throw new Error(`unknown rule for on_replay: ${onReplay}`);
-  const current = condition.replace(/\. Before edition \d.*/, '');
-  const lines = [code ? `${current} ([${code}](../engine/base/errors/${code}.md)).` : `${current}.`, '', `- Answers: ${answers}`];
+  const lines = [code ? `${condition} ([${code}](../engine/base/errors/${code}.md)).` : `${condition}.`, '', `- Answers: ${answers}`];
   if (ON_REPLAY[onReplay]) lines.push(`- \`on_replay\`: ${ON_REPLAY[onReplay]}`);
   return `${lines.join('\n')}\n`;
-}
-
-/** What a stop does in an earlier edition. */
-function stopInEdition({ withoutEdition, stopsFrom }, edition) {
-  if (edition >= stopsFrom) return 'Stops';
-  const [first, second] = withoutEdition.split('; ');
-  const text = edition === 3 && second?.startsWith('from edition 3, ') ? second.replace('from edition 3, a', 'A') : first;
-  return text.replace('Continues after a countdown at a terminal', 'Counts down');
-}
-
-/** The table in docs/compatibility.md: the stops that differ in an earlier edition. */
-export function earlierStopsTable() {
-  const differs = (stop) => stop.stopsFrom > 1 && stop.withoutEdition !== 'Asks at a terminal; never stops an unattended run';
-  const row = (stop) => `| [\`${stop.kind}\`](stops.md#${stop.kind}) | ${[1, 2, 3].map((edition) => stopInEdition(stop, edition)).join(' | ')} |\n`;
-  const rows = stopTable().filter(differs).sort((a, b) => a.kind.localeCompare(b.kind, 'en'));
-  return `| Stop | Without an edition | Edition 2 | Edition 3 |\n|---|---|---|---|\n${rows.map(row).join('')}`;
 }

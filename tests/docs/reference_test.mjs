@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { commands, commandsReference, earlierStopsTable, errorsReference, exitCodes, modulesReference, stopSummary, stopTable } from './declared.mjs';
+import { commands, commandsReference, errorsReference, exitCodes, modulesReference, stopSummary, stopTable } from './declared.mjs';
 import { languageReference } from './language.mjs';
 import { markdownFiles, parse, read, updating, write } from './pages.mjs';
 
@@ -35,13 +35,10 @@ test('docs/stops.md has a current section for each stop', () => {
   else assert.ok(current === expected, 'docs/stops.md is stale: run UPDATE_DOCS=1 node tests/docs/reference_test.mjs');
 });
 
-test('docs/compatibility.md has a current section on the stops of earlier editions', () => {
-  const table = /^\| Stop \| Without an edition .*\n(?:\|.*\n)+/m;
-  const current = read('docs/compatibility.md');
-  assert.match(current, table);
-  const expected = current.replace(table, earlierStopsTable);
-  if (updating) write('docs/compatibility.md', expected);
-  else assert.ok(current === expected, 'docs/compatibility.md is stale: run UPDATE_DOCS=1 node tests/docs/reference_test.mjs');
+test('docs/stops.md lists the stops that an unattended run passes in their own section', () => {
+  const [, section] = read('docs/stops.md').split('\n## Questions that only a terminal asks\n');
+  const passed = stopTable().filter((stop) => !stop.stopsUnattended).map((stop) => stop.kind);
+  assert.deepEqual(section.match(/(?<=^### `)\w+/gm).sort(), passed.sort());
 });
 
 test('docs/exit-codes.md explains every exit code', () => {

@@ -14,7 +14,7 @@ const patternOf = (message) => new RegExp(message.replace(/[.*+?^${}()|[\]\\]/g,
 describe('the index of stops', { concurrency: 2 }, () => {
   for (const { kind, code } of stopTable()) {
     test(`has the message of ${kind}`, { skip: cases[kind].skip }, async (t) => {
-      const project = new StopProject(t, 'recipe { edition = 4 }');
+      const project = new StopProject(t);
       const { output } = await project.runbook(...await cases[kind].prepare(project, true));
       const rows = index.filter(({ stops }) => stops.includes(`(#${kind})`));
       assert.ok(rows.some((row) => row.code === code && patternOf(row.message).test(output)), output);
