@@ -31,7 +31,7 @@ jobs:
       - &checkout
         uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the compatibility tests read released commits
+          fetch-depth: 0 # tests read the commit of the last release
           persist-credentials: false
       - uses: ./.github/actions/prepare
         with:

@@ -7,7 +7,7 @@ import { median, printTable, yesOrNo } from './report.mjs';
 const FILES = Number(process.env.FILES ?? 6000);
 const ROUNDS = Number(process.env.ROUNDS ?? 11);
 const FILES_PER_DIRECTORY = 20;
-const RECIPE = "recipe { edition = 3 } step('read', function() require('process').run { 'cat', 'd0/f0' } end)";
+const RECIPE = "step('read', function() require('process').run { 'cat', 'd0/f0' } end)";
 
 function projectOf(size, cleanups) {
   const project = new Project({ after: (cleanup) => cleanups.push(cleanup) });

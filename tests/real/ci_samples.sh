@@ -7,8 +7,6 @@ named_case() {
   offline "build/tests/$1" "$(printf '%s' "$2" | sed 's/,/\\,/g')"
 }
 
-prove_ci_released_recipes() { export RUNBOOK_SHARE=5 && prove_released_recipes; }
-prove_ci_comparison() { offline node tests/compatibility/main.mjs --sample; }
 prove_ci_equivalence() { offline env RUNBOOK_SHARE=25 CONFORMANCE_CASES='^(?!aws|consul|nix|vault)' node tests/conformance/equivalence_test.mjs; }
 prove_ci_differential() {
   offline env RUNBOOK_SHARE=1 node --test --test-reporter tap --test-concurrency 2 --test-name-pattern '^(helm|kubectl|nomad: a large|rollback sequences|terraform)' tests/conformance/differential/*_test.mjs

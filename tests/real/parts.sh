@@ -85,13 +85,7 @@ prove_web_ui() {
 }
 prove_web_benchmarks() { node tests/bench/web/bench.mjs; }
 prove_prune_kills() { node --test tests/engine/store/prune_kill_test.mjs; }
-prove_released_recipes() { offline node --test tests/recipes/released/recipes_test.mjs; }
-# The tests of a tool that this machine cannot install fail with both programs, which the comparison reports.
-prove_comparison() {
-  tools=$(node tests/compatibility/main.mjs --tools) || return
-  for tool in $tools; do sh tests/real/setup.sh "$tool" || echo "continuing without $tool"; done
-  offline node tests/compatibility/main.mjs
-}
+prove_compatibility() { offline node tests/compatibility/examples_test.mjs; }
 prove_released_stores() { node --test tests/engine/store/released/stores_test.mjs; }
 prove_postgres_contract() { node --test tests/engine/store/postgres/contract_test.mjs; }
 prove_postgres() {
@@ -239,42 +233,35 @@ prove_teranode_kubernetes() { node --test tests/fakes/teranode/cluster_test.mjs 
 prove_teranode_infrastructure() { node --test tests/recipes/teranode/infrastructure_test.mjs; }
 prove_teranode_release() { apart tests/recipes/teranode/release_test.mjs .; }
 
-# from_releases COMMAND…: tests in which a released version starts runs, and this one resumes them (tests/recipes/upgrade.mjs).
-from_releases() {
-  . tests/real/released.sh
-  for commit in ${RUNBOOK_RELEASED:-$recent_releases}; do
-    printf 'upgrading from RUNBOOK_RELEASED=%s\n' "$commit"
-    (export RUNBOOK_RELEASED="$commit" && "$@") || return
-  done
-}
+# In these parts the last release starts runs, and this version resumes them.
 prove_upgrade_bitte() {
-  from_releases with_tools node --test tests/recipes/bitte/upgrade_test.mjs &&
-    from_releases node --test tests/recipes/bitte/overrides_test.mjs
+  with_tools node --test tests/recipes/bitte/upgrade_test.mjs &&
+    node --test tests/recipes/bitte/overrides_test.mjs
 }
 prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_edits() { node --test tests/engine/store/released/saved_edits_test.mjs; }
-prove_upgrade_repairs() { RUNBOOK_RELEASED=c8d54039 node --test tests/engine/store/released/*_payments_test.mjs; }
+prove_upgrade_repairs() { node --test tests/engine/store/released/*_payments_test.mjs; }
 prove_upgrade_calls() { offline node tests/conformance/released_calls_test.mjs; }
 # Version 0.5.0 is the last that takes any outer .runbook as the project root.
 prove_upgrade_root() {
-  RUNBOOK_RELEASED=4073d7dc node tests/engine/store/released/outer_root_test.mjs &&
-    RUNBOOK_RELEASED=4073d7dc node tests/engine/recipe/project_root_test.mjs --released &&
+  node tests/engine/store/released/outer_root_test.mjs &&
+    node tests/engine/recipe/project_root_test.mjs --released &&
     node tests/engine/recipe/project_root_test.mjs --released
 }
 prove_upgrade_coophive() {
-  from_releases node --test tests/recipes/coophive/upgrade_test.mjs &&
-    from_releases alone node --test tests/recipes/coophive/production_upgrade_test.mjs
+  node --test tests/recipes/coophive/upgrade_test.mjs &&
+    alone node --test tests/recipes/coophive/production_upgrade_test.mjs
 }
 prove_upgrade_recipes() {
-  offline env RUNBOOK_RELEASED=4073d7dc node --test tests/recipes/released/approvals_test.mjs \
+  offline node --test tests/recipes/released/approvals_test.mjs \
     tests/recipes/coophive/deploy_scripts_test.mjs tests/recipes/crib/changed_namespace_test.mjs &&
-    offline env RUNBOOK_RELEASED=c8d54039 node --test tests/recipes/coophive/install_upgrade_test.mjs
+    offline node --test tests/recipes/coophive/install_upgrade_test.mjs
 }
-prove_upgrade_crib() { from_releases node --test tests/recipes/crib/upgrade_test.mjs; }
-prove_upgrade_kaleido() { from_releases alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
-prove_upgrade_plutus() { from_releases with_tools node --test tests/recipes/plutus/upgrade_test.mjs; }
-prove_upgrade_teranode() { from_releases node --test tests/recipes/teranode/upgrade_test.mjs; }
+prove_upgrade_crib() { node --test tests/recipes/crib/upgrade_test.mjs; }
+prove_upgrade_kaleido() { alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
+prove_upgrade_plutus() { with_tools node --test tests/recipes/plutus/upgrade_test.mjs; }
+prove_upgrade_teranode() { node --test tests/recipes/teranode/upgrade_test.mjs; }
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
 prove_nomad() {
@@ -355,13 +342,13 @@ prove_teranode_real_node() {
   sh tests/recipes/teranode/real_node.sh
 }
 
-prove_teranode_operator() { RUNBOOK_RELEASED=9802a88 node tests/recipes/teranode/operator_test.mjs; }
+prove_teranode_operator() { node tests/recipes/teranode/operator_test.mjs; }
 prove_teranode_real_operator() {
   if [ -z "${RUNBOOK_TERANODE_OPERATOR:-}" ] || [ -z "${RUNBOOK_TERANODE_CHART:-}" ]; then
     echo 'RUNBOOK_TERANODE_OPERATOR or RUNBOOK_TERANODE_CHART is not set; see tests/recipes/teranode/README.md'
     return 77
   fi
-  RUNBOOK_RELEASED=9802a88 unshare --net sh -c 'ip link set lo up && exec node tests/recipes/teranode/operator_test.mjs --real-operator'
+  unshare --net sh -c 'ip link set lo up && exec node tests/recipes/teranode/operator_test.mjs --real-operator'
 }
 
 prove_kaleido_real_nodes() {

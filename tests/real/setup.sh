@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.17.10
 all='age ansible arm64 arm64_machine aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
-hardhat_deploy2 just keystone_contracts kubernetes linters mkdocs nginx nix nomad nomad16 containerd kubelet older_release postgres postgres16 postgres17 provider pyinfra registry released rsync safe sops ssh
+hardhat_deploy2 just keystone_contracts kubernetes linters mkdocs nginx nix nomad nomad16 containerd kubelet postgres postgres16 postgres17 provider pyinfra registry released rsync safe sops ssh
 terraform terraform012 terraform013 terraform15 terraform012_providers tofu valgrind vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -350,8 +350,7 @@ seconds_for() {
     arm64_machine | aws1 | kwok) echo 100 ;;
     geth) echo 180 ;;
     consul) echo 220 ;;
-    last_release | older_release) echo 400 ;;
-    released) echo 800 ;;
+    released) echo 400 ;;
     *) conda_row "$1" >/dev/null && echo 10 ;;
   esac
 }

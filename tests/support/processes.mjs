@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { observer } from './observer.mjs';
 import { cache } from './paths.mjs';
 
 const REPORTED_LINES = 30;
@@ -70,9 +69,7 @@ class Process {
 /** Starts a program. `options` are those of `spawn`, and must include `env`. */
 export function start(argv, options) {
   assert.ok(options?.env, `${argv[0]} needs an explicit environment`);
-  const started = new Process(argv, options);
-  observer.started(started);
-  return started;
+  return new Process(argv, options);
 }
 
 /** Describes the processes that have ended last, and those that are running. */

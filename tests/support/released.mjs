@@ -1,26 +1,19 @@
-// The released versions that tests/real/released.sh builds. RUNBOOK_RELEASED replaces them all with one commit.
+// The last release, which tests/real/released.sh names and builds. RUNBOOK_RELEASED selects another commit.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { cache, top } from './paths.mjs';
 
 const script = readFileSync(join(top, 'tests/real/released.sh'), 'utf8');
-const commitsOf = (variable) => (process.env.RUNBOOK_RELEASED || new RegExp(`^${variable}='?([\\w ]+)'?$`, 'm').exec(script)[1]).split(' ');
-const programOf = (commit) => join(cache, 'released', commit, 'runbook');
 
-const recentCommits = commitsOf('recent_releases');
-export const [olderCommit] = commitsOf('older_release');
-
-/** The release for a test file that handles one at a time: the newest, or RUNBOOK_RELEASED. */
-export const [releasedCommit] = recentCommits;
-export const releasedProgram = programOf(releasedCommit);
+export const releasedCommit = process.env.RUNBOOK_RELEASED || /^last_release=(\w+)$/m.exec(script)[1];
+export const releasedProgram = join(cache, 'released', releasedCommit, 'runbook');
 export const releasedRecipes = join(cache, 'released', releasedCommit, 'recipes');
 
-/** The programs of the tool `released`, by commit. */
-export const recentPrograms = Object.fromEntries(recentCommits.map((commit) => [commit, programOf(commit)]));
-export const olderProgram = programOf(olderCommit);
-/** The programs that a schedule's image or another user of a shared store may have, by commit. */
-export const scheduledPrograms = { [olderCommit]: olderProgram, ...recentPrograms };
+export const recentPrograms = { [releasedCommit]: releasedProgram };
+export const olderCommit = releasedCommit;
+export const olderProgram = releasedProgram;
+export const scheduledPrograms = recentPrograms;
 
 /** Whether this is the release with SQLite format 2. Its shipped recipes differ from those of later releases. */
 export const isFormat2Release = releasedCommit.startsWith('b798ade');

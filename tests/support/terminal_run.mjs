@@ -1,7 +1,6 @@
 // Runs runbook in a tmux terminal, and answers its prompts.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { observer } from './observer.mjs';
 import { runbook } from './project.mjs';
 import { waitUntil } from './wait.mjs';
 
@@ -13,11 +12,7 @@ export class TerminalRun {
   constructor(project, args, output = 'plain', { columns = 120, rows = 300 } = {}) {
     const socket = project.path(`tmux${TerminalRun.#count++}`);
     const options = { cwd: project.root, env: project.env, encoding: 'utf8' };
-    this.tmux = (...words) => {
-      const printed = execFileSync('tmux', ['-S', socket, '-f', '/dev/null', ...words], options);
-      observer.usedTerminal(this, words, printed);
-      return printed;
-    };
+    this.tmux = (...words) => execFileSync('tmux', ['-S', socket, '-f', '/dev/null', ...words], options);
     const script = 'trap : INT; "$@"; echo "exit $?."; exec sleep 600';
     this.tmux('new-session', '-d', '-x', `${columns}`, '-y', `${rows}`, 'sh', '-c', script, 'sh', runbook, ...args, ...(output ? ['-o', output] : []));
     project.defer(() => this.tmux('kill-server'));

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { observer } from './observer.mjs';
 import { describeProcesses } from './processes.mjs';
 
 /**
@@ -28,7 +27,7 @@ export async function waitUntil(condition, options = {}) {
     const start = performance.now();
     let lastError;
     try {
-      const value = await observer.poll(condition);
+      const value = await condition();
       if (value) return value;
     } catch (error) {
       if (!retryOn || !(error instanceof retryOn)) throw error;

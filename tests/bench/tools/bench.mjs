@@ -46,7 +46,7 @@ function figures({ start, end, events }, readyAt) {
 /** Returns the medians of runbook's figures and of the script's. */
 async function compare(work, owner, meter) {
   const project = new Project(owner, { PATH: meter.path });
-  project.write('r.lua', `recipe { edition = 3 }\n${work.recipe}\n`);
+  project.write('r.lua', `${work.recipe}\n`);
   const { edit, verify } = await work.prepare(project, owner, meter);
   const plain = { name: 'script', command: work.script, rounds: [] };
   const ours = { name: 'runbook', command: `'${runbook}' run r.lua`, rounds: [] };

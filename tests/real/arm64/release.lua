@@ -1,6 +1,5 @@
 -- A command, an HTTPS request and a signed transaction, before and after the point at which the test kills the run.
 local eth, http, process = require 'eth', require 'http', require 'process'
-recipe { edition = 3 }
 
 local chain = eth.chain { url = 'CHAIN_URL', request_timeout = '10m', key = secret('key', { env = 'KEY' }) }
 
