@@ -2,9 +2,6 @@
 # Functions for the demo scripts. README.md describes the environment that `runbook demo` prepares for them.
 set -eu
 
-# The edition that the guides of the shipped recipes select.
-printf 'version: 1\nedition: 4\n' >"$DEMO_SCRATCH/project/runbook.yaml"
-
 bold='' cyan='' green='' red='' plain=''
 if [ -t 1 ] && [ -z "${NO_COLOR:-}" ] && [ "${TERM:-dumb}" != dumb ]; then
   bold=$(printf '\033[1m') cyan=$(printf '\033[1;36m') green=$(printf '\033[32m') red=$(printf '\033[31m')

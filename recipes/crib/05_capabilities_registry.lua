@@ -36,7 +36,7 @@ local place = deployed.place(chain, p.namespace)
 local everybody = nodes.of(p)
 local known = dons.known(p, chain, place, everybody)
 
-local found = step('look for the registry', function()
+local found = step('look for the registry', { on_replay = 'repeat' }, function()
   local named = p.registry and { path = 'the parameter registry', registry = p.registry }
   local there = not p.fresh_registry and deployed.look_for(chain, place, 'registry', named) or nil
   if not there then

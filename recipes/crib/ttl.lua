@@ -18,7 +18,7 @@ local p = recipe {
 
 namespaces.check(p)
 local cluster = kubectl.cluster { context = p.context, namespace = p.namespace, kubeconfig = p.kubeconfig }
-local until_then = step('choose how long the namespace lives', function()
+step('choose how long the namespace lives', function()
   return lifetime.typed(p)
 end)
-output { lives_until = lifetime.label(cluster, p.namespace, until_then, p) }
+output { lives_until = lifetime.label(cluster, p.namespace, p) }

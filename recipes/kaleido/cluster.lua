@@ -58,7 +58,7 @@ local made = step('start minikube', { timeout = '30m' }, function()
 end)
 local cluster = kubectl.cluster { context = made.context, namespace = 'default' }
 step('check for another chain', function() existing.check(cluster, p) end)
-step('bring the images', { timeout = '30m' }, function()
+step('bring the images', { timeout = '30m', on_replay = 'repeat' }, function()
   images.load(chain.IMAGES, p.profile)
 end)
 

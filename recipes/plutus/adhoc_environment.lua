@@ -103,7 +103,7 @@ local commits = step('find the revisions', function()
   return found
 end)
 
-local edit = step('edit the files', function()
+local edit = step('edit the files', { on_replay = 'repeat' }, function()
   local deploy, combined = checkout.read(tree, 'deploy.cue'), checkout.read(tree, 'revisions/combined.cue')
   local cluster, own = checkout.cluster(tree), checkout.revisions(tree, folder)
   local files = {
@@ -130,7 +130,7 @@ local function check(title, is_merged)
     hint = 'fix the reported problem and push the fix; then ' .. (is_merged and 'runbook resume' or 'start a new run'),
     final = not is_merged,
   }
-  return step(title, { timeout = '10m' }, function()
+  return step(title, { timeout = '10m', on_replay = 'repeat' }, function()
     if is_merged then
       branches.take(p, branch)
     end
@@ -183,7 +183,7 @@ local cluster = jobs.cluster(p)
 local function make_namespace()
   return core.make_namespace(cluster, p.environment, description)
 end
-local has_namespace = step('make the namespace', make_namespace)
+local has_namespace = step('make the namespace', { on_replay = 'repeat' }, make_namespace)
 secrets.provide(p, rendered)
 if edit ~= '' then
   local title = 'Add environment ' .. p.environment
@@ -200,7 +200,7 @@ if edit ~= '' then
   end)
   rendered = check('check what was merged', true)
   -- core-1 deletes what its list lacks, and may have been deployed before the merge.
-  has_namespace = step('make the namespace again', make_namespace)
+  has_namespace = step('make the namespace again', { on_replay = 'repeat' }, make_namespace)
 end
 core.deploy(p, cluster, branch, not has_namespace, 'make the namespace ' .. p.environment)
 core.wait(cluster, p.environment)
@@ -215,7 +215,7 @@ end
 local indexes = each('look at', rendered, function(job)
   return jobs.plan(cluster, job, 'push the fix; then ' .. render_again).index
 end)
-each('deploy', rendered, { jobs = 4, keep_going = true }, function(job, name)
+each('deploy', rendered, { jobs = 4, keep_going = true, on_replay = 'repeat' }, function(job, name)
   -- The merge also triggers a workflow that deploys the same jobs. The index keeps this run from replacing a newer one.
   local index
   if jobs.plan(cluster, job).changed then

@@ -61,7 +61,7 @@ end
 --- Connects one repository, and returns its key, and what is left for a person.
 local function connect(path)
   local branch = branches.open(p, path, 'autodeploy/' .. p.environment)
-  local edit = step('edit workflow and script', function()
+  local edit = step('edit workflow and script', { on_replay = 'repeat' }, function()
     local files, key = edited(function(file)
       return fs.read(branch.folder .. '/' .. file)
     end)

@@ -72,7 +72,7 @@ if before.available then
   output { warning = warning }
 end
 
-local edit = step('edit the files', { timeout = '10m' }, function()
+local edit = step('edit the files', { timeout = '10m', on_replay = 'repeat' }, function()
   local tree, folder = branch.folder, before.revisions
   local files = {
     environments.remove(checkout.read(tree, 'deploy.cue'), p.environment),
@@ -136,7 +136,7 @@ end
 -- A workflow of plutus-ops that began before the merge starts again what was stopped. Then nomad refuses, and the next
 -- attempt looks anew.
 local is_gone = step('delete the namespace', {
-  timeout = '1h', retry = { attempts = 5, on = { 'RB3611' } },
+  timeout = '1h', retry = { attempts = 5, on = { 'RB3611' } }, on_replay = 'repeat',
 }, function()
   local restarted = {}
   for _, job in ipairs(list_jobs()) do -- the index gives each registration of a job its own step

@@ -6,7 +6,6 @@ import { test } from 'node:test';
 import { freePort } from '../support/ports.mjs';
 import { environment, start } from '../support/processes.mjs';
 import { Project, runbook, top } from '../support/project.mjs';
-import { setEdition } from './edition.mjs';
 
 /** Returns the Lua files below a directory of the repository, without tests. */
 function luaFiles(directory) {
@@ -22,21 +21,17 @@ const recipes = luaFiles('recipes').filter((path) => !path.includes('/lib/'));
 const moduleExamples = luaFiles('modules').filter((path) => path.includes('/examples/'));
 const examples = [...luaFiles('examples'), ...moduleExamples];
 
-test('every shipped recipe sets on_replay in its header, and no example needs it', () => {
+test('no shipped recipe sets on_replay in its header, and no example needs it', () => {
   assert.ok(recipes.length > 0 && examples.length > 0);
-  assert.deepEqual(recipes.filter(contains(/^ {2}on_replay = 'repeat',$/m)), recipes);
+  assert.deepEqual(recipes.filter(contains(/\brecipe \{\n( .*\n)* {2}on_replay =/)), []);
   assert.deepEqual(examples.filter(contains(/on_replay/)), []);
-});
-
-test("no shipped recipe declares an edition, so each takes its project's", () => {
-  assert.deepEqual(recipes.filter(contains(/^ {2}edition = /m)), []);
 });
 
 // engine/check/right_recipes_test.cc checks recipes/ and examples/.
 test('check does not warn about the examples of the modules', async () => {
   const files = moduleExamples.filter(contains(/\b(step|each)\(/));
   const { stdout, stderr } = await start([runbook, 'check', ...files], { cwd: top, env: environment() }).ended;
-  assert.equal(stdout + stderr.replace(/^note: .* has no edition.*\n/, ''), `${files.length} recipes checked: no problems found\n`);
+  assert.equal(stdout + stderr, `${files.length} recipes checked: no problems found\n`);
 });
 
 test('plutus: a branch is published after git failed to add its worktree and left HEAD locked', async (t) => {
@@ -45,7 +40,7 @@ test('plutus: a branch is published after git failed to add its worktree and lef
   project.write('.gitconfig', '[user]\nname = Ada\nemail = ada@example.com\n');
   project.write('r.lua', `
     local branches = require 'branches'
-    recipe { on_replay = 'repeat' }
+    recipe {}
     local branch = branches.open({}, 'ops', 'change')
     step('edit', function() require('fs').write(branch.folder .. '/file', 'new') end)
     branches.publish({}, branch, 'Change a file', '')`);
@@ -62,7 +57,7 @@ test('plutus: a branch is published after git failed to add its worktree and lef
 test('coophive: a resumed step does not stop the program that it started', async (t) => {
   const project = new Project(t);
   cpSync(join(top, 'recipes/coophive/lib'), project.path('lib'), { recursive: true });
-  project.write('r.lua', "recipe { on_replay = 'repeat' } require('running').up { 'solver', name = 'solver' }");
+  project.write('r.lua', "recipe {} require('running').up { 'solver', name = 'solver' }");
   project.write('r_test.lua', `
     local test = require 'test'
     test('the program is between two restarts', function()
@@ -82,7 +77,7 @@ test("the reads of a service's ready function are not conflicts", async (t) => {
   project.defer(() => project.runbook('services', 'stop', '@last', 'server'));
   project.write('r.lua', `
     local process, service = require 'process', require 'service'
-    recipe { on_replay = 'ask' }
+    recipe {}
     local function is_ready()
       return tonumber(process.sh { 'echo >>polls; wc -l <polls', reads = true }.text) % 2 == 0
     end
@@ -95,42 +90,38 @@ test("the reads of a service's ready function are not conflicts", async (t) => {
   await project.exits(0, 'resume');
 });
 
-for (const edition of [1, 3]) {
-  test(`coophive: a plan in edition ${edition} does not warn about the program that it would stop`, async (t) => {
-    const project = new Project(t);
-    setEdition(project.root, edition);
-    cpSync(join(top, 'recipes/coophive/lib'), project.path('lib'), { recursive: true });
-    project.defer(() => project.runbook('services', 'stop', '@last', 'chain'));
-    project.write('server.js', "require('http').createServer((_, response) => response.end()).listen(process.argv[2]);");
-    project.write('r.lua', `
-      local p = recipe { params = { version = param.string {} } }
-      local port = ${await freePort()}
-      require('running').up { '${process.execPath}', 'server.js', tostring(port), p.version, name = 'chain', ready = { port = port } }`);
-    await project.exits(0, 'run', 'r.lua', '-p', 'version=1');
-    const plan = await project.exits(0, 'plan', 'r.lua', '-p', 'version=2');
-    assert.match(plan, /stop service chain/);
-    assert.doesNotMatch(plan, /warning:/);
-  });
+test('coophive: a plan does not warn about the program that it would stop', async (t) => {
+  const project = new Project(t);
+  cpSync(join(top, 'recipes/coophive/lib'), project.path('lib'), { recursive: true });
+  project.defer(() => project.runbook('services', 'stop', '@last', 'chain'));
+  project.write('server.js', "require('http').createServer((_, response) => response.end()).listen(process.argv[2]);");
+  project.write('r.lua', `
+    local p = recipe { params = { version = param.string {} } }
+    local port = ${await freePort()}
+    require('running').up { '${process.execPath}', 'server.js', tostring(port), p.version, name = 'chain', ready = { port = port } }`);
+  await project.exits(0, 'run', 'r.lua', '-p', 'version=1');
+  const plan = await project.exits(0, 'plan', 'r.lua', '-p', 'version=2');
+  assert.match(plan, /stop service chain/);
+  assert.doesNotMatch(plan, /warning:/);
+});
 
-  test(`teranode: a plan in edition ${edition} does not warn about the node that it would stop`, async (t) => {
-    const project = new Project(t);
-    setEdition(project.root, edition);
-    const folder = project.path('teranode/regtest');
-    project.defer(() => project.runbook('services', 'stop', '@last', 'regtest.blockchain'));
-    project.write('teranode/regtest/node.json',
-      JSON.stringify({ name: 'regtest', folder, way: 'processes', services: ['blockchain'], cli: [`${folder}/cli`] }));
-    project.write('teranode.run', '#!/bin/sh\nsleep 600\nexit\n', 0o755);
-    project.write('r.lua', `
-      step('start', function()
-        require('state').put('teranode/processes/regtest.blockchain', { folder = '${folder}' })
-        require('service').start { './teranode.run', name = 'regtest.blockchain', env = { DATADIR = '${folder}/data' } }
-      end)`);
-    await project.exits(0, 'run', 'r.lua');
-    const plan = await project.exits(0, 'plan', join(top, 'recipes/teranode/stop.lua'));
-    assert.match(plan, /stop service regtest\.blockchain/);
-    assert.doesNotMatch(plan, /warning:/);
-  });
-}
+test('teranode: a plan does not warn about the node that it would stop', async (t) => {
+  const project = new Project(t);
+  const folder = project.path('teranode/regtest');
+  project.defer(() => project.runbook('services', 'stop', '@last', 'regtest.blockchain'));
+  project.write('teranode/regtest/node.json',
+    JSON.stringify({ name: 'regtest', folder, way: 'processes', services: ['blockchain'], cli: [`${folder}/cli`] }));
+  project.write('teranode.run', '#!/bin/sh\nsleep 600\nexit\n', 0o755);
+  project.write('r.lua', `
+    step('start', function()
+      require('state').put('teranode/processes/regtest.blockchain', { folder = '${folder}' })
+      require('service').start { './teranode.run', name = 'regtest.blockchain', env = { DATADIR = '${folder}/data' } }
+    end)`);
+  await project.exits(0, 'run', 'r.lua');
+  const plan = await project.exits(0, 'plan', join(top, 'recipes/teranode/stop.lua'));
+  assert.match(plan, /stop service regtest\.blockchain/);
+  assert.doesNotMatch(plan, /warning:/);
+});
 
 test('teranode: a plan does not warn about the image that it would replace', async (t) => {
   const project = new Project(t);

@@ -1,4 +1,4 @@
-// Four shipped recipes without an edition, at a terminal: a corrected input file is a question, and a kill is not.
+// Four shipped recipes at a terminal: a corrected input file is a question, and a kill is not.
 // Needs `sh tests/real/setup.sh hardhat`. RUNBOOK_KILLS sets the number of kills per recipe, and RUNBOOK_SEED their places.
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ const CONTRACTS = command('crib/01_deploy_contracts', {
   ocr3_bytecode_file: join(top, 'tests/support/contracts/artifacts/OCR3Capability.bin'),
   forwarder_bytecode_file: join(top, 'tests/support/contracts/artifacts/KeystoneForwarder.bin'),
 });
-const withCrib = (work) => CribProject.with({ edition: 1 }, work);
+const withCrib = (work) => CribProject.with({}, work);
 
 async function coophiveCheckout(t) {
   const project = new Project(t, { HARDHAT_DISABLE_TELEMETRY_PROMPT: 'true' });

@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { runbook, top } from '../support/paths.mjs';
 import { environment, start } from '../support/processes.mjs';
 import { Random, seed } from '../support/random.mjs';
-import { isFormat2Release, releasedProgram, releasedRecipes } from '../support/released.mjs';
+import { releasedProgram, releasedRecipes } from '../support/released.mjs';
 import { killCount } from '../support/share.mjs';
 
 /// Returns a seeded sample of the sequence numbers of `events`, at which to kill later runs. `name` varies the sample.
@@ -30,19 +30,17 @@ export function stepPaths(events) {
   return [...new Set(events.filter((event) => event.type === 'step.started').map((event) => event.step))].sort();
 }
 
-const TO_FORMAT_2 = `
+// The formats 3 and 4 have the same tables.
+const TO_FORMAT_3 = `
 import sqlite3, sys
-database = sqlite3.connect(sys.argv[1], timeout=30)
-if database.execute('PRAGMA user_version').fetchone()[0] == 3:
-    database.executescript("""BEGIN; DROP TABLE pruned; ALTER TABLE run DROP COLUMN child_locks;
-        DROP INDEX run_by_once_for; ALTER TABLE run DROP COLUMN once_for; PRAGMA user_version = 2; COMMIT;""")
+sqlite3.connect(sys.argv[1], timeout=30).execute('PRAGMA user_version = 3')
 `;
 
 /// Reverts the migration of a project's store. The tests alternate between the two versions in one project, and the
 /// released version rejects a store that the current build has migrated.
 function restoreReleasedFormat(project) {
   const database = join(project, '.runbook/state.db');
-  if (existsSync(database)) execFileSync('python3', ['-c', TO_FORMAT_2, database], { env: environment() });
+  if (existsSync(database)) execFileSync('python3', ['-c', TO_FORMAT_3, database], { env: environment() });
 }
 
 /// An installation prefix that holds either the released version or the current build, each with its own recipes.
@@ -58,9 +56,10 @@ export class Installation {
     this.installReleased();
   }
 
-  installReleased() {
+  /// Also reverts the stores of `projects`, and of all projects in which `runbook` has run.
+  installReleased(...projects) {
     this.#install(releasedProgram, releasedRecipes);
-    if (isFormat2Release) this.#projects.forEach(restoreReleasedFormat);
+    [...projects, ...this.#projects].forEach(restoreReleasedFormat);
   }
 
   installCurrent() {

@@ -164,7 +164,7 @@ end
 --- @param logs? crib.ConfigurationLogs to replay on oracles without a round
 --- @return crib.Consensus
 function consensus.check(list, contract, timeout, logs)
-  local checked = step('check consensus', function()
+  local checked = step('check consensus', { on_replay = 'repeat' }, function()
     local result, unverifiable = consensus.measure(list, contract, timeout, logs), {}
     for _, node in ipairs(nodes.taking_part(list, false)) do
       if restarts.status(node) == 'unknown' then
@@ -200,7 +200,7 @@ end
 function consensus.wait(list, contract, timeout, logs)
   local advice = ''
   if logs then
-    step(REPLAY_STEP, function()
+    step(REPLAY_STEP, { on_replay = 'repeat' }, function()
       consensus.measure(list, contract, '3s', logs) -- long enough for POLLS_BEFORE_REPLAY
     end)
     advice = (". After a restart, run: runbook resume --rerun '%s'"):format(REPLAY_STEP)

@@ -144,7 +144,7 @@ function Steps:read_deployed(optional)
   if self.p.receiver then
     table.insert(kinds, 'receiver')
   end
-  self.found = step('look at what is deployed', function()
+  self.found = step('look at what is deployed', { on_replay = 'repeat' }, function()
     local found = {}
     if not self.p.fresh_contracts then
       found = deployed.look(self.chain, self.place, self.p.artefacts, self.all_nodes, kinds)
@@ -251,7 +251,7 @@ function Steps:deploy(kind)
 end
 
 function Steps:write_addresses()
-  step('write deployed_contracts.json', function()
+  step('write deployed_contracts.json', { on_replay = 'repeat' }, function()
     return artefact.write(self.p.artefacts, self.addresses, self.found.on_chain.block or 0)
   end)
 end
@@ -265,7 +265,7 @@ function Steps:set_ocr3_config()
   if on_chain.count ~= self.found.on_chain.count then
     self.sent.configurations = self.sent.configurations + 1
   end
-  step('write the block into deployed_contracts.json', function()
+  step('write the block into deployed_contracts.json', { on_replay = 'repeat' }, function()
     return artefact.write(self.p.artefacts, self.addresses, on_chain.block)
   end)
 end

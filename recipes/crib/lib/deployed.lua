@@ -357,7 +357,7 @@ function deployed.ensure(chain, place, kind, found, bytecode_file, owner)
   if found then
     return found
   end
-  return step(KINDS[kind].step, function()
+  return step(KINDS[kind].step, { on_replay = 'repeat' }, function()
     return deployed.deploy(chain, place, kind, bytecode_file, owner)
   end)
 end

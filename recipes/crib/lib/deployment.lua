@@ -334,7 +334,7 @@ function deployment.deploy(to, p, options)
   local file = overrides_file(to.project, options.overrides, not options.clean and before.overrides)
     or options.first_overrides
   local tag = p.image_tag or (options.keep_image and before.image_tag) or nil
-  local deployed = step('deploy the cluster', { on_unknown = 'rerun' }, function()
+  local deployed = step('deploy the cluster', { on_unknown = 'rerun', on_replay = 'repeat' }, function()
     local current = read_current(to, p, before)
     local settings = wanted_settings(to, p, current.settings)
     local wanted_tag = tag and (p.image_tag or current.image_tag or tag)
@@ -362,7 +362,7 @@ function deployment.deploy(to, p, options)
       return result
     end)
   end)
-  local expiry = lifetime.label(to.cluster, to.namespace, lives_until, p)
+  local expiry = lifetime.label(to.cluster, to.namespace, p)
   if tag then
     step('check the image tags', function()
       check_image_tags(to.cluster, deployed.image, deployed.image_tag)

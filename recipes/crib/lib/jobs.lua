@@ -10,6 +10,9 @@ local state = require 'state'
 
 local jobs = {}
 
+--- Options of a loop whose items read a node's jobs, and then make only the missing changes.
+local CONVERGE_NODES = { key = 'name', jobs = 8, keep_going = true, on_replay = 'repeat' }
+
 --- Of one text in one run.
 local MOST_CORRECTIONS = 20
 
@@ -138,7 +141,7 @@ function jobs.everywhere(name, list, wanted_on, put)
   local results, left = {}, list
   for correction = 0, MOST_CORRECTIONS do
     local title = correction == 0 and name or ('correction %d: %s'):format(correction, name)
-    for key, result in pairs(each(title, left, { key = 'name', jobs = 8, keep_going = true }, put)) do
+    for key, result in pairs(each(title, left, CONVERGE_NODES, put)) do
       lacked[key] = lacked[key] or result.done ~= 'kept'
       results[key] = result
     end
@@ -286,7 +289,7 @@ end
 --- @return number how many
 function jobs.delete(list, is_meant)
   local restarts = require 'restarts'
-  local deleted = each('delete the jobs on', list, { key = 'name', jobs = 8, keep_going = true }, function(node)
+  local deleted = each('delete the jobs on', list, CONVERGE_NODES, function(node)
     local api, gone = nodes.api(node), {}
     local meant = step('see which are meant', function()
       return matching_jobs(node, is_meant)

@@ -74,17 +74,16 @@ end
 --- Runs the step that sets the expiry. It does not write a label that it keeps.
 --- @param cluster kubectl.Cluster
 --- @param namespace string
---- @param chosen string the label that an earlier step chose; used only without `options`
---- @param options? table as for `choose`, which then decides from the current label and time
+--- @param options table as for `choose`, which decides from the current label and time
 --- @return string label
-function lifetime.label(cluster, namespace, chosen, options)
-  return step('label the namespace', function()
+function lifetime.label(cluster, namespace, options)
+  return step('label the namespace', { on_replay = 'repeat' }, function()
     local object, space = 'namespace/' .. namespace, {}
-    local found = options and not (options.ttl or options.at) and cluster:get(object)
+    local found = not (options.ttl or options.at) and cluster:get(object)
     if found then
       space.lives_until, space.created = (found.metadata.labels or {})[lifetime.LABEL], found.metadata.creationTimestamp
     end
-    local label = options and lifetime.choose(options, space) or chosen
+    local label = lifetime.choose(options, space)
     local is_kept = label == space.lives_until
     cluster:label { object, { [lifetime.LABEL] = not is_kept and label or nil, network = 'crib' }, overwrite = true }
     log(('the namespace expires at %s%s'):format(label, is_kept and ' (unchanged)' or ''))

@@ -45,7 +45,7 @@ end
 --- @param contracts crib.ContractSteps
 --- @return table<string, any> on_chain the result of configuration.on_chain afterwards
 function ocr3_update.run(contracts)
-  return step('set the OCR3 configuration', function()
+  return step('set the OCR3 configuration', { on_replay = 'repeat' }, function()
     return apply(contracts)
   end)
 end

@@ -107,7 +107,7 @@ end
 --- @param before table<string, crib.PodConfiguration> the workloads at the start of the deployment
 --- @param timeout string
 function pod_configuration.renew(cluster, before, timeout)
-  local found = step('see what is to run', function()
+  local found = step('see what is to run', { on_replay = 'repeat' }, function()
     local all, outdated = data.array {}, data.array {}
     for object, running in pairs(pod_configuration.observe(cluster, before)) do
       table.insert(all, object)
@@ -123,7 +123,7 @@ function pod_configuration.renew(cluster, before, timeout)
     return cluster:rollout_restart(object)
   end)
   if #found.outdated > 0 then
-    step('record the restarts', function()
+    step('record the restarts', { on_replay = 'repeat' }, function()
       record_restarts(cluster, found.outdated)
     end)
   end

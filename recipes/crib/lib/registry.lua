@@ -230,7 +230,7 @@ function registry.fill(chain, address, wanted)
   end
   if #missing.nodes > 0 then
     sent = sent + 1
-    step('add the nodes', function()
+    step('add the nodes', { on_replay = 'repeat' }, function()
       local operator_id = registry.operator_id(registry.read(chain, address), wanted.operator)
       return add_nodes(chain, address, missing.nodes, operator_id)
     end)

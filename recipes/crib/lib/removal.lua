@@ -108,7 +108,7 @@ function removal.of(p, to, new_namespace)
     local coins = step('see what can be sent back', function()
       return are_nodes_gone(p, to) and {} or balances.sendable(p, nodes.read(p, to.cluster))
     end)
-    step('send it back', function()
+    step('send it back', { on_replay = 'repeat' }, function()
       if coins[1] and not are_nodes_gone(p, to) then
         balances.send(p, nodes.read(p, to.cluster), coins)
       end
@@ -120,7 +120,7 @@ function removal.of(p, to, new_namespace)
       return balances_after(p, lost.balances, coins)
     end)
   end
-  step('purge', function()
+  step('purge', { on_replay = 'repeat' }, function()
     if not to.cluster:get('namespace/' .. p.namespace) then -- CRIB's pipeline would fail
       return log(('nothing to purge: the namespace %s does not exist'):format(p.namespace))
     end

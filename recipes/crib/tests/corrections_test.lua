@@ -1,6 +1,5 @@
 -- Files, nodes and jobs that change between two sessions of a run, or between two runs.
 local crib = require 'for_tests'
-local fs = require 'fs'
 local test = require 'test'
 
 local CONTRACTS = '01_deploy_contracts'
@@ -53,7 +52,6 @@ crib.test('a correction is also sent if the earlier file matched the chain', fun
 end)
 
 crib.test('a corrected deployed_contracts.json needs only a resume', function(at)
-  at.edition = 3
   at:run(CONTRACTS)
   local correct = at.files[ARTEFACT]
   for recipe, wrong in pairs { [CONTRACTS] = '{', ['02_deploy_jobspecs'] = (correct:gsub('aa3"', 'aa4"')) } do
@@ -92,7 +90,6 @@ crib.test('a resume neither registers lost keys nor creates jobs with them', fun
 end)
 
 crib.test('the nodes of another cluster need approval before any transaction', function(at)
-  at.edition = 3
   two_clusters(at)
   at:run(CONTRACTS)
   at.nodes['http://node7'].down = true
@@ -104,15 +101,7 @@ crib.test('the nodes of another cluster need approval before any transaction', f
   test.equal(at:resume(run).outputs.configurations_set, 1)
 end)
 
-crib.test('replacing the signers only warns without an edition', function(at)
-  at.edition = 1
-  two_clusters(at)
-  at:run(CONTRACTS)
-  crib.says(at:run(CONTRACTS, { node_list = 'other.txt' }), 'warning: this run replaces 4 of the 4 signers')
-end)
-
 crib.test('no approval is needed for half of the signers, for stopped nodes or for new contracts', function(at)
-  at.edition = 3
   two_clusters(at)
   at:run(CONTRACTS)
   at:run(CONTRACTS, { node_list = 'other.txt', fresh_contracts = true })
@@ -124,32 +113,25 @@ crib.test('no approval is needed for half of the signers, for stopped nodes or f
 end)
 
 crib.test('nodes that have new keys at the same URLs need no approval', function(at)
-  at.edition = 3
   at:run(CONTRACTS)
   replace_keys(at, 2, 3, 4, 5)
   crib.says(at:run(CONTRACTS), 'warning: this run replaces 4 of the 4 signers')
 end)
 
-for edition, exit in pairs { [1] = 0, [3] = 1 } do
-  crib.test(('edition %d reports a node that was removed after the configuration'):format(edition), function(at)
-    at.edition = edition
-    local run, all = fail_at(at, 'eth.top_up'), at.files['nodes.txt']
-    at.files['nodes.txt'] = all:gsub('http://node5.*', '')
-    crib.says(at:resume(run, {}, exit), '1 removed, 0 added')
-    if exit ~= 0 then
-      at.files['nodes.txt'] = all
-      at:resume(run)
-    end
-  end)
+crib.test('a node that was removed after the configuration fails the resume', function(at)
+  local run, all = fail_at(at, 'eth.top_up'), at.files['nodes.txt']
+  at.files['nodes.txt'] = all:gsub('http://node5.*', '')
+  crib.says(at:resume(run, {}, 1), '1 removed, 0 added')
+  at.files['nodes.txt'] = all
+  at:resume(run)
+end)
 
-  crib.test(('edition %d reports jobs that remain after 04'):format(edition), function(at)
-    at.edition = edition
-    at:run(CONTRACTS)
-    at:run '02_deploy_jobspecs'
-    at.calls['chainlink.delete_job'] = { deleted = true }
-    crib.says(at:run('04_delete_ocr3_jobs', {}, exit), 'matching jobs still exist: Keystone boot on node1')
-  end)
-end
+crib.test('jobs that remain after 04 fail the run', function(at)
+  at:run(CONTRACTS)
+  at:run '02_deploy_jobspecs'
+  at.calls['chainlink.delete_job'] = { deleted = true }
+  crib.says(at:run('04_delete_ocr3_jobs', {}, 1), 'matching jobs still exist: Keystone boot on node1')
+end)
 
 crib.test('a resume of 04 keeps another job that has the recorded ID', function(at)
   at:run(CONTRACTS)
@@ -158,35 +140,4 @@ crib.test('a resume of 04 keeps another job that has the recorded ID', function(
   at:use_nodes(at.keys, { { jobs = { 'type = "workflow"\nschemaVersion = 1\nname = "mine"\nworkflow = "text"\n' } } })
   at:resume(run)
   test.equal(at:job_names(1), 'mine')
-end)
-
--- Version 0.4 has no step that sets a configuration which is up to date.
-local AS_IN_EARLIER_VERSION = {
-  ['contracts:read_deployed()'] = [[
-    contracts.found = step('look at what is deployed', function()
-      local found = require('deployed').look(contracts.chain, contracts.place, p.artefacts, contracts.all_nodes)
-      found.on_chain = require('configuration').on_chain(contracts.chain, found.ocr3.address, contracts.multichain)
-      return found
-    end)]],
-  ['contracts:set_ocr3_config()'] = '',
-}
-
-crib.test("a resume of an earlier version's run does not revert the configuration of a later call", function(at)
-  at.edition = 1
-  at:run(CONTRACTS)
-  local copy = fs.temp() .. '/crib'
-  fs.copy('recipes/crib', copy)
-  local current = fs.read(('%s/%s.lua'):format(copy, CONTRACTS))
-  fs.write(copy .. '/first.lua', (current:gsub('contracts:[%w_]+%(%)', AS_IN_EARLIER_VERSION)))
-  fs.write(copy .. '/parent.lua', [[
-    run_recipe('first.lua', { chain_id = 31337, node_list = 'nodes.txt' }, { name = 'first' })
-    run_recipe('01_deploy_contracts.lua', { chain_id = 31337, node_list = 'nodes.txt', ocr_config = 'next.json' })
-    gate 'finish']])
-  local next_config = at.files['ocr_config.json']:gsub('"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
-  local run = test.run(copy .. '/parent.lua', {
-    after = at.last, files = { ['next.json'] = next_config }, timeout = false,
-  })
-  test.equal({ run.status, (at:configured()) }, { 'waiting', 2 })
-  fs.write(copy .. '/first.lua', current)
-  test.equal({ run:resume({ answers = { finish = true } }).status, (at:configured()) }, { 'ok', 2 })
 end)

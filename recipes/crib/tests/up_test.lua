@@ -85,7 +85,7 @@ up_test('what keeps nodes from each other is named before there are contracts', 
 end)
 
 up_test('overrides and an OCR3 configuration that are corrected before their use need only a resume', function(at, pods)
-  at.edition, pods.hook_fails = 3, true
+  pods.hook_fails = true
   at.files['mine.yaml'] = 'helm: { values: { prometheusMonitor: true } }'
   local run = up(at, { overrides = 'mine.yaml' })
   at.files['mine.yaml'], pods.hook_fails = 'prometheusMonitor: false', false
@@ -97,26 +97,23 @@ up_test('overrides and an OCR3 configuration that are corrected before their use
   crib.says(at:run '01_deploy_contracts', 'nothing to do')
 end)
 
-for edition, exit in pairs { [1] = 0, [3] = 1 } do
-  up_test(('edition %d reports an oracle that has stopped since an earlier session'):format(edition), function(at)
-    at.edition = edition
-    at.files['mine.toml'] = 'type = "workflow"\nschemaVersion = 1\nname = "mine"\nworkflow = "text"\n'
-    at:run('01_deploy_contracts', { receiver = true, set_forwarder_config = true })
-    local run = up(at, { workflow = 'mine.toml' })
-    at:report_to(crib.created(2))
-    at.nodes['http://node3'].commits = false
-    crib.says(at:resume(run, {}, exit), 'node3 commits no OCR3 rounds')
-  end)
+up_test('an oracle that has stopped since an earlier session fails the resume', function(at)
+  at.files['mine.toml'] = 'type = "workflow"\nschemaVersion = 1\nname = "mine"\nworkflow = "text"\n'
+  at:run('01_deploy_contracts', { receiver = true, set_forwarder_config = true })
+  local run = up(at, { workflow = 'mine.toml' })
+  at:report_to(crib.created(2))
+  at.nodes['http://node3'].commits = false
+  crib.says(at:resume(run, {}, 1), 'node3 commits no OCR3 rounds')
+end)
 
-  up_test(('edition %d reports a workload that was deleted after its rollout'):format(edition), function(at, pods)
-    at.edition, pods.names = edition, { 'node-1', 'node-2' }
-    at.calls['kubectl.rollout_status'] = function(call)
-      return call.object:find '2$' and test.failure('RB3105', 'the pod is not ready')
-        or pods.cluster['kubectl.rollout_status'](call)
-    end
-    local run = at:run('deploy', { context = 'x' }, 1)
-    at.calls['kubectl.rollout_status'] = nil
-    pods.cluster['kubectl.delete'] { context = 'x', namespace = 'crib-a', object = 'deployment/app-node-1' }
-    crib.says(at:resume(run, {}, exit), 'no longer exist: deployment/app-node-1')
-  end)
-end
+up_test('a workload that was deleted after its rollout fails the resume', function(at, pods)
+  pods.names = { 'node-1', 'node-2' }
+  at.calls['kubectl.rollout_status'] = function(call)
+    return call.object:find '2$' and test.failure('RB3105', 'the pod is not ready')
+      or pods.cluster['kubectl.rollout_status'](call)
+  end
+  local run = at:run('deploy', { context = 'x' }, 1)
+  at.calls['kubectl.rollout_status'] = nil
+  pods.cluster['kubectl.delete'] { context = 'x', namespace = 'crib-a', object = 'deployment/app-node-1' }
+  crib.says(at:resume(run, {}, 1), 'no longer exist: deployment/app-node-1')
+end)

@@ -224,7 +224,7 @@ function given.up(cluster, p, range)
   versioned_group(('kaleido/%s/files'):format(p.profile), files, function()
     bring_files(p, #names, not left_out.addresses and range)
   end)
-  step('free the volumes', function()
+  step('free the volumes', { on_replay = 'repeat' }, function()
     for _, object in ipairs(objects) do
       local name = 'persistentvolume/' .. object.metadata.name
       local volume = object.kind == 'PersistentVolume' and cluster:get(name)

@@ -62,7 +62,7 @@ function network.nodes(folder, count, range, is_there)
     end
     return files
   end)
-  step('keep the keys out of git', function()
+  step('keep the keys out of git', { on_replay = 'repeat' }, function()
     local is_written, problem = pcall(ignore_keys, folder)
     if not is_written and #missing > 0 then
       error(problem, 0)

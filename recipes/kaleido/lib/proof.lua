@@ -127,6 +127,7 @@ local function find_or_create_block(urls, names)
   end
   step('send a transaction', {
     retry = { attempts = 60, max = '2s' }, -- a node answers before it has unlocked its account
+    on_replay = 'repeat',
     evidence = 'remote',
     probe = function()
       return is_sent() and outcome.done() or outcome.not_done()

@@ -265,9 +265,9 @@ test('a resume checks the nodes again, and sends no transaction', function()
   test.equal({ run:resume().status, nodes.state().sent }, { 'ok', 1 })
 end)
 
-test('in edition 3, a web application that is corrected after its build stops the resume', function()
+test('a web application that is corrected after its build stops the resume', function()
   local options = with_web_application()
-  options.edition, options.calls['http.get'] = 3, { status = 500 }
+  options.calls['http.get'] = { status = 500 }
   options.files['racecourse/Dockerfile'] = 'FROM node:8'
   local run = test.run('../cluster.lua', options)
   fs.write(run.folder .. '/racecourse/Dockerfile', 'FROM node:10')
@@ -275,18 +275,17 @@ test('in edition 3, a web application that is corrected after its build stops th
   test.equal({ run.exit, run.error.path }, { 11, 'build the web application' })
 end)
 
-test('in edition 3, restoring a key file as the hint says needs no further answer', function()
+test('restoring a key file as the hint says needs no further answer', function()
   local options, file = world(), 'keys/kaleido/node-3.password'
-  options.edition, options.files[file] = 3, nil
+  options.files[file] = nil
   local run = test.run('../cluster.lua', options)
   fs.write(run.folder .. '/' .. file, keys(3)[file])
   test.equal({ run.exit, run:resume().status }, { 12, 'ok' })
 end)
 
-test("in edition 3, the cluster's image is replaced only if the local Docker has one", function()
+test("the cluster's image is replaced only if the local Docker has one", function()
   for _, is_local in ipairs { true, false } do
     local options, is_loaded = world(), false
-    options.edition = 3
     options.calls['minikube.run'] = { stdout = 'docker.io/quorumengineering/quorum:21.4.2\n' }
     options.calls['docker.command'] = is_local and {} or test.failure('RB0612', 'no such image')
     options.calls['minikube.images'] = function()

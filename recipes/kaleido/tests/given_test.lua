@@ -222,22 +222,6 @@ test('a resume does not apply the manifests of two finished calls again', functi
   test.equal({ run.status, applied }, { 'ok', 2 })
 end)
 
-test("a resume of an earlier version's run accepts a node that the parent recipe has deleted", function()
-  local copy = fs.temp() .. '/kaleido'
-  fs.copy('recipes/kaleido', copy)
-  local current = fs.read(copy .. '/cluster.lua')
-  fs.write(copy .. '/cluster.lua', (current:gsub('  return true\n', ''):gsub('  check_again%(web%)\n', '')))
-  fs.write(copy .. '/parent.lua', [[
-    run_recipe('cluster.lua', { manifests = 'project', files = 'tmp' })
-    local cluster = require('kubectl').cluster { context = 'minikube', namespace = 'default' }
-    step('delete a node', function() cluster:delete 'statefulset/node-set-5' end)
-    gate 'finish']])
-  local run = test.run(copy .. '/parent.lua', { files = files(), calls = mocks(), edition = 1 })
-  test.equal(run.status, 'waiting')
-  fs.write(copy .. '/cluster.lua', current)
-  test.equal(run:resume({ answers = { finish = true } }).status, 'ok')
-end)
-
 test('manifests that cannot be read do not keep a run from being cancelled, and no keys are left', function()
   local run = bring_up { 'ingress' }
   fs.write(run.folder .. '/project/more.yaml', 'a: {')

@@ -81,7 +81,7 @@ end
 --- @param base? string the remote's own choice if absent
 --- @return plutus.Branch
 function branches.open(p, checkout, name, base)
-  local branch = step('open a branch', { timeout = '30m' }, function()
+  local branch = step('open a branch', { timeout = '30m', on_replay = 'repeat' }, function()
     local opened = { name = name, base = base, checkout = checkout, password = p.github_token }
     local remote = run(opened, { 'ls-remote', '--symref', 'origin', 'HEAD', reads = true, password = p.github_token })
     opened.base = base or remote.text:match 'refs/heads/(%S+)'
@@ -101,7 +101,9 @@ function branches.open(p, checkout, name, base)
     return opened
   end)
   finally(function()
-    close(branch)
+    step('remove the worktrees', { on_replay = 'repeat' }, function()
+      close(branch)
+    end)
   end)
   return branch
 end
@@ -170,7 +172,7 @@ function branches.publish(p, branch, title, body)
     words.idempotent, words.password = true, p.github_token
     run(branch, words)
   end)
-  return step('open the pull request', function()
+  return step('open the pull request', { on_replay = 'repeat' }, function()
     if not p.github_token then
       local page = 'https://github.com/%s/compare/%s...%s?expand=1'
       return { url = page:format(branch.repository, branch.base, branch.name) }

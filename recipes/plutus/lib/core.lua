@@ -65,7 +65,7 @@ end
 
 --- What core-1 becomes: built, brought there, and compared with what runs.
 local function prepare(p, cluster, branch)
-  return step('build core-1', { timeout = '3h' }, function()
+  return step('build core-1', { timeout = '3h', on_replay = 'repeat' }, function()
     branches.take(p, branch)
     local list, name = checkout.cluster(branch.folder)
     local built = nix.build(('nixosConfigurations.%s-core-1.config.system.build.toplevel'):format(name), {
@@ -116,7 +116,7 @@ function core.deploy(p, cluster, branch, is_needed, what)
       .. 'deployment:\n\n%s'):format(next_one.units),
     show = { deletes_namespaces = next_one.deletes },
   })
-  step('switch core-1', { timeout = '1h' }, function()
+  step('switch core-1', { timeout = '1h', on_replay = 'repeat' }, function()
     local host = ssh.host(p.core)
     local now = system_of(host)
     if now ~= next_one.before and now ~= next_one.path then

@@ -58,7 +58,7 @@ function revisions.update(p, ops, base, folder, found, are_chosen, shared_with)
     gate('deploy these commits', { text = text, show = shown })
   end
   local is_protected = false
-  for _, one in pairs(each('update', changed, function(key)
+  for _, one in pairs(each('update', changed, { on_replay = 'repeat' }, function(key)
     local is_written, problem = pcall(write, key, base)
     if not is_written and not (problem.detail or {}).protected then
       error(problem, 0)
@@ -74,7 +74,7 @@ function revisions.update(p, ops, base, folder, found, are_chosen, shared_with)
     end
     return { changed = changed }
   end
-  return step('open a pull request', function()
+  return step('open a pull request', { on_replay = 'repeat' }, function()
     local own = 'revisions/' .. folder
     github.branch(p, ops, own, base)
     for _, key in ipairs(changed) do

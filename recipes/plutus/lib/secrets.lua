@@ -74,7 +74,7 @@ function secrets.provide(p, rendered)
       })
       -- What somebody has put there meanwhile stays. If that was just now, the write is refused, and it is read again.
       step('put the secret ' .. title_of(path) .. ' into vault', {
-        retry = { attempts = 3, on = { 'RB0704' } },
+        retry = { attempts = 3, on = { 'RB0704' } }, on_replay = 'repeat',
       }, function()
         local found = server:get(path) or { data = {}, version = 0 }
         for field, value in pairs(answers) do

@@ -142,20 +142,18 @@ test('jobs that the checkout does not define are reported, and keep running', fu
   test.equal(reported '../deploy_job.lua', { 'cannot check' })
 end)
 
-test('a job that is corrected before the approval fails the run from edition 3, and other edits do not', function()
+test('a job that is corrected before the approval fails the run, and other edits do not', function()
   for _, case in ipairs {
-    { edition = 3, port = '1787', status = 'failed' },
-    { edition = 1, port = '1787', status = 'ok', warns = true },
-    { edition = 3, port = '1820', status = 'ok' }, -- of another environment
+    { port = '1787', status = 'failed' },
+    { port = '1820', status = 'ok' }, -- of another environment
   } do
     local options, nomad = world()
-    options.params.environment, options.answers, options.edition = 'staging', {}, case.edition
+    options.params.environment, options.answers = 'staging', {}
     local run, original = test.run('../deploy_job.lua', options), options.files['ops/deploy.cue']
     assert(original:find(case.port))
     fs.write(run.folder .. '/ops/deploy.cue', (original:gsub(case.port, '1999')))
     run = run:resume { answers = { approve = true } }
     test.equal({ run.status, nomad.state().running.staging ~= nil }, { case.status, case.status == 'ok' })
-    test.equal(table.concat(run.log):find 'warning: the jobs in the checkout have changed' and true, case.warns)
     if run.status == 'failed' then
       assert(run.error.message:find 'the jobs in the checkout have changed', run.error.message)
       fs.write(run.folder .. '/ops/deploy.cue', original)

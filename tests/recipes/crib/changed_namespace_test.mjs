@@ -17,13 +17,12 @@ test('a changed namespace', async (t) => {
   const [project, colleague] = [new Project(t, env), new Project(t, env)];
   const run = (user, command) => user.sh(`${installation.program} ${command} 2>&1`);
   const get = (object) => kubectl('--namespace=crib-a', 'get', object, '--output=json');
-  project.write('runbook.yaml', 'version: 1\nedition: 3\n');
   project.install('kubectl', `if [ -e trap ] && echo "$*" | grep -q "$(cat trap)"; then rm trap; exec sleep 600; fi
     exec ${cache}/bin/kubectl "$@"`);
 
   /// Kills the released version at the kubectl command that matches `trap`, and upgrades the installation.
   async function killReleased(command, trap) {
-    installation.installReleased();
+    installation.installReleased(project.root);
     project.write('trap', trap);
     const started = project.start('sh', '-c', `exec ${installation.program} ${command}`);
     await waitUntil(() => !project.exists('trap'), { process: started, seconds: 600 });

@@ -9,7 +9,6 @@ import { freePort } from '../../fakes/coophive/programs.mjs';
 import { runbook, top } from '../../support/paths.mjs';
 import { environment, start } from '../../support/processes.mjs';
 import { waitForServer } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 
 export const DEPLOYER = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
 const DEPLOYER_KEY = '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80';
@@ -32,10 +31,9 @@ function nodeKeys() {
 
 export class Project {
   /// Calls `work` with a new project, and removes it afterwards. `nodeSettings` has extra settings by node index.
-  static async with({ nodes = 5, nodeSettings = {}, env = {}, edition }, work) {
+  static async with({ nodes = 5, nodeSettings = {}, env = {} }, work) {
     const project = new Project();
     try {
-      setEdition(project.cwd, edition);
       await project.#start(nodes, nodeSettings, env);
       return await work(project);
     } finally {

@@ -58,7 +58,7 @@ function clusterTest(name, nodes, work) {
     const installation = new Installation(t);
     installation.installCurrent();
     installDevspace(installation.bin);
-    await Project.with({ nodes, edition: 1, env: { ...env, PATH: `${installation.bin}:${env.PATH}` } }, (project) => {
+    await Project.with({ nodes, env: { ...env, PATH: `${installation.bin}:${env.PATH}` } }, (project) => {
       writeDevspaceProject(project);
       const get = (...words) => kubectl('--namespace=crib-test', 'get', ...words);
       const pods = (app) => get('pods', `--selector=app=${app}`, '--output=name').trim().split('\n');

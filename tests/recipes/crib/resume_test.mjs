@@ -1,4 +1,4 @@
-// Resumes 01, 02 and 04 in edition 3, on anvil and fake Chainlink nodes. RUNBOOK_KILLS sets the number of kills per recipe.
+// Resumes 01, 02 and 04 on anvil and fake Chainlink nodes. RUNBOOK_KILLS sets the number of kills per recipe.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ const CONTRACTS = command('01_deploy_contracts', {
 });
 const JOBS = command('02_deploy_jobspecs', { consensus_timeout: '1s' });
 const DELETE = command('04_delete_ocr3_jobs');
-const inProject = (work) => Project.with({ edition: 3 }, work);
+const inProject = (work) => Project.with({}, work);
 
 /** Kills the run at the event `killAt`, and resumes it without input unless it has already ended. */
 async function runAndKill(project, args, killAt = Infinity) {

@@ -1,11 +1,10 @@
-// Runs of the released version resume with this one, and a project's copies of released files keep working.
+// Runs of the released version resume with this one.
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { top } from '../../support/paths.mjs';
-import { isBeforeV03, releasedCommit, releasedRecipes } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { startKubernetes } from './kubernetes.mjs';
@@ -17,14 +16,12 @@ const OCTOBER = { ocr3_bytecode_file: mock('MultichainOCR3Capability'), forwarde
 const REGISTRY = { registry_bytecode_file: mock('CapabilitiesRegistry') };
 const VERIFIERS = { verifier_bytecode_file: mock('Verifier'), verifier_proxy_bytecode_file: mock('VerifierProxy') };
 const recipe = (name, values) => [`crib/${name}`, ...parameters({ node_list: 'nodes.txt', ...values })];
-// The workflow and feed jobs of these releases have other settings. No other job may be replaced.
-const mayReplace = (step) => /^(b798ade|7fbe7c6)/.test(releasedCommit) && /put the (workflow|job of \S+) on/.test(step);
 
 /// Runs `commands` in new projects: whole with each version, and then killed at sampled events and resumed after the
 /// upgrade. The released steps and the side effects must be the same each time. `around` wraps the work in each project.
 async function checkUpgrade(t, commands, { options = {}, kills, around = (project, work) => work(), resumeArgs = [] } = {}) {
   const installation = new Installation(t);
-  const runAll = (run) => Project.with({ ...options, edition: 1 }, async (project) => {
+  const runAll = (run) => Project.with(options, async (project) => {
     const results = [];
     await around(project, async () => {
       for (const [index, command] of commands.entries()) {
@@ -32,7 +29,6 @@ async function checkUpgrade(t, commands, { options = {}, kills, around = (projec
         const file = join(project.cwd, 'crib/crib-cluster-overrides.yaml');
         const overrides = existsSync(file) && readFileSync(file, 'utf8').replace(/^#.*/, '');
         const effects = { ...(await project.sideEffects()), overrides };
-        for (const node of effects.nodes.slice(5)) delete node.replayed; // the released version omits it for feeds
         results.push({ events, effects });
       }
     });
@@ -46,18 +42,15 @@ async function checkUpgrade(t, commands, { options = {}, kills, around = (projec
   const released = await runAll(whole);
   installation.installCurrent();
   const current = await runAll(whole);
-  // With one DON, only the released version waits for a report.
+  // The released version runs without a runbook.yaml, so its `up` ends with a check that only warns.
   const missing = steps(released).flatMap((paths, index) => paths.filter((path) => !steps(current)[index].includes(path)));
-  assert.deepEqual(missing.filter((path) => path !== 'wait for a report'), []);
+  assert.deepEqual(missing.filter((path) => !path.startsWith('final check/check consensus')), []);
   assert.deepEqual(effects(current), effects(released));
 
   const points = commands.map((command, index) => killPoints(t, command[0], released[index].events, kills));
   for (let round = 0; round < Math.max(...points.map((sample) => sample.length)); round++) {
     const resumed = await runAll((project, command, index) =>
       installation.resumesAfterUpgrade(command, { ...project.options, killAt: points[index][round], resumeArgs }));
-    const replaced = resumed.flatMap(({ events }) => events).filter((event) => event.primitive === 'chainlink.replace_job');
-    for (const { step } of replaced) assert.ok(mayReplace(step), step);
-    for (const node of effects(resumed).flatMap(({ nodes }) => nodes)) delete node.writes.jobs_replaced;
     assert.deepEqual(effects(resumed), effects(released));
   }
   return released.at(-1).effects;
@@ -77,9 +70,8 @@ for (const [era, files] of [['2024-06', JUNE], ['2024-10', OCTOBER]]) {
   });
 }
 
-const hasEditions = !isBeforeV03() && !releasedCommit.startsWith('9802a88');
-if (hasEditions) test('01, 02 and 04 under a parent recipe of edition 2', async (t) => {
-  const parent = `recipe { edition = 2 }
+test('01, 02 and 04 under a parent recipe', async (t) => {
+  const parent = `recipe {}
     run_recipe('crib/01_deploy_contracts', {
       node_list = 'nodes.txt', ocr3_bytecode_file = '${JUNE.ocr3_bytecode_file}', forwarder_bytecode_file = '${JUNE.forwarder_bytecode_file}',
     })
@@ -108,7 +100,7 @@ for (const [era, nodes, commands] of [
   ['2024-10', 5, oneDon('2024-10', OCTOBER)],
   ['late', 10, [recipe('provision', { ...OCTOBER, ...REGISTRY, ...VERIFIERS })]],
 ]) {
-  test(`a rerun keeps the jobs of era ${era} that the released version created`, (t) => Project.with({ nodes, edition: 1 }, async (project) => {
+  test(`a rerun keeps the jobs of era ${era} that the released version created`, (t) => Project.with({ nodes }, async (project) => {
     const installation = new Installation(t);
     async function stepsThatWriteJobs() {
       const events = [];
@@ -117,19 +109,8 @@ for (const [era, nodes, commands] of [
     }
     assert.ok((await stepsThatWriteJobs()).length > nodes);
     installation.installCurrent();
-    assert.deepEqual((await stepsThatWriteJobs()).filter((step) => !mayReplace(step)), []);
+    assert.deepEqual(await stepsThatWriteJobs(), []);
   }));
-}
-
-/// Sends a report to the mock forwarder from another account, once the last node has the workflow.
-/// The released version of `up` waits for one.
-async function sendReport(project) {
-  if ((await project.nodeState(4)).jobs.length < 2) return;
-  const { forwarderContract, ReportReceiver } = JSON.parse(readFileSync(join(project.cwd, 'artefacts/deployed_contracts.json')));
-  const word = (value) => BigInt(value).toString(16).padStart(64, '0');
-  // report(receiver, 0x12, 0x, [])
-  const data = `0x11289565${[ReportReceiver, 128, 192, 224, 1, 0x12n << 248n, 0, 0].map(word).join('')}`;
-  await project.rpc('eth_sendTransaction', { from: '0x70997970C51812dc3A010C7d01b50e0d17dc79C8', to: forwarderContract, data });
 }
 
 test('recipes that deploy pods', async (t) => {
@@ -148,10 +129,7 @@ test('recipes that deploy pods', async (t) => {
     kills: killCount(2),
     async around(project, work) {
       const namespace = inNamespace(project);
-      let report = Promise.resolve();
-      const timer = setInterval(() => (report = report.then(() => sendReport(project))), 500);
-      await work().finally(() => clearInterval(timer));
-      await report;
+      await work();
       const get = (object, path) => kubectl('--namespace', namespace, 'get', object, `--output=jsonpath={${path}}`);
       assert.match(get('configmap/app-node2-cm', '.data.overrides'), /ForwarderAddress = '0x/);
       assert.equal(get('deployment/app-node1-bootstrap', '.spec.template.spec.containers[0].image'), 'example.test/chainlink:v7');
@@ -173,34 +151,5 @@ test('recipes that deploy pods', async (t) => {
         kubectl('--namespace', `crib-after-${name}`, 'delete', 'deployments,pods', '--all');
       },
     }));
-  }
-});
-
-test("a project's copy of one released file is used", async (t) => {
-  const installation = new Installation(t);
-  installation.installCurrent();
-  const commands = [
-    recipe('01_deploy_contracts', { ...JUNE, set_forwarder_config: true }), recipe('02_deploy_jobspecs'),
-    recipe('03_gen_crib', { outpath: 'crib' }),
-  ];
-  const stages = ['contracts_stage', 'jobs_stage', 'overrides_stage'].map((name) => `lib/${name}.lua`);
-  const libraries = ['configuration', 'contract_steps', 'deployed', 'deployment', 'dons', 'forwarder', 'jobs', 'node_keys', 'ocr3_settings',
-    'parameters'].filter((name) => existsSync(join(releasedRecipes, `crib/lib/${name}.lua`)));
-  const files = [...stages, '01_deploy_contracts.lua', '02_deploy_jobspecs.lua', '03_gen_crib.lua', ...libraries.map((name) => `lib/${name}.lua`)];
-  for (const file of files) {
-    await Project.with({ edition: 1 }, async (project) => {
-      const copy = `recipes/crib/${file}`;
-      const source = readFileSync(join(releasedRecipes, 'crib', file), 'utf8');
-      mkdirSync(dirname(join(project.cwd, copy)), { recursive: true });
-      // A loaded stage could still be left uncalled, so its copy adds a step.
-      const withStep = `local stage = (function()\n${source}end)()
-        return function(p) step('from the copy', function() end) return stage(p) end`;
-      project.write(copy, stages.includes(file) ? withStep : source);
-      const steps = [];
-      for (const command of commands) steps.push(...stepPaths(await installation.succeeds(['run', ...command], project.options)));
-      assert.equal(steps.includes('from the copy'), stages.includes(file), file);
-      const { transactions, nodes } = await project.sideEffects();
-      assert.deepEqual([transactions, nodes[4].writes], [8, { jobs_created: 1 }], file);
-    });
   }
 });

@@ -66,7 +66,6 @@ test("crib passes without touching the user's systems, and --keep keeps its runs
   const runs = JSON.parse(await machine.run(0, 'runs', '--state', join(scratch, 'project/.runbook'), '-o', 'json'));
   assert.deepEqual(runs.map((run) => `${run.recipe} ${run.state}`).sort(),
     ['01_deploy_contracts', '02_deploy_jobspecs', '04_delete_ocr3_jobs'].map((name) => `recipes/crib/${name}.lua ok`));
-  assert.match(fs.readFileSync(join(scratch, 'project/runbook.yaml'), 'utf8'), /^edition: 4$/m);
 });
 
 sampledTest('coophive passes', async (t) => {

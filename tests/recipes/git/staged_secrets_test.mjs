@@ -1,6 +1,6 @@
 // Repeats one or two tests of each shipped recipe, and checks that `git add --all` stages no secret after their runs.
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, readdirSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
@@ -41,7 +41,7 @@ function copyOf(t, name) {
   const project = new Project(t);
   cpSync(join(top, 'recipes'), project.path('recipes'), { recursive: true, dereference: true });
   for (const directory of ['examples', 'tests']) symlinkSync(join(top, directory), project.path(directory));
-  project.write('runbook.yaml', 'version: 1\nedition: 3\n');
+  mkdirSync(project.path('.runbook'));
   project.write(`recipes/${name}/tests/lib/staged_secrets.lua`, CHECK);
   return project;
 }

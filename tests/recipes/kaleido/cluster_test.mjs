@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { Random, seed } from '../../support/random.mjs';
-import { edition, setEdition } from '../edition.mjs';
 import { writeKaleidoProject } from './kaleido_project.mjs';
 import { Project, numbers, writeNodes } from './project.mjs';
 
@@ -18,7 +17,6 @@ function opens(project, keystore, account, password) {
 
 /// Runs the recipe to its end, and kills it twelve times on the way, at instants that follow from a seed.
 async function bringUp(t, project, parameters = []) {
-  setEdition(project.folder);
   const random = new Random(seed, 'kills');
   t.diagnostic(`RUNBOOK_SEED=${seed} repeats the instants`);
   let ended = { code: null };
@@ -64,8 +62,8 @@ test('five nodes share a block', async (t) => {
   assert.match(paused.stderr, /ok +wait for the block on all nodes/);
   assert.equal(project.kubectl('delete', 'statefulset', 'node-3').status, 0);
   const resumed = runbook('resume');
-  assert.equal(resumed.status, edition >= 3 ? 11 : 1, resumed.stderr);
-  assert.match(resumed.stderr, edition >= 3 ? /node-3[^]*--rerun 'apply the manifests'/ : /have been deleted: node-3/);
+  assert.equal(resumed.status, 11, resumed.stderr);
+  assert.match(resumed.stderr, /node-3[^]*--rerun 'apply the manifests'/);
   assert.equal(runbook('cancel', '@last').status, 0);
   const restored = await project.bringUp();
   assert.equal(restored.code, 0, restored.said);

@@ -1,11 +1,10 @@
 // Runs of kaleido/cluster that the released version started are resumed after an upgrade.
 // Needs what `tests/real/setup.sh chains released` installs.
 import { strict as assert } from 'node:assert';
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { isBeforeV03 } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints } from '../upgrade.mjs';
 import { writeKaleidoProject } from './kaleido_project.mjs';
@@ -77,16 +76,4 @@ test("a run with a user's manifests resumes after an upgrade", async (t) => {
       await assertOneBlock(project);
     });
   }
-  // Only releases before 0.3.0 copy the files through `minikube mount`, which needs 9p.
-  if (!isBeforeV03()) return;
-  await t.test('failed on a kernel without 9p', async (t) => {
-    const project = await clusterForManifests(t);
-    writeFileSync(join(project.folder, 'bin/no_9p'), '');
-    installation.installReleased();
-    const failed = await installation.runbook(['run', ...MANIFESTS], project.options);
-    assert.match(JSON.stringify(failed.events), /minikube-mount was not ready/);
-    installation.installCurrent();
-    await installation.succeeds(['resume'], project.options);
-    await assertOneBlock(project);
-  });
 });

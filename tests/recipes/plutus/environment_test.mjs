@@ -10,7 +10,6 @@ import { cache, runbook } from '../../support/paths.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 import { Site } from './site.mjs';
 
 const kills = killCount(2);
@@ -165,9 +164,8 @@ test('a current cue deploys a job after cue mod fix', async (t) => {
   assert.equal((await site.nomad('/v1/job/marlowe-website?namespace=staging')).Status, 'running');
 });
 
-test('edition 3 notices a deleted job and a corrected job', async (t) => {
+test('a resume notices a deleted job and a corrected job', async (t) => {
   const site = await Site.begin(t, { settings: { environments: 'plutus-staging' }, told: { merged_at_look: 1 } });
-  setEdition(site.folder, 3);
   await site.startNomad();
   await site.startProxy(t, ['web-ghc', 'plutus-playground'].map((part) => `${part}-erin.plutus.test`));
   const exits = async (expected, ended) => {

@@ -12,7 +12,6 @@ import { Started } from '../../fakes/started.mjs';
 import { cache, runbook, top } from '../../support/paths.mjs';
 import { environment, start } from '../../support/processes.mjs';
 import { waitForServer } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 
 const owner = 'input-output-hk';
 
@@ -21,7 +20,6 @@ export class Site {
   static async begin(t, { settings = {}, projects = {}, told = {} } = {}) {
     const site = new Site();
     site.folder = mkdtempSync(join(tmpdir(), 'plutus-'));
-    setEdition(site.folder);
     site.running = [];
     t.after(() => site.end());
     site.github = await Started.begin(t, 'github/github.mjs', told);

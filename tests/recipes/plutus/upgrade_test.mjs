@@ -1,14 +1,9 @@
-// Runs that the released version started are resumed by the current build, and a project's own copies of released files
-// keep working. Needs git, cue and nomad, as root in its own network and mount namespaces (README.md).
+// Runs that the released version started are resumed by the current build.
+// Needs git, cue and nomad, as root in its own network and mount namespaces (README.md).
 import { strict as assert } from 'node:assert';
-import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { environment as explicitEnvironment } from '../../support/processes.mjs';
-import { isFormat2Release } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
-import { setEdition } from '../edition.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Site } from './site.mjs';
 
@@ -19,7 +14,6 @@ const built = { check_runs: [{ name: 'hydra', status: 'completed', conclusion: '
 /// Runs the installed recipes in a site.
 class Upgrades {
   constructor(t, site) {
-    setEdition(site.folder, 1);
     this.t = t;
     this.installation = new Installation(t);
     this.options = { cwd: site.folder, env: site.env };
@@ -90,7 +84,7 @@ test('update_revisions and autodeploy resume, and commit once', async (t) => {
   });
 });
 
-test('a released run that has read deploy.cue is asked about shared revisions only if it recorded them', async (t) => {
+test('a released run that has read deploy.cue is asked about shared revisions', async (t) => {
   const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: built });
   site.push('plutus-ops', 'deploy.cue', (text) => text.replace('revisions["hernan"]', 'revisions["staging"]'));
   const { installation, options } = new Upgrades(t, site);
@@ -105,9 +99,9 @@ test('a released run that has read deploy.cue is asked about shared revisions on
     assert.ok(stepPaths(stopped.events).includes(until), stopped.stderr);
     assert.doesNotMatch(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
     installation.installCurrent();
-    if (!isFormat2Release) approvals.push('--approve', SHARED_GATE);
+    approvals.push('--approve', SHARED_GATE);
     const events = await installation.succeeds(['resume', '@last', ...approvals], options);
-    assert.equal(events.some((event) => event.step === SHARED_GATE), !isFormat2Release);
+    assert.ok(events.some((event) => event.step === SHARED_GATE));
     assert.match(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
   }
 });
@@ -161,28 +155,4 @@ test('deploy_job and redeploy_changed resume, and register each job once', async
   };
   await upgrades.check('deploy_job', redeploys({ environment: 'plutus-staging' }, ['approve']));
   await upgrades.check('redeploy_changed', redeploys({}, []));
-});
-
-test('a released copy of any one recipe or library works with the current other files', async (t) => {
-  const installation = new Installation(t);
-  const shipped = join(installation.prefix, 'share/runbook/recipes/plutus');
-  const [released, project] = ['released', 'project'].map((name) => join(installation.prefix, name));
-  cpSync(shipped, released, { recursive: true });
-  installation.installCurrent();
-  const files = readdirSync(released, { recursive: true }).filter((file) => /(?<!_tests?)\.lua$/.test(file));
-  assert.ok(files.includes('lib/jobs.lua'));
-  const env = explicitEnvironment({ HOME: installation.prefix });
-  for (const file of files) {
-    cpSync(shipped, project, { recursive: true });
-    cpSync(join(released, file), join(project, file));
-    // autodeploy's outputs are worded differently in the release with format 2, so it is checked by its own test.
-    if (isFormat2Release && file === 'autodeploy.lua') {
-      const text = readFileSync(join(released, 'autodeploy_test.lua'), 'utf8');
-      writeFileSync(join(project, 'tests/autodeploy_test.lua'), text.replaceAll("'autodeploy.lua'", "'../autodeploy.lua'"));
-    }
-    const filter = file === 'redeploy_changed.lua' ? 'one job that fails' : 'through crashes';
-    const { exit, events, stderr } = await installation.runbook(['test', '--filter', filter], { cwd: project, env });
-    assert.equal(exit, 0, `${file}: ${stderr}${JSON.stringify(events)}`);
-    assert.ok(JSON.stringify(events).includes(filter), `${file}: no test ran`);
-  }
 });

@@ -101,7 +101,6 @@ end
 --- @field env table<string, string>
 --- @field calls table as test.Options has them, beside chain and nodes
 --- @field answers? table as test.Options has them
---- @field edition? integer as test.Options has it
 --- @field timeout? string as test.Options has it
 --- @field write_target? string passed to the recipes that have this parameter
 --- @field recipes string their folder, from the tests on
@@ -261,7 +260,7 @@ local function options_of(at, params)
   end
   return {
     params = params, files = changed_files(at), env = at.env, calls = calls, answers = at.answers,
-    timeout = at.timeout or false, edition = at.edition,
+    timeout = at.timeout or false,
     may_differ = payments,
     state = function()
       return held(at)
