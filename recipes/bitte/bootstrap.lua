@@ -29,7 +29,6 @@ local workspaces = require 'workspaces'
 local p = recipe {
   name = 'bitte/bootstrap',
   summary = 'Create a bitte cluster: repository, network, servers, certificates and clients',
-  on_replay = 'repeat',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
     folder = param.path {
       default = 'infra-ops', help = "directory of the cluster's repository; if it does not exist, it is created from "
@@ -129,7 +128,9 @@ local flake
 if is_new_repository then
   flake = step('see which bitte the skeleton has', function() return repository.inspect_skeleton(repo, place) end)
 else
-  flake = step('see which bitte the repository has', function() return repository.inspect(repo) end)
+  flake = step('see which bitte the repository has', { on_replay = 'repeat' }, function()
+    return repository.inspect(repo)
+  end)
 end
 local is_generation_c = repository.generation(flake) == 'C'
 wanted.consul_acl = is_generation_c and consul_acl.SETTING or nil
@@ -148,10 +149,14 @@ end
 -- time, which does not outdate the steps with 'reuse'.
 local copied
 if is_new_repository then
-  copied = step('copy the skeleton', function() return repository.copy_skeleton(repo, flake) end)
+  copied = step('copy the skeleton', { on_replay = 'repeat' }, function()
+    return repository.copy_skeleton(repo, flake)
+  end)
 end
 local env = clusters.dev_shell(repo, domain, account, backend)
-step('make the key pair of the nix cache, once', function() encrypted.make_cache_key(repo, env) end)
+step('make the key pair of the nix cache, once', { on_replay = 'repeat' }, function()
+  encrypted.make_cache_key(repo, env)
+end)
 if is_new_repository then
   local diff = step('write the new cluster into it', { on_replay = 'reuse' }, function()
     local has_boot_disk = clients.has_boot_disk(account, wanted.client_image, p.cluster)
@@ -181,9 +186,9 @@ if needs_oauth_client then
 end
 
 -- 6. Generate the root CA and the other secrets, and commit.
-step('bring back the secrets that are kept', function() encrypted.restore(cluster) end)
+step('bring back the secrets that are kept', { on_replay = 'repeat' }, function() encrypted.restore(cluster) end)
 each('make the secrets of', evaluated.machines, function(name) encrypted.generate(cluster, name) end)
-step('see that the secrets fit together', function() encrypted.verify(cluster) end)
+step('see that the secrets fit together', { on_replay = 'repeat' }, function() encrypted.verify(cluster) end)
 step('commit the repository', function()
   return git.commit(('Make the cluster %s'):format(p.cluster), { folder = p.folder })
 end)
@@ -213,7 +218,9 @@ local servers = machines.servers(all_machines)
 -- 9. Provision the new machines. Consul's initial tokens expire after an hour, so there is no gate before section 12.
 machines.wait_for_ssh(cluster, all_machines)
 local new_machines = machines.find_new(all_machines)
-step('restore the tokens of core-1', function() bootstrap_tokens.restore(cluster, servers, new_machines) end)
+step('restore the tokens of core-1', { on_replay = 'repeat' }, function()
+  bootstrap_tokens.restore(cluster, servers, new_machines)
+end)
 if is_generation_c then
   step('let consul and vault start without each other', function()
     services.disable_token_wait(machines.servers(new_machines))
@@ -232,7 +239,9 @@ if is_generation_c then
   step('have them wait for each other again', function() services.restore_token_wait(servers) end)
 end
 step('keep the root token of vault', function() encrypted.save_root_token(cluster, servers[1]) end)
-step('save the Nomad token', function() bootstrap_tokens.save_nomad_token(cluster, servers[1]) end)
+step('save the Nomad token', { on_replay = 'repeat' }, function()
+  bootstrap_tokens.save_nomad_token(cluster, servers[1])
+end)
 step('commit the tokens', function()
   return git.commit(('Save the tokens of %s'):format(p.cluster), { folder = p.folder, files = { 'encrypted' } })
 end)
@@ -244,7 +253,7 @@ end
 
 -- 10. `bitte certs --domain DOMAIN`: sign vault's intermediate CA.
 local tunnels = machines.open_tunnels(cluster, servers[1])
-step('sign the authority of vault', { timeout = '10m', idempotent = true }, function()
+step('sign the authority of vault', { timeout = '10m', idempotent = true, on_replay = 'repeat' }, function()
   certificates.bitte_certs(cluster, tunnels.vault, user)
 end)
 step('commit the certificates', function()

@@ -47,7 +47,6 @@ end
 local p = recipe {
   name = 'bitte/jobs',
   summary = 'Deploy a Nomad job to the cluster',
-  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'infra-ops', help = "directory of the cluster's repository" },
     job = param.string { required = false, help = 'job name; omit it to list the available jobs' },

@@ -17,7 +17,6 @@ local state = require 'state'
 local p = recipe {
   name = 'bitte/prepare',
   summary = 'Prepare an AWS account for a cluster: admins, KMS key, bucket, DNS zone, images',
-  on_replay = 'repeat',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
     account = param.string {
       required = false, help = '12-digit ID of the AWS account; the recipe fails if the credentials belong to a '
@@ -132,7 +131,7 @@ delegation.write(parent, domain, zone, check_zone)
 -- AMIs
 local got, others = images.get(account, owner, p, located, bucket.name)
 
-output(step('remember it for bootstrap', function()
+output(step('remember it for bootstrap', { on_replay = 'repeat' }, function()
   check_zone()
   local previous = state.get('bitte/' .. p.cluster) or {}
   if not others and previous.client_image == got.client then -- omitting the regions does not forget their images

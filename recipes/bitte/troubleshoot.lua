@@ -11,7 +11,6 @@ local state = require 'state'
 local p = recipe {
   name = 'bitte/troubleshoot',
   summary = 'Restart failed services on the servers, in order and one at a time',
-  on_replay = 'repeat',
   params = parameters.of({ 'cluster' }, {
     folder = param.path { default = 'infra-ops', help = "directory of the cluster's repository, including secrets/" },
     machines = param.json {

@@ -9,7 +9,6 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'coophive/balances', summary = 'Show the balance of each account', params = parameters.of { 'coophive' },
-  on_replay = 'repeat',
 }
 
 local people = accounts.of_env(p.coophive .. '/.env')

@@ -15,7 +15,6 @@ local sources = require 'sources'
 local p = recipe {
   name = 'coophive/boot',
   summary = 'Start a local chain, deploy the contracts and fund the accounts',
-  on_replay = 'repeat',
   params = parameters.of({ 'coophive', 'rpc_url', 'chain_id' }, {
     node = param.enum {
       'docker', 'geth', 'anvil', 'running',

@@ -12,7 +12,6 @@ local teardown = require 'teardown'
 local p = recipe {
   name = 'coophive/clean',
   summary = "Remove the local chain and hardhat's deployment records for it",
-  on_replay = 'repeat',
   params = parameters.of { 'coophive', 'rpc_url' },
   lock = 'coophive',
 }
@@ -31,7 +30,7 @@ if not is_agreed then
 end
 
 teardown.stop()
-step('remove what they have left', function()
+step('remove what they have left', { on_replay = 'repeat' }, function()
   local failure = teardown.failure(p.rpc_url)
   if failure then
     failure[1] = 'nothing was removed: ' .. failure[1]

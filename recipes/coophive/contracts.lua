@@ -11,7 +11,6 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'coophive/contracts',
   summary = 'Compile the contracts, run their tests, or generate their Go bindings',
-  on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, { task = param.enum { 'compile', 'test', 'bindings', default = 'compile' } }),
 }
 

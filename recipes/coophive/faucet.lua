@@ -13,7 +13,6 @@ local running = require 'running'
 
 local p = recipe {
   name = 'coophive/faucet', summary = 'Start the faucet', params = parameters.of { 'coophive' },
-  on_replay = 'repeat',
   needs = { docker = '*' }, lock = 'coophive',
 }
 
@@ -23,7 +22,7 @@ local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
 step('check that Docker is running', docker_daemon.check)
 local chain = known.rpc_url:gsub('//[^:/]+', '//' .. node.address_for_containers())
-step('start the faucet', { timeout = '5m' }, function()
+step('start the faucet', { timeout = '5m', on_replay = 'repeat' }, function()
   running.container('faucet', {
     'hive-faucet', '--faucet.amount=' .. PAYOUT, '--faucet.tokenamount=' .. PAYOUT, '--faucet.minutes=1',
     name = 'coophive-faucet', ports = { '127.0.0.1:8085:8080' }, restart = 'always', replace = true, env = {

@@ -28,7 +28,6 @@ chmod 755 bacalhau.new; mv bacalhau.new bacalhau]]
 local p = recipe {
   name = 'coophive/install',
   summary = "Build the stack's dependencies and write its accounts to .env",
-  on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, {
     eth_faucet = param.path { default = '../eth-faucet', help = 'eth-faucet checkout; cloned if it is missing' },
     bacalhau_url = param.url { default = BACALHAU, help = 'URL of the bacalhau binary or its tar.gz; downloaded '
@@ -63,7 +62,7 @@ end)
 
 -- 1. What boot needs.
 local file = p.coophive .. '/.env'
-step('write the accounts', function()
+step('write the accounts', { on_replay = 'repeat' }, function()
   if fs.exists(file) and fs.stat(file).size > 0 then
     return skip 'keeping the keys in the existing .env'
   end
@@ -82,7 +81,7 @@ step('build coophive', { timeout = '30m' }, function()
   process.run { 'go', 'mod', 'download', cwd = p.coophive, idempotent = true }
   programs.build(p.coophive)
 end)
-step('get bacalhau', { timeout = '10m' }, function()
+step('get bacalhau', { timeout = '10m', on_replay = 'repeat' }, function()
   if programs.has_bacalhau 'bacalhau' then
     return
   end
@@ -96,7 +95,7 @@ step('get bacalhau', { timeout = '10m' }, function()
 end)
 
 -- 3. What needs Docker, which is optional.
-step('get the faucet', { timeout = '10m' }, function()
+step('get the faucet', { timeout = '10m', on_replay = 'repeat' }, function()
   if not fs.exists(p.eth_faucet) then
     git.clone('https://github.com/CoopHive/eth-faucet.git', p.eth_faucet)
   end

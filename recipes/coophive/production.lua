@@ -26,7 +26,6 @@ local sources = require 'sources'
 local p = recipe {
   name = 'coophive/production',
   summary = 'Deploy the contracts on a public chain, and run the CoopHive programs on remote hosts',
-  on_replay = 'repeat',
   params = parameters.of({ 'coophive', 'chain_id' }, {
     rpc_url = param.url { may_change = true, help = 'JSON-RPC endpoint of the chain' },
     ws_url = param.url { help = 'WebSocket endpoint of the chain, as reachable from the hosts' },
@@ -142,7 +141,7 @@ if p.certificate then
 end
 local faucet_warning
 if saas then
-  faucet_warning = step('find the faucet checkout', function()
+  faucet_warning = step('find the faucet checkout', { on_replay = 'repeat' }, function()
     if not fs.exists(p.eth_faucet) then
       fail {
         'there is no checkout of eth-faucet in ' .. p.eth_faucet,
@@ -266,7 +265,7 @@ if saas then
   public.up(saas, p, people, known)
 end
 -- The offer and the price may date from before an outage, and a resume does not repeat the starts.
-step('check the programs', function()
+step('check the programs', { on_replay = 'repeat' }, function()
   health.check_docker(provider)
   for _, unit in ipairs(units) do
     health.check_unit(unit.host, unit.name)

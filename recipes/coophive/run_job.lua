@@ -13,7 +13,6 @@ local programs = require 'programs'
 local p = recipe {
   name = 'coophive/run_job',
   summary = 'Run a job and print its result',
-  on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, {
     module = param.string { default = 'cowsay:v0.0.1', help = 'module to run, as NAME:VERSION or '
       .. 'github.com/OWNER/REPOSITORY:VERSION' },

@@ -14,13 +14,12 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'coophive/saas', summary = 'Start or stop the web application',
-  on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, { action = param.enum { 'start', 'stop', default = 'start' } }),
   needs = { compose = '*' }, lock = 'coophive',
 }
 
 local COMPOSE_FILE = 'docker-compose.runbook.yaml'
--- The file of a run that recorded no name. This name is reserved for a project's configuration.
+-- Earlier releases left this file in the checkout. Its name is reserved for a project's configuration.
 local OLD_COMPOSE_FILE = 'runbook.yaml'
 
 --- Which chain it is, and where containers reach it: the checkout's file says that for one machine alone.
@@ -41,17 +40,16 @@ local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
 step('check that Docker is running', docker_daemon.check)
 local address = node.address_for_containers()
-local written = step('say where the chain is', function()
+step('say where the chain is', function()
   local url = known.ws_url:gsub('//[^:/]+', '//' .. address)
   fs.write(p.coophive .. '/' .. COMPOSE_FILE, COMPOSE:format(url, known.chain_id))
   local old = p.coophive .. '/' .. OLD_COMPOSE_FILE
   if fs.exists(old) and fs.read(old):find '^services:\n  api: { environment: { WEB3_RPC_URL: [^\n]* } }\n$' then
     fs.remove(old)
   end
-  return COMPOSE_FILE
 end)
 local project = compose.project {
-  'coopsaas', folder = p.coophive, files = { 'docker-compose.yaml', written or OLD_COMPOSE_FILE }, env = {
+  'coopsaas', folder = p.coophive, files = { 'docker-compose.yaml', COMPOSE_FILE }, env = {
     SERVICE_MEDIATORS = people.mediator.address, SERVICE_SOLVER = people.solver.address,
     SOLVER_URL = ('http://%s:8080'):format(address), WEB3_CONTROLLER_ADDRESS = known.contracts.CoopHiveController,
     WEB3_PRIVATE_KEY = people.job_creator.key,

@@ -21,7 +21,6 @@ local service = require 'service'
 local p = recipe {
   name = 'coophive/services',
   summary = 'Build and start solver, mediator, job creator, bacalhau and resource provider',
-  on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, {
     offer_gpu = param.boolean { default = false, help = 'make the resource provider offer a GPU' },
     redeploy = param.boolean { default = false, help = 'first deploy all contracts again, on the same chain' },

@@ -9,7 +9,6 @@ local running = require 'running'
 recipe {
   name = 'coophive/status',
   summary = 'Show the state and last log line of each program',
-  on_replay = 'repeat',
 }
 
 output { programs = running.look { node.NAME, 'faucet', unpack(programs.NAMES) } }

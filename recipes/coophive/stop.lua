@@ -7,7 +7,6 @@ local teardown = require 'teardown'
 recipe {
   name = 'coophive/stop',
   summary = 'Stop the programs and the chain',
-  on_replay = 'repeat',
   lock = 'coophive',
 }
 

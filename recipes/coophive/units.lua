@@ -10,7 +10,6 @@ local systemd = require 'systemd'
 local p = recipe {
   name = 'coophive/units',
   summary = 'Show, start, stop or restart the programs on their hosts',
-  on_replay = 'repeat',
   params = {
     action = param.enum { 'status', 'logs', 'start', 'stop', 'restart', default = 'status' },
     unit = param.enum {
@@ -89,7 +88,7 @@ local function act_on(one)
       refuse_jobs = hosts.wait_for_jobs(hosts.of(solver), known.folder, one.name)
     end
   end
-  return step(('%s %s'):format(p.action, one.name), function()
+  return step(('%s %s'):format(p.action, one.name), { on_replay = 'repeat' }, function()
     if refuse_jobs then
       refuse_jobs()
     end

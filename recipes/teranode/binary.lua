@@ -31,7 +31,6 @@ end
 local p = recipe {
   name = 'teranode/binary',
   summary = 'Run Teranode as a local process, without containers',
-  on_replay = 'repeat',
   params = {
     network = param.enum {
       values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a private chain',
@@ -115,7 +114,7 @@ local config = step('see that what it needs is there', function()
 end)
 local place = program.get(p.folder, p.from)
 
-local nodes = step('write the settings', function()
+local nodes = step('write the settings', { on_replay = 'repeat' }, function()
   local described = folder.describe(p, config.services, place)
   for _, one in ipairs(described) do
     one.settings = config.settings

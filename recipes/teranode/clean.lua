@@ -10,7 +10,6 @@ local ways = require 'ways'
 local p = recipe {
   name = 'teranode/clean',
   summary = 'Remove the nodes and their data',
-  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },
@@ -33,13 +32,13 @@ if not is_agreed then
   fail { 'nothing was removed: ' .. problem.message, final = true }
 end
 
-each('remove', nodes, { key = 'name' }, function(one)
+each('remove', nodes, { key = 'name', on_replay = 'repeat' }, function(one)
   ways.stop(one)
   teardown.check_unused(one)
   ways[one.way].remove(one)
   fs.remove(one.folder, { recursive = true })
 end)
-step('remove the program and snapshots', function()
+step('remove the program and snapshots', { on_replay = 'repeat' }, function()
   for _, one in ipairs(nodes) do -- several had one compose file
     if one.place and fs.exists(one.place) and #fs.glob('**/node.json', { root = one.place }) == 0 then
       fs.remove(one.place, { recursive = true })

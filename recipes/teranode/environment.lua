@@ -21,7 +21,6 @@ local transactions = require 'transactions'
 local p = recipe {
   name = 'teranode/environment',
   summary = 'Bring up miners that share a chain, on Kubernetes',
-  on_replay = 'repeat',
   params = miner.parameters(operator.parameters {
     miners = param.integer { default = 3, min = 1, max = 50, may_change = true, help = 'number of miners' },
     image = param.string {
@@ -114,7 +113,7 @@ for index, name in ipairs(names) do
 end
 
 operator.watch(home, releases, p, names)
-local ids = each('make the secrets', names, function(name)
+local ids = each('make the secrets', names, { on_replay = 'repeat' }, function(name)
   return cluster.secrets(home:in_namespace(name), name, function(password)
     local postgres = ('postgres://teranode:%s@postgres:5432/teranode'):format(password)
     return { blockchain_store = postgres, utxostore = p.utxo_store == 'aerospike' and AEROSPIKE or postgres }
@@ -124,14 +123,14 @@ local members = {}
 for index, name in ipairs(names) do
   members[index] = { host = ('peer.%s.svc.cluster.local'):format(name), port = 9905, id = ids[name] }
 end
-each('write the settings', miners, { key = 'name' }, function(one)
+each('write the settings', miners, { key = 'name', on_replay = 'repeat' }, function(one)
   local values = peers.settings({ id = ids[one.name] }, members)
   values.network, values.KAFKA_HOSTS = 'regtest', 'queue:9092'
   values.KAFKA_REPLICATION_FACTOR, values.KAFKA_PARTITIONS_HIGH = '1', '1' -- there is one broker
   definitions.add_settings(values, config.services, config.settings)
   miner.configure(one, values)
 end)
-each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, function(name)
+each('bring up the dependencies', names, { jobs = #names, timeout = '30m', on_replay = 'repeat' }, function(name)
   local store = utxo_store_of(name)
   local there = releases:in_namespace(name):status 'dependencies'
   if there and there.status == 'deployed' then
@@ -143,7 +142,7 @@ each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, fun
   }
 end)
 
-each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
+each('start', miners, { key = 'name', jobs = #miners, timeout = '2h', on_replay = 'repeat' }, function(one)
   miner.make(one, {
     image = place.image, is_small = true, secrets = { 'teranode' },
     storage_class = place.shared, storage = p.storage,

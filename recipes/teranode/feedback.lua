@@ -14,7 +14,6 @@ local ways = require 'ways'
 local p = recipe {
   name = 'teranode/feedback',
   summary = 'Collect versions, settings, states and logs into one file, without secrets',
-  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },

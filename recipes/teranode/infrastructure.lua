@@ -9,7 +9,6 @@ local terraform = require 'terraform'
 local p = recipe {
   name = 'teranode/infrastructure',
   summary = 'Create a Kubernetes cluster with your terraform modules',
-  on_replay = 'repeat',
   params = {
     modules = param.path { help = 'directory of the .tf files' },
     environment = param.string {
@@ -50,7 +49,7 @@ step('apply', { timeout = '2h' }, function()
 end)
 
 local path = p.kubeconfig or ('teranode/%s.kubeconfig'):format(name)
-step('write the kubeconfig', function()
+step('write the kubeconfig', { on_replay = 'repeat' }, function()
   local outputs = infra:output()
   local found = outputs[p.output]
   if type(found) ~= 'string' then

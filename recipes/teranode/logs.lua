@@ -9,7 +9,6 @@ local ways = require 'ways'
 local p = recipe {
   name = 'teranode/logs',
   summary = 'Show the last log lines of the services',
-  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },

@@ -24,7 +24,6 @@ local transactions = require 'transactions'
 local p = recipe {
   name = 'teranode/mainnet',
   summary = 'Bring up one node for production on Kubernetes, with managed stores',
-  on_replay = 'repeat',
   params = miner.parameters(operator.parameters {
     network = param.enum { 'mainnet', 'testnet', 'teratestnet', default = 'mainnet', help = 'network to join' },
     name = param.string { required = false, help = "name of the node and its namespace (default: the network's name)" },
@@ -107,7 +106,7 @@ local config = found.config
 local one = miner.of(home, name, p.network, config.services)
 operator.watch(home, releases, p, { name })
 -- The check has its own Secret, so that a wrong address does not replace that of a running node.
-step('see that pods reach the stores and the queue', { timeout = '10m' }, function()
+step('see that pods reach the stores and the queue', { timeout = '10m', on_replay = 'repeat' }, function()
   local function given(key)
     return { valueFrom = { secretKeyRef = { name = 'teranode-check', key = key } } }
   end
@@ -119,7 +118,7 @@ step('see that pods reach the stores and the queue', { timeout = '10m' }, functi
   })
   one.place:delete 'secret/teranode-check'
 end)
-local id = step('make the secrets', function()
+local id = step('make the secrets', { on_replay = 'repeat' }, function()
   miner.write_settings(one, 'secret/teranode-given', function()
     one.place:create_secret('teranode-given', {
       blockchain_store = p.blockchain_store, utxostore = p.utxostore, miner_wallet_private_keys = p.wallet_keys,
@@ -158,7 +157,7 @@ local function node_settings(public)
   end
   return values
 end
-local is_public = step('write the settings', function()
+local is_public = step('write the settings', { on_replay = 'repeat' }, function()
   local values = node_settings(public_addresses())
   miner.configure(one, values)
   return values.listen_mode == 'full'
@@ -169,7 +168,7 @@ local made = {
 if p.seed then
   snapshot.plant(one, made, p.seed)
 end
-step('start', { timeout = '3h' }, function()
+step('start', { timeout = '3h', on_replay = 'repeat' }, function()
   snapshot.expect_whole(one)
   miner.make(one, made)
   cluster_services.store(one, config.custom, false, p.patience)

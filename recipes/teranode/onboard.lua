@@ -16,7 +16,6 @@ local services = require 'services'
 local p = recipe {
   name = 'teranode/onboard',
   summary = 'Learn Teranode with a node of your own',
-  on_replay = 'repeat',
   params = {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
     images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '
@@ -68,7 +67,7 @@ local told = ask('what shall your next block say', {
 })
 -- Teranode shows the text between two slashes. Without them, it also shows the random bytes that follow.
 local text = told.text:gsub('^/', ''):gsub('/$', '')
-step('write it into local.env', function()
+step('write it into local.env', { on_replay = 'repeat' }, function()
   if #told.text > 40 or told.text:find "['%c]" then
     fail {
       'the text must be one line of at most 40 characters, without single quotes', final = true,

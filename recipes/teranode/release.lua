@@ -20,7 +20,6 @@ local version_scheme = require 'version_scheme'
 local p = recipe {
   name = 'teranode/release',
   summary = 'Build binaries, images and a release page from a tag, then upgrade the testing environment',
-  on_replay = 'repeat',
   params = miner.parameters {
     tag = param.string { help = 'tag that has been pushed, such as v0.16.0' },
     source = param.path { default = '.', help = 'checkout of the repository with the tag' },
@@ -72,7 +71,7 @@ local version = scheme:read(p.tag) or fail {
 }
 local folder, image = ('%s/%s'):format(p.folder, p.tag), ('%s:%s'):format(p.image, p.tag)
 
-local tag = step('find the tag', { timeout = '15m' }, function()
+local tag = step('find the tag', { timeout = '15m', on_replay = 'repeat' }, function()
   return tags.find(p.source, scheme, version)
 end)
 local place = step('find the release page', function()
@@ -171,31 +170,33 @@ if not published then
     end
   end
   -- One that fails leaves the other as it is: nothing is published before all are built.
-  local built = parallel('build', work, { keep_going = true, timeout = '8h' })
+  local built = parallel('build', work, { keep_going = true, timeout = '8h', on_replay = 'repeat' })
   local files = step('make the checksums', function()
     return checksums(built)
   end)
 
   -- Who sees the page can have all that it names: so it comes last.
-  local digest = step('push the images', { timeout = '2h' }, function()
+  local digest = step('push the images', { timeout = '2h', on_replay = 'repeat' }, function()
     tags.refuse_moved(p.source, p.tag, tag.commit)
     return images.publish(p.image, p.tag, built, folder)
   end)
-  local page = step('write the page', function()
+  local page = step('write the page', { on_replay = 'repeat' }, function()
     local notes = ('%s\n\nThe image is `%s@%s`. All is built of %s.'):format(tags.changes(p.source, tag), image, digest,
       tag.commit)
     return release_page.prepare(github, p.tag, notes, tag.commit)
   end)
-  each('send', files, { key = 'name', timeout = '1h', retry = { attempts = 3, on = { 'RB0612' } } }, function(file)
+  each('send', files, {
+    key = 'name', timeout = '1h', retry = { attempts = 3, on = { 'RB0612' } }, on_replay = 'repeat',
+  }, function(file)
     release_page.upload(github, page, file)
   end)
-  published = step('publish the page', function()
+  published = step('publish the page', { on_replay = 'repeat' }, function()
     tags.refuse_moved(p.source, p.tag, tag.commit)
     return release_page.publish(github, { id = page.id, tag_name = p.tag }, version.is_preview, is_still_newest())
   end)
 end
 if tag.is_newest then
-  step('make its image the latest', function()
+  step('make its image the latest', { on_replay = 'repeat' }, function()
     if not is_still_newest() then
       return log(('a newer version has been tagged, so %s does not become latest'):format(p.tag))
     end

@@ -11,7 +11,6 @@ local teardown = require 'teardown'
 local p = recipe {
   name = 'teranode/remove_miner',
   summary = 'Remove a miner from Kubernetes, with its disk',
-  on_replay = 'repeat',
   params = miner.parameters(operator.parameters { miner = param.string { help = 'name of the miner' } }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
@@ -52,14 +51,14 @@ if not is_agreed then
   fail { 'nothing was removed: ' .. problem.message, final = true }
 end
 
-step('remove its services and its disk', { timeout = '20m' }, function()
+step('remove its services and its disk', { timeout = '20m', on_replay = 'repeat' }, function()
   teardown.check_same_miner(one, lost.uid, read_uid())
   one.place:delete(name)
   for _, its in ipairs(one.list) do -- they go after it
     one.place:wait { 'deployment/' .. its.kubernetes.deployment, deleted = true }
   end
 end)
-step('have the operator forget it', { timeout = '20m' }, function()
+step('have the operator forget it', { timeout = '20m', on_replay = 'repeat' }, function()
   operator.forget(home, releases, p.operator, one.name, p.operator_proxy)
 end)
 step('remove its stores and secrets', { timeout = '20m' }, function()

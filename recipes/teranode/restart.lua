@@ -9,7 +9,6 @@ local order = require 'order'
 local p = recipe {
   name = 'teranode/restart',
   summary = 'Restart a service of a miner on Kubernetes, and the services that depend on it',
-  on_replay = 'repeat',
   params = miner.parameters {
     miner = param.string { help = 'name of the miner' },
     service = param.string { help = 'service to restart, such as blockvalidation; restarting the blockchain service '
@@ -40,7 +39,7 @@ local pods = step('see which pods there are', function()
   end
   return found
 end)
-each('restart', list, { key = 'name', timeout = '1h' }, function(its)
+each('restart', list, { key = 'name', timeout = '1h', on_replay = 'repeat' }, function(its)
   for _, pod in ipairs(pods) do
     if pod.service == its.name then
       one.place:delete('pod/' .. pod.name)

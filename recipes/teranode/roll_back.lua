@@ -9,7 +9,6 @@ local upgrading = require 'upgrading'
 local p = recipe {
   name = 'teranode/roll_back',
   summary = 'Roll miners on Kubernetes back to their previous version',
-  on_replay = 'repeat',
   params = miner.parameters {
     miners = param.list { required = false, help = 'names of the miners (default: the miners of the testing '
       .. 'environment)' },

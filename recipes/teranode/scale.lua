@@ -9,7 +9,6 @@ local miner = require 'miner'
 local p = recipe {
   name = 'teranode/scale',
   summary = 'Set the number of pods of a service on Kubernetes',
-  on_replay = 'repeat',
   params = miner.parameters {
     service = param.string { help = 'service to scale: asset, propagation or validator. The other services must run '
       .. 'as a single pod, or blocks are lost' },

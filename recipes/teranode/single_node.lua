@@ -12,7 +12,6 @@ local services = require 'services'
 local p = recipe {
   name = 'teranode/single_node',
   summary = 'Run a Teranode node with one container for each service',
-  on_replay = 'repeat',
   params = {
     network = param.enum {
       values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a private chain',

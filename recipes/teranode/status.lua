@@ -11,7 +11,6 @@ local private_chain = require 'private_chain'
 local p = recipe {
   name = 'teranode/status',
   summary = 'Show the state, block height and services of each node',
-  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },

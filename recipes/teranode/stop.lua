@@ -9,7 +9,6 @@ local ways = require 'ways'
 local p = recipe {
   name = 'teranode/stop',
   summary = 'Stop the nodes, and keep their data',
-  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },
@@ -20,7 +19,7 @@ local p = recipe {
 }
 
 local nodes = node.find(p.folder, p.node)
-each('stop', nodes, { key = 'name', jobs = 3 }, ways.stop)
+each('stop', nodes, { key = 'name', jobs = 3, on_replay = 'repeat' }, ways.stop)
 step('verify the stop', function()
   for _, one in ipairs(nodes) do
     teardown.check_stopped(one)

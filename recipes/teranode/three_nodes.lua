@@ -13,7 +13,6 @@ local services = require 'services'
 local p = recipe {
   name = 'teranode/three_nodes',
   summary = 'Run three Teranode nodes with one container for each service',
-  on_replay = 'repeat',
   params = {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
     images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '

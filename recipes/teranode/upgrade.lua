@@ -9,7 +9,6 @@ local upgrading = require 'upgrading'
 local p = recipe {
   name = 'teranode/upgrade',
   summary = 'Upgrade miners on Kubernetes to another version, one at a time',
-  on_replay = 'repeat',
   params = miner.parameters {
     image = param.string { help = 'image to upgrade to' },
     miners = param.list { required = false, help = 'names of the miners (default: the miners of the testing '

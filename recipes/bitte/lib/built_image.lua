@@ -143,7 +143,7 @@ function built_image.make(account, p, kind, bucket)
   local image = step('build it', { timeout = '12h' }, function()
     return build(p, kind)
   end)
-  local tasks = step('bring its disks to AWS', { timeout = '12h' }, function()
+  local tasks = step('bring its disks to AWS', { timeout = '12h', on_replay = 'repeat' }, function()
     make_role(account, bucket)
     local tasks = {}
     for index, disk in ipairs(image.disks) do

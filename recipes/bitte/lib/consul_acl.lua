@@ -57,7 +57,7 @@ end
 --- @param c bitte.Cluster
 --- @param servers table[]
 function consul_acl.repair(c, servers)
-  local is_disabled = step('check the Consul ACLs of the servers', function()
+  local is_disabled = step('check the Consul ACLs of the servers', { on_replay = 'repeat' }, function()
     local found = {}
     for _, server in ipairs(servers) do
       found[server.name] = reports_disabled(server) or nil

@@ -101,7 +101,7 @@ function machines.wait_for_ssh(c, list)
       local shown = process.run { 'ssh-keyscan', '-T', '5', machine.ip, reads = true, check = false, quiet = true }.text
       return shown:find '%S' and shown or has_met(machine) and ''
     end)
-    step('remember the key of ' .. machine.name, function()
+    step('remember the key of ' .. machine.name, { on_replay = 'repeat' }, function()
       if not has_met(machine) then
         fs.write(known, (fs.exists(known) and fs.read(known) or '') .. keys .. '\n')
       end
@@ -196,7 +196,7 @@ function machines.bitte_rebuild(c, list)
       folder = c.folder, link = ('%s/.terraform/runbook/%s'):format(c.folder, name),
     })
   end)
-  each('set up', names, { jobs = math.max(#names, 1), timeout = '1h' }, function(name)
+  each('set up', names, { jobs = math.max(#names, 1), timeout = '1h', on_replay = 'repeat' }, function(name)
     switch(c, by_name[name], systems[name])
   end)
 end

@@ -79,7 +79,7 @@ end
 --- @param server table
 function services.wait_for_upload(server)
   local status = {}
-  step('see whether ' .. server.name .. ' uploads the repository', function()
+  step('see whether ' .. server.name .. ' uploads the repository', { on_replay = 'repeat' }, function()
     local upload = systemd.status { 's3-upload', host = server.host }
     local is_new = upload.state == 'inactive' and (upload.invocation == '' or upload.result ~= 'success')
     if upload.exists and (is_new or upload.state == 'failed') then
@@ -205,7 +205,7 @@ function services.restart(failed, servers)
     end
     if its[1] then
       local jobs = name == 'consul' and not is_led and #its or 1
-      local options = { key = 'machine', jobs = jobs, keep_going = true }
+      local options = { key = 'machine', jobs = jobs, keep_going = true, on_replay = 'repeat' }
       local is_up, problem = pcall(each, 'restart ' .. name, its, options, restart)
       if not is_up then
         log(problem.message) -- the next round looks again

@@ -79,7 +79,7 @@ end
 --- @param email? string of who gets its mail
 --- @param options table token
 function cloud.organization(name, email, options)
-  step('make the organisation ' .. name, function()
+  step('make the organisation ' .. name, { on_replay = 'repeat' }, function()
     return make('/organizations', name, options, {
       type = 'organizations', attributes = { name = name, email = email },
     }).id
@@ -100,7 +100,7 @@ function cloud.invite(name, people, options)
       end
     end
   end
-  each('invite', people, function(email)
+  each('invite', people, { on_replay = 'repeat' }, function(email)
     if find('organization-memberships', 'email', email) then
       return 'invited already'
     end

@@ -150,7 +150,7 @@ end
 --- @param check_plan? fun(planned: table) called outside steps, before the approval
 --- @return table? cluster the terraform output `cluster`
 function workspaces.bitte_terraform(c, name, more, check_plan)
-  local needed = step('configure ' .. name, function()
+  local needed = step('configure ' .. name, { on_replay = 'repeat' }, function()
     repository.stage(c.folder)
     fs.make_directory(link_of(c, name):match '^(.*)/')
     nix.build(('clusters.%s.tf.%s.output'):format(c.name, name), { folder = c.folder, link = link_of(c, name) })
@@ -174,7 +174,7 @@ function workspaces.bitte_terraform(c, name, more, check_plan)
     check_plan(planned)
   end
   local approved = infra:approve(planned)
-  return step('apply ' .. name, { timeout = '2h' }, function()
+  return step('apply ' .. name, { timeout = '2h', on_replay = 'repeat' }, function()
     late_edits.check_plan(c, name, link_of(c, name), not planned.empty)
     keep(infra, place(c, name, needed), state_file)
     infra:apply(approved)

@@ -6,8 +6,8 @@ local test = require 'test'
 local CLUSTER_FILE = '/infra-ops/clusters/infra/production/default.nix'
 
 --- Runs until a gate. Returns the run, and a function that approves the gate and resumes.
-local function run_until(gate_name, options, edition)
-  options.edition, options.answers[gate_name] = edition, nil
+local function run_until(gate_name, options)
+  options.answers[gate_name] = nil
   local run = test.run('../bootstrap.lua', options)
   test.equal(run.error.path, gate_name)
   options.answers[gate_name] = true
@@ -22,7 +22,7 @@ test('edits that do not affect a plan do not stop a resume', function()
   for _, gate_name in ipairs { 'approve the repository', 'approve core' } do
     local options = bitte.bootstrap()
     options.files['old/overlay.nix'] = '{ }\n'
-    local run, resume = run_until(gate_name, options, 3)
+    local run, resume = run_until(gate_name, options)
     for _, path in ipairs { CLUSTER_FILE, '/infra-ops/overlay.nix', '/infra-ops/flake.nix', '/infra-ops/.gitignore' } do
       edit(run, path, '$', '# reviewed\n')
     end
@@ -31,25 +31,18 @@ test('edits that do not affect a plan do not stop a resume', function()
 end)
 
 test('the skeleton may change after it was copied', function()
-  local run, resume = run_until('approve the repository', bitte.bootstrap(), 3)
+  local run, resume = run_until('approve the repository', bitte.bootstrap())
   edit(run, '/old/clusters/old/playground/default.nix', '$', '# a newer commit\n')
   test.equal(resume().status, 'ok')
 end)
 
-test('a plan that lacks an edit is not applied in edition 3, and gets a warning without an edition', function()
-  for _, edition in ipairs { 1, 3 } do
-    local options = bitte.bootstrap()
-    local run, resume = run_until('approve core', options, edition)
-    edit(run, CLUSTER_FILE, 'monitoring = [^\n]*', '')
-    resume()
-    if edition == 3 then
-      test.equal({ run.exit, options.calls[4].state(), run.error.hint:match 'runbook.*' },
-        { 12, { 'network' }, "runbook resume --rerun 'configure core' --rerun 'plan core' --rerun 'approve core'" })
-    else
-      test.equal(run.status, 'ok')
-      assert(table.concat(run.log, '\n'):find 'warning: the plan of the workspace core lacks a later edit')
-    end
-  end
+test('a plan that lacks an edit is not applied', function()
+  local options = bitte.bootstrap()
+  local run, resume = run_until('approve core', options)
+  edit(run, CLUSTER_FILE, 'monitoring = [^\n]*', '')
+  resume()
+  test.equal({ run.exit, options.calls[4].state(), run.error.hint:match 'runbook.*' },
+    { 12, { 'network' }, "runbook resume --rerun 'configure core' --rerun 'plan core' --rerun 'approve core'" })
 end)
 
 test('the final check waits for the corrected number of clients', function()

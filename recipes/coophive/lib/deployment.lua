@@ -224,7 +224,7 @@ end
 --- @param redeploy? string how to deploy all contracts again, for a hint
 --- @return table by name { address, … }
 function deployment.deploy(chain, at, redeploy)
-  step('tell hardhat the network', function()
+  step('tell hardhat the network', { on_replay = 'repeat' }, function()
     hide_from_git(at)
     fs.write(at.config, CONFIGURATION)
   end)
@@ -239,6 +239,7 @@ function deployment.deploy(chain, at, redeploy)
     end,
     -- hardhat.deploy sends a call again that was lost, and hardhat then stumbles over it: the second attempt sees it.
     retry = { attempts = 2, on = { 'RB1059' } },
+    on_replay = 'repeat',
   }, function()
     local known = noted(at)
     if #known.pending == 0 then

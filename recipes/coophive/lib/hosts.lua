@@ -137,7 +137,7 @@ function hosts.start(unit, solver, hint, provider)
     return is_old(unit)
   end)
   local refuse_jobs = has_old and hosts.wait_for_jobs(solver, unit.folder, name)
-  step(('start %s on %s'):format(name, host.name), { timeout = '20m' }, function()
+  step(('start %s on %s'):format(name, host.name), { timeout = '20m', on_replay = 'repeat' }, function()
     local restarts = has_old and is_old(unit)
     if restarts then
       refuse_jobs()
@@ -306,7 +306,7 @@ function hosts.remember(units)
     known.units[index] = { name = unit.name, host = unit.host.name }
     places[unit.name] = unit.host.name
   end
-  local silent = step('see that nothing runs where it was before', function()
+  local silent = step('see that nothing runs where it was before', { on_replay = 'repeat' }, function()
     local silent = {}
     for _, old in ipairs((hosts.known() or { units = {} }).units) do
       local is_known = silent[#silent] == old.host

@@ -157,7 +157,7 @@ end
 --- @param known table of deployment.known
 --- @return table of read_result
 function jobs.run(p, people, known)
-  step('begin the job', function()
+  step('begin the job', { on_replay = 'repeat' }, function()
     check_contracts(known)
     check_connections()
     local env = programs.of({
@@ -241,7 +241,7 @@ end
 function jobs.run_on_chain(p, people, known)
   local contracts = known.contracts
   local chain = eth.chain { url = known.rpc_url, key = people.job_creator.key, chain_id = known.chain_id }
-  local ordered = step('order the job', function()
+  local ordered = step('order the job', { on_replay = 'repeat' }, function()
     check_on_chain_inputs(p)
     check_contracts(known)
     check_connections()

@@ -24,7 +24,7 @@ end
 --- Gives the admin what the others lack, and something for gas, from the unlocked account that each node of development
 --- has. Where the admin has it, nothing is sent.
 function money.give_to_admin(chain, people, names, amount)
-  return step('give ether to the admin', function()
+  return step('give ether to the admin', { on_replay = 'repeat' }, function()
     local needed = eth.ether(1)
     for _, name in ipairs(names) do
       local balance = chain:balance(people[name].address)
@@ -61,7 +61,7 @@ end
 --- @param token string its address
 function money.give_tokens(chain, token, people, names, amount)
   local coin = chain:contract(TOKEN, token)
-  return each('give tokens to', names, { jobs = 6 }, function(name)
+  return each('give tokens to', names, { jobs = 6, on_replay = 'repeat' }, function(name)
     local balance = coin:balanceOf(people[name].address)
     local is_poor = balance * 2 < amount
     if is_poor then

@@ -52,7 +52,7 @@ end
 -- On the bridge and on this machine, not on the network: the chain's own account is unlocked.
 local function start_container(port)
   local bridge = node.address_for_containers()
-  step('start the chain', { timeout = '10m' }, function()
+  step('start the chain', { timeout = '10m', on_replay = 'repeat' }, function()
     local problem = docker_daemon.problem()
     if problem then
       problem.hint = 'make Docker available, then runbook resume. If you change DOCKER_HOST, run: runbook resume '

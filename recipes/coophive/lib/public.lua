@@ -34,7 +34,7 @@ local function passwords(folder)
   local made = {}
   for _, name in ipairs { 'postgres', 'keycloak', 'token' } do
     local path = ('%s/%s.password'):format(folder, name)
-    step('make the password of ' .. name, function()
+    step('make the password of ' .. name, { on_replay = 'repeat' }, function()
       if not fs.exists(path) then
         eth.random_key { path = path }
       end

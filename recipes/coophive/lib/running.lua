@@ -70,7 +70,7 @@ end
 ---   solver
 function running.up(program, hint, provider)
   local health, ports, programs = require 'health', require 'ports', require 'programs' -- a container needs none
-  step('start ' .. program.name, { timeout = '5m' }, function()
+  step('start ' .. program.name, { timeout = '5m', on_replay = 'repeat' }, function()
     local before, step_id = known(program.name), uuid()
     if before and before.value.step_id == step_id then
       return -- an earlier attempt started it, and service.start would not be repeated after a stop
@@ -170,7 +170,7 @@ function running.down(names)
   for index = #names, 1, -1 do
     reversed[#reversed + 1] = names[index]
   end
-  each('stop', reversed, finish)
+  each('stop', reversed, { on_replay = 'repeat' }, finish)
 end
 
 return running

@@ -113,21 +113,19 @@ test('a hint to boot again names the node of the last boot', function()
   assert(balances.error.hint:find '^runbook run recipes/coophive/boot .*%-p node=anvil', balances.error.hint)
 end)
 
-test("another program on the chain's port is a warning, and a failure from edition 3", function()
-  for edition, status in pairs { [1] = 'ok', [3] = 'failed' } do
-    local options = boot_with('anvil', docker(false))
-    options.edition, options.calls['http.get'] = edition, { status = 400 }
-    local run = test.run('../boot.lua', options)
-    test.equal(run.status, status)
-    assert((run.error and run.error.message or table.concat(run.log)):find 'chain needs port 8545')
-  end
+test("boot fails if another program uses the chain's port", function()
+  local options = boot_with('anvil', docker(false))
+  options.calls['http.get'] = { status = 400 }
+  local run = test.run('../boot.lua', options)
+  test.equal(run.status, 'failed')
+  assert(run.error.message:find 'chain needs port 8545')
 end)
 
 test('stop checks the URL of the last boot', function()
   local options = boot_with('anvil', docker(false))
   options.params.rpc_url = 'http://127.0.0.1:9545'
   local stop = test.run('../stop.lua', {
-    after = test.run('../boot.lua', options), edition = 3, calls = { ['jsonrpc.call'] = 'anvil/v1' },
+    after = test.run('../boot.lua', options), calls = { ['jsonrpc.call'] = 'anvil/v1' },
   })
   assert(stop.error.message:find 'still responds at http://127.0.0.1:9545$', stop.error.message)
 end)

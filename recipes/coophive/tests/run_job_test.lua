@@ -179,12 +179,12 @@ test('a job whose client is stopped is not waited for', function()
     { 'cancelled', "the job's client was stopped before it received the result" })
 end)
 
-test('from edition 3, a resume does not pay contracts that were replaced in the meantime', function()
+test('a resume does not pay contracts that were replaced in the meantime', function()
   local chain = coophive.chain()
   local boot = booted(chain)
   coophive.ask_deposit(chain)
   local run = test.run('../run_job.lua', {
-    after = boot, edition = 3, params = ON_CHAIN, calls = { ['http.get'] = { status = 502 } },
+    after = boot, params = ON_CHAIN, calls = { ['http.get'] = { status = 502 } },
   })
   test.run('../boot.lua', { after = run, params = { coophive = 'coophive', node = 'running', redeploy = true } })
   run = run:resume { calls = { chain, ['http.get'] = solver() } }

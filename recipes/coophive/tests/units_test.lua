@@ -88,10 +88,10 @@ test('an outdated provider is stopped before a stopped solver starts', function(
   test.equal({ run.status, run.steps['see whether an old resource-provider runs on vm2'].result }, { 'ok', false })
 end)
 
-test('from edition 3, a proxy that breaks after its check fails the last step', function()
+test('a proxy that breaks after its check fails the last step', function()
   local options = prepare()
   local respond = options.calls['http.get']
-  options.edition, options.calls['http.get'] = 3, function(call)
+  options.calls['http.get'] = function(call)
     return call.step == 'check the programs' and { status = 502 } or respond(call)
   end
   assert(test.run('../production.lua', options).error.message:find 'no longer responds at its public URL')

@@ -56,7 +56,7 @@ end
 
 --- Makes the passwords of the databases that are missing, each in a step of its own: it is made once.
 local function make_passwords(p)
-  each('make the database password of', p.names, function(name)
+  each('make the database password of', p.names, { on_replay = 'repeat' }, function(name)
     local file = folder_of(p, name) .. '/postgres_password'
     git_ignore.directory(folder_of(p, name))
     if not fs.exists(file) then
@@ -189,7 +189,7 @@ function containers.write(p)
   if starts_of(p).postgres then
     make_passwords(p)
   end
-  return step('write the compose file and the settings', function()
+  return step('write the compose file and the settings', { on_replay = 'repeat' }, function()
     return write_files(p, configuration.resolve(p, {
       kind = 'containers', network = p.network, existing = configuration.existing_services(p.place),
     }))
@@ -279,7 +279,8 @@ function containers.up(p, nodes)
       'pull', '--policy', 'missing', project = p.project, folder = p.place, timeout = '2h', idempotent = true,
     }
   end)
-  local after = step('start the containers', function() -- in one step, so that a resume applies corrected settings
+  -- In one step, so that a resume applies corrected settings.
+  local after = step('start the containers', { on_replay = 'repeat' }, function()
     remove_incomplete(project)
     project:up { orphans = true }
     containers.wait_until_healthy(nodes, p.patience, 'wait for the services')

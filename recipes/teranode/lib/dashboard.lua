@@ -28,7 +28,7 @@ function dashboard.make_block(one, title)
   local before = step('before: ' .. title, function()
     return node.height(one).blocks
   end)
-  step(title, function()
+  step(title, { on_replay = 'repeat' }, function()
     if node.height(one).blocks == before then
       node.rpc(one, 'generate', { 1 }, { idempotent = true })
     end

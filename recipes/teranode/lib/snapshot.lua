@@ -93,7 +93,7 @@ end
 --- @param options teranode.ClusterOptions
 --- @param url string that of snapshot.check
 function snapshot.plant(one, options, url)
-  step('begin with the snapshot', { timeout = '3d' }, function()
+  step('begin with the snapshot', { timeout = '3d', on_replay = 'repeat' }, function()
     miner.make(one, options) -- the operator makes its disk
     if one.place:get(cluster.KIND .. '/' .. one.name).spec.blockchain.enabled then
       return log 'the node already has data'

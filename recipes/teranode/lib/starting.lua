@@ -114,13 +114,13 @@ end
 --- @param stages teranode.Stage[] of order.stages
 --- @param patience string how long a process may take to get ready
 function starting.all(nodes, stages, patience)
-  each('start blockchain', nodes, { key = 'name', jobs = #nodes }, function(one)
+  each('start blockchain', nodes, { key = 'name', jobs = #nodes, on_replay = 'repeat' }, function(one)
     start_blockchain(one, patience)
   end)
   local rounds = rounds_of(nodes, stages)
   for index, items in ipairs(rounds) do
     each(('start %d of %d'):format(index, #rounds), items, {
-      key = 'key', jobs = #items, keep_going = true,
+      key = 'key', jobs = #items, keep_going = true, on_replay = 'repeat',
     }, function(item)
       WAYS[item.node.way].start(item.node, item.name)
       wait_for(item.node, item.name, patience, 'its health page is green', function()
@@ -179,7 +179,7 @@ function starting.wait_for_blocks(nodes, patience, is_unchanged)
   end
   local needs_block = not is_unchanged or before.blocks == 0
   if needs_block then
-    step('make a block', { retry = retry }, function()
+    step('make a block', { retry = retry, on_replay = 'repeat' }, function()
       if node.height(first).blocks == before.blocks then
         node.rpc(first, 'generate', { 1 }, { idempotent = true })
       end

@@ -79,7 +79,9 @@ end
 --- @param patience string
 --- @param settings? table<string, any> the user's node-wide settings; without them, no value is removed
 function transactions.check(miners, patience, settings)
-  each('check transaction routing', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
+  each('check transaction routing', miners, {
+    key = 'name', jobs = #miners, timeout = '2h', on_replay = 'repeat',
+  }, function(one)
     if not has_validator(one) then
       bypass_topic(one, patience)
     elseif settings and not settings[TOPIC] then

@@ -20,6 +20,12 @@ local CHANGES = 'https://github.com/bsv-blockchain/teranode/blob/main/CHANGELOG.
 -- error, such as an unreachable API server, shows nothing about the miner, so the run stops and can be resumed.
 local UNHEALTHY = { RB1206 = true, RB1212 = true, RB3109 = true, RB3110 = true }
 
+-- An annotation with the UUID of the step that last changed a Cluster's image.
+local CHANGED_BY = 'runbook/image-changed-by'
+
+-- The code of the error for an image that someone else has changed. That does not make the miner unhealthy.
+local OTHER_IMAGE = 'other_image'
+
 local function names_of(miners)
   local names = {}
   for index, one in ipairs(miners) do
@@ -34,7 +40,7 @@ local function try_group(name, fn)
   local passed, problem = pcall(group, name, fn)
   if passed then
     return true
-  elseif not UNHEALTHY[problem.code] then
+  elseif not UNHEALTHY[problem.code] or (problem.detail or {}).code == OTHER_IMAGE then
     error(problem, 0)
   end
   return false, problem
@@ -81,8 +87,9 @@ local function read_images(one)
   if not object then
     return one -- the patch reports that it is gone
   end
-  local previous = (object.metadata.annotations or {})[cluster.PREVIOUS]
-  return { image = object.spec.image, previous = previous ~= '' and previous or nil }
+  local annotations = object.metadata.annotations or {}
+  local previous = annotations[cluster.PREVIOUS]
+  return { image = object.spec.image, previous = previous ~= '' and previous or nil, step_id = annotations[CHANGED_BY] }
 end
 
 --- Has miners run an image, and waits until they are healthy.
@@ -92,10 +99,21 @@ end
 --- @param patience string
 --- @return table<string, string?> images by miner
 local function bring_to(miners, image_of, patience)
-  return each('change the image', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
-    local image, previous, record = image_of(one, read_images(one))
+  return each('change the image', miners, {
+    key = 'name', jobs = #miners, timeout = '2h', on_replay = 'repeat',
+  }, function(one)
+    local current, step_id = read_images(one), uuid()
+    local image, previous, record = image_of(one, current)
+    if current.step_id == step_id and current.image ~= image then -- a repeated patch would overwrite that change
+      fail {
+        ('the image of %s was changed to %s after this run had set it to %s'):format(one.name, current.image, image),
+        hint = 'the miner keeps that image. To replace it, run this recipe again',
+        code = OTHER_IMAGE, exit = 12, final = true,
+      }
+    end
     local annotations = {
       [cluster.PREVIOUS] = previous or '', [upgrade_history.ANNOTATION] = record and json.encode(record),
+      [CHANGED_BY] = step_id,
     }
     transactions.configure(one)
     one.place:patch {
@@ -210,7 +228,7 @@ local function finish_rollouts(miners, patience)
       return miner.runs_its_image(one)
     end)
     if not is_finished then
-      step('finish the rollout of ' .. one.name, { timeout = '2h' }, function()
+      step('finish the rollout of ' .. one.name, { timeout = '2h', on_replay = 'repeat' }, function()
         miner.bring_up(one, one.list, patience)
       end)
     end

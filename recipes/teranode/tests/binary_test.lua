@@ -279,18 +279,6 @@ services:
   assert(shown:find 'validator +ready', shown)
 end)
 
-test('without an edition, a resumed run keeps the overrides that it started with', function()
-  local given = options(machine())
-  given.edition = 1
-  given.files['teranode.yaml'] = 'settings: { logLevel: DEBUG }'
-  given.calls['process.run'] = test.failure('RB0612', 'realpath failed')
-  local run = test.run('../binary.lua', given)
-  test.equal(run.error.path, 'get the program')
-  fs.write(run.folder .. '/teranode.yaml', 'not valid: [')
-  test.equal(run:resume({ calls = { machine() } }).status, 'ok')
-  assert(fs.read(run.folder .. '/teranode/regtest/settings.env'):find "\nlogLevel='DEBUG'\n")
-end)
-
 test('services in one process cannot have conflicting settings', function()
   local given = options(machine(), { overrides = 'mine.yaml' })
   given.files['mine.yaml'] = 'services: { rpc: { settings: { logLevel: A } }, asset: { settings: { logLevel: B } } }'
