@@ -147,7 +147,7 @@ end
 --- @param p table parameters operator, operator_version, operator_proxy
 --- @param names string[] of the miners
 function operator.watch(home, releases, p, names)
-  each('make the namespace', { miner.HOME, unpack(names), on_replay = 'repeat' }, function(name)
+  each('make the namespace', { miner.HOME, unpack(names) }, { on_replay = 'repeat' }, function(name)
     make_namespace(home, name)
   end)
   -- A failed attempt of the next step changes the release's status or the containers' image.
