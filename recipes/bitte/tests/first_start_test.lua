@@ -53,6 +53,7 @@ test('a cluster whose servers have ACLs does not need the setting', function()
   local options = generation_c()
   local run = test.run('../bootstrap.lua', options)
   set_acl_line(run, '# no ACLs')
+  options.calls[4]['terraform.plan'] = { id = 'unchanged', changes = {}, lost = {} }
   test.equal(run_again(run, options).status, 'ok')
 end)
 

@@ -145,7 +145,7 @@ async function operate() {
     const { namespace, deletionTimestamp } = cluster.metadata;
     if (deletionTimestamp || !namespaces.includes(namespace)) continue;
     await play(namespace, containersOf(cluster));
-    if (!operatorProgram) await reconcileIfDue(cluster, existsSync(join(folder, 'slow')));
+    if (!operatorProgram) await reconcileIfDue(cluster);
   }
   // What is gone is gone with its data.
   for (const [namespace, node] of Object.entries(nodes)) {

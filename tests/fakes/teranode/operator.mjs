@@ -113,7 +113,7 @@ async function writeDeployment(metadata, spec) {
 /// The resource version from which each Deployment was last written, by the UID of its resource.
 const deployed = new Map();
 
-async function reconcileService(cluster, field, isSlow) {
+async function reconcileService(cluster, field) {
   if (!isEnabled(cluster, field)) {
     await ask('DELETE', resourcePath(cluster, field));
     return;
@@ -121,7 +121,7 @@ async function reconcileService(cluster, field, isSlow) {
   const service = services[field];
   const resource = await writeResource(cluster, field);
   const { uid, resourceVersion, namespace } = resource.metadata;
-  if (field === 'rpc' && !isSlow && deployed.get(uid) === resourceVersion) return;
+  if (field === 'rpc' && deployed.get(uid) === resourceVersion) return;
   const metadata = { name: service.name, namespace, labels: { app: service.name }, ownerReferences: ownedBy(resource) };
   await writeDeployment(metadata, deploymentOf(cluster, service, resource.spec.deploymentOverrides ?? {}));
   if (service.ports.length > 0) {
@@ -135,7 +135,7 @@ async function reconcileService(cluster, field, isSlow) {
   deployed.set(uid, resourceVersion);
 }
 
-async function reconcile(cluster, isSlow) {
+async function reconcile(cluster) {
   const { spec } = cluster;
   const { namespace } = cluster.metadata;
   const { storageClass = '', storageVolume, storageResources } = spec.sharedStorage;
@@ -152,7 +152,7 @@ async function reconcile(cluster, isSlow) {
       },
     });
   }
-  await Promise.all(Object.keys(services).map((field) => reconcileService(cluster, field, isSlow)));
+  await Promise.all(Object.keys(services).map((field) => reconcileService(cluster, field)));
   await apply({
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -181,15 +181,14 @@ async function report(cluster, error) {
 const written = new Map();
 
 /// Reconciles a Cluster if it, its rpc resource or its propagation resource has changed, and otherwise every ten seconds.
-/// On a slow cluster, the rpc pod becomes unready during an upgrade, which also makes the operator update its image.
-export async function reconcileIfDue(cluster, isSlow) {
+export async function reconcileIfDue(cluster) {
   const { uid, generation } = cluster.metadata;
   const [rpc, propagation] = await Promise.all(['rpc', 'propagation'].map((field) => ask('GET', resourcePath(cluster, field))));
   const version = JSON.stringify([generation, rpc?.metadata.annotations, propagation?.metadata.uid]);
   const last = written.get(uid);
   if (last?.version === version && Date.now() - last.at < 10000) return;
   try {
-    await reconcile(cluster, isSlow);
+    await reconcile(cluster);
     written.set(uid, { version, at: Date.now() });
     await report(cluster);
   } catch (error) {

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 
 import { runbook, top } from '../../support/paths.mjs';
 import { environment, start } from '../../support/processes.mjs';
-import { setEdition } from '../edition.mjs';
 
 /// A cluster of this name in a region of its own, with clients in another one, and the project that prepares it.
 export class Account {
@@ -19,7 +18,6 @@ export class Account {
   }
 
   runbook(...words) {
-    setEdition(this.project);
     const env = environment({ HOME: this.aws.folder, ...this.aws.environment, ...this.env });
     return start([runbook, ...words, '--output', 'plain'], { cwd: this.project, env });
   }

@@ -14,7 +14,6 @@ import { start } from '../../support/processes.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 import { answers, asked, behindHttp, cluster, configure, google, isWhole, makeSite, parameters, startServers, things, verify } from './cluster.mjs';
 
 const kills = killCount(12);
@@ -46,7 +45,6 @@ async function findTerraformCloud(t, site) {
 
 /// `more`: where terraform keeps its state, and what else differs.
 function bootstrap(site, more) {
-  setEdition(site.folder);
   return session(site, 'run', join(top, 'recipes/bitte/bootstrap.lua'), ...parameters(site, more));
 }
 
@@ -230,7 +228,6 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
 
 test('the gate prints the whole diff, the commands in the hints work, and local state is kept per workspace', async (t) => {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
-  setEdition(site.folder, 3);
   const exits = async (exit, line) => {
     const ran = await site.run(`${runbook} ${line} --output plain 2>&1`, site.folder);
     assert.equal(ran.exit, exit, ran.out);

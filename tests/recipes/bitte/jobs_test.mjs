@@ -5,11 +5,9 @@ import { test } from 'node:test';
 
 import { Site } from '../../fakes/bitte/site.mjs';
 import { runbook as program, top } from '../../support/paths.mjs';
-import { setEdition } from '../edition.mjs';
 
 test('a job is made from a template, fails with its reason, and overwrites nobody', async (t) => {
   const site = await Site.make(t, { keys: 'yes' });
-  setEdition(site.folder);
   await site.startNomad();
   const runbook = (line) => site.run(`${program} ${line} --output plain`, site.folder);
   const jobs = (line = '') => runbook(`run ${top}recipes/bitte/jobs.lua ${line}`);
@@ -60,7 +58,6 @@ test('a job is made from a template, fails with its reason, and overwrites nobod
 
 test('a failure of cue does not hide other jobs, and a corrected job of cue is rendered again', async (t) => {
   const site = await Site.make(t, { keys: 'yes' });
-  setEdition(site.folder);
   await site.startNomad();
   const runbook = (line) => site.run(`${program} ${line} --output plain 2>&1`, site.folder);
   const jobs = (line = '') => runbook(`run ${top}recipes/bitte/jobs.lua ${line}`);

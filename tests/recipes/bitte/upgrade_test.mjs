@@ -1,7 +1,7 @@
 // Runs that the released version started must resume with the current one. Needs what bootstrap_test.mjs needs, and
 // `sh tests/real/setup.sh released`. A run of bootstrap or prepare is slow, so each is killed fewer times by default.
 import { strict as assert } from 'node:assert';
-import { existsSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
@@ -9,14 +9,11 @@ import { Site } from '../../fakes/bitte/site.mjs';
 import { Started } from '../../fakes/started.mjs';
 import { top } from '../../support/paths.mjs';
 import { environment } from '../../support/processes.mjs';
-import { releasedRecipes } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Account } from './account.mjs';
-import { answers, asked, behindHttp, cluster, configure, isWhole, makeSite, parameters, startServers, things } from './cluster.mjs';
+import { answers, asked, behindHttp, cluster, isWhole, makeSite, parameters, startServers, things } from './cluster.mjs';
 
-const releaseEnablesAcls = existsSync(join(releasedRecipes, 'bitte/lib/consul_acl.lua'));
-const releaseSavesTokens = existsSync(join(releasedRecipes, 'bitte/lib/bootstrap_tokens.lua'));
 const opened = (events) => events.filter((event) => event.type === 'gate.opened');
 const where = (site) => ({ cwd: site.folder, env: site.env });
 const keysOf = (site) =>
@@ -31,7 +28,6 @@ function assertAskedOnce(events) {
 /// Calls `run` with a new site and the arguments of bootstrap, and checks the cluster. Returns the site and the events.
 async function bootstrapped(t, run) {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
-  if (!releaseEnablesAcls) configure(site, 'services.consul.acl = { enabled = true; defaultPolicy = "deny"; };');
   const running = run(site, ['bitte/bootstrap', ...parameters(site, behindHttp(site)), ...answers]);
   const [events] = await Promise.all([running.finally(() => (site.isOver = true)), startServers(t, site)]);
   isWhole(site);
@@ -71,10 +67,7 @@ test('bootstrap and troubleshoot resume after an upgrade', async (t) => {
         installation.resumesAfterUpgrade(args, { killAt, resumeArgs: answers, ...where(site) }),
       );
       assertAskedOnce(events);
-      // The current version adds steps. It also chooses the order if the kill preceded the inspection of the skeleton.
-      const [paths, released] = [events, whole].map((run) => stepPaths(run).map((path) => path.replace('start the other machines/', '')));
-      const isSkipped = (path) => paths.includes('check the Consul intentions') && /^\w+ consul$/.test(path);
-      assert.deepEqual(released.filter((path) => !paths.includes(path) && !isSkipped(path)), []);
+      assert.deepEqual(stepPaths(events), stepPaths(whole));
     });
   }
 });
@@ -89,33 +82,22 @@ test('a second run keeps the keys and resources of a cluster that the released v
     installation.installCurrent();
     await installation.succeeds(['run', ...args], where(site));
     assert.deepEqual(await state(), before);
-    assert.equal(
-      await site.must(`git log --format=%s --name-only ${head}..`, site.ours),
-      releaseSavesTokens ? '' : `Save the tokens of ${cluster}\n\nencrypted/nomad-token.enc.json\n`,
-    );
+    assert.equal(await site.must(`git log --format=%s --name-only ${head}..`, site.ours), '');
   });
 });
 
-test('a tainted server and disabled ACLs of the released version are repaired, and a second run keeps all keys', async (t) => {
+test('a tainted server of the released version is repaired, and a second run keeps all keys', async (t) => {
   const installation = new Installation(t);
   const site = await makeSite(t, { generation: 'C' });
   const run = ['run', 'bitte/bootstrap', ...parameters(site, { backend: 'local' }), ...answers];
   const resume = ['resume', '@last', ...answers];
-  const fails = async (args, pattern) => {
-    const { exit, stderr } = await installation.runbook(args, where(site));
-    assert.notEqual(exit, 0);
-    assert.match(stderr, pattern);
-    return stderr;
-  };
   site.tell({ taints: { monitoring: 'RequestLimitExceeded' }, machines: { all: { awaits_nomad_token: true } } });
-  await fails(run, /RequestLimitExceeded/);
+  const { exit, stderr } = await installation.runbook(run, where(site));
+  assert.notEqual(exit, 0);
+  assert.match(stderr, /RequestLimitExceeded/);
   const before = await keysOf(site);
 
   installation.installCurrent();
-  if (!releaseEnablesAcls) {
-    const report = await fails(resume, /does not enable Consul's ACLs/);
-    configure(site, report.match(/services\.consul\.acl = .*};/)[0], '../ours/clusters/infra/production/default.nix');
-  }
   await startServers(t, site);
   await installation.succeeds(resume, where(site));
   const chain = site.read('../ours/encrypted/cert.json');
@@ -172,12 +154,11 @@ test('prepare resumes after an upgrade, and creates one of each resource', async
     return { account, events };
   }
   const { events: whole } = await prepare((args, options) => installation.succeeds(['run', ...args], options));
-  const expected = new Set([...stepPaths(whole), 'check the parent zone']); // older releases lack this step
   for (const killAt of killPoints(t, 'prepare', whole, killCount(1))) {
     const { account, events } = await prepare((args, options) =>
       installation.resumesAfterUpgrade(args, { killAt, ...options }),
     );
     await account.isPrepared();
-    assert.deepEqual([stepPaths(events), opened(events)], [[...expected].sort(), []]);
+    assert.deepEqual([stepPaths(events), opened(events)], [stepPaths(whole), []]);
   }
 });

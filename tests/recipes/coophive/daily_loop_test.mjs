@@ -8,7 +8,6 @@ import { test } from 'node:test';
 
 import { runbook, top } from '../../support/paths.mjs';
 import { environment } from '../../support/processes.mjs';
-import { edition, setEdition } from '../edition.mjs';
 import { Machine, api } from './machine.mjs';
 
 /// A Go program that prints its version, and then becomes the fake coophive.
@@ -108,8 +107,7 @@ test('the daily loop', async (t) => {
     const project = machine.directory;
     t.after(() => (machine.directory = project));
     machine.directory = checkout;
-    setEdition(checkout);
-    assert.match(await machine.does('stop', '', edition >= 3 ? 12 : 0), /a chain that this project did not start.*; a solver/);
+    assert.match(await machine.does('stop', '', 12), /a chain that this project did not start.*; a solver/);
     assert.match(await machine.ends(`sh ${machine.folder}/clean.sh`, 12), /nothing was removed/);
     assert.ok(existsSync(join(checkout, 'hardhat/deployments/geth/CoopHiveController.json')));
   });

@@ -20,7 +20,6 @@ test('deploy scripts', async (t) => {
   symlinkSync(join(cache, 'hardhat/node_modules'), project.path('coophive/hardhat/node_modules'));
   cpSync(join(top, 'recipes/coophive/lib'), project.path('setup/lib'), { recursive: true });
   project.write('setup/env.lua', "step('write', function() require('fs').write('coophive/.env', require('accounts').of_development()) end)");
-  project.write('runbook.yaml', 'version: 1\nedition: 3\n');
   await project.sh('runbook run setup/env.lua');
 
   const port = await freePort();

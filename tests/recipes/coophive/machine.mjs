@@ -8,7 +8,6 @@ import { Programs, anvil, here } from '../../fakes/coophive/programs.mjs';
 import { cache, runbook, top } from '../../support/paths.mjs';
 import { environment, start } from '../../support/processes.mjs';
 import { waitForServer, waitUntil } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 
 export const api = 'http://127.0.0.1:8080/api/v1';
 const admin = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
@@ -25,7 +24,6 @@ export class Machine extends Programs {
     cpSync(join(here, '../../../examples/demo/coophive/checkout'), join(folder, 'site/coophive'), { recursive: true });
     writeFileSync(join(folder, 'site/eth-faucet/Dockerfile'), 'FROM box:1\n');
     machine.directory = join(folder, 'site/project');
-    setEdition(machine.directory);
     return machine;
   }
 

@@ -7,13 +7,11 @@ import { test } from 'node:test';
 
 import { anvil } from '../../fakes/coophive/programs.mjs';
 import { killCount } from '../../support/share.mjs';
-import { setEdition } from '../edition.mjs';
 import { Installation, killPoints } from '../upgrade.mjs';
 import { Site, call, ethers, names } from './site.mjs';
 
 test('production resumes after an upgrade', async (t) => {
   const site = new Site(t);
-  setEdition(site.folder, 1);
   const installation = new Installation(t);
   rmSync(join(site.folder, 'recipes'), { recursive: true });
   site.makeName();

@@ -1,4 +1,4 @@
-// The local stack in edition 3, where the project is CoopHive's Git checkout, so that runbook sees every edit.
+// The local stack, where the project is CoopHive's Git checkout, so that runbook sees every edit.
 import { strict as assert } from 'node:assert';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,16 +7,14 @@ import { test } from 'node:test';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 import { Machine } from './machine.mjs';
 
 const TRANSACTIONS = 20 + 6; // contracts and tokens; anvil's accounts need no ether
 
-test('resumes in edition 3', async (t) => {
+test('resumes in the checkout', async (t) => {
   const machine = await Machine.begin(t);
   const checkout = join(machine.folder, 'site/coophive');
   machine.directory = checkout;
-  setEdition(checkout, 3);
   writeFileSync(join(checkout, '.gitignore'), '.env\nnode_modules\nbin\nartifacts\ncache\n');
   for (const command of ['init', 'add .', '-c user.name=test -c user.email=test@example.com commit -m First']) {
     await machine.ends(`git ${command}`);

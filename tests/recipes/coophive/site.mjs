@@ -10,7 +10,6 @@ import { Programs, here, json } from '../../fakes/coophive/programs.mjs';
 import { cache, runbook, top } from '../../support/paths.mjs';
 import { environment } from '../../support/processes.mjs';
 import { waitForServer } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 
 const packages = join(cache, 'hardhat/node_modules');
 export const ethers = createRequire(join(packages, 'of.js'))('ethers');
@@ -35,7 +34,6 @@ export class Site {
   constructor(t) {
     this.programs = new Programs(t, { coophive: { packages } });
     this.folder = this.programs.folder;
-    setEdition(this.folder);
     cpSync(join(here, '../../../examples/demo/coophive/checkout'), join(this.folder, 'checkout'), { recursive: true });
     cpSync(join(top, 'recipes/coophive'), join(this.folder, 'recipes'), { recursive: true });
   }

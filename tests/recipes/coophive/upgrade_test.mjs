@@ -1,14 +1,11 @@
-// The local stack after an upgrade of runbook: interrupted runs, state and copied files of the released version.
+// The local stack after an upgrade of runbook: interrupted runs and state of the released version.
 // Needs what machine.mjs needs, and `tests/real/setup.sh released`.
 import { strict as assert } from 'node:assert';
-import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { cache } from '../../support/paths.mjs';
-import { isFormat2Release, releasedRecipes } from '../../support/released.mjs';
 import { killCount } from '../../support/share.mjs';
-import { setEdition } from '../edition.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Machine, api } from './machine.mjs';
 
@@ -26,19 +23,10 @@ function writeImages(site) {
     JSON.stringify({ services: { api: { image: 'box:1', stop_signal: 'SIGKILL', ports: ['127.0.0.1:80:80'], command } } }));
 }
 
-/// The installed Compose reports the version "dev", which the release with format 2 does not accept.
-function numberCompose(config) {
-  const plugin = join(config, 'cli-plugins/docker-compose');
-  rmSync(plugin);
-  const script = `#!/bin/sh\n[ "$2" != version ] || exec echo 'Docker Compose version v2.29.0'\nexec ${cache}/bin/docker-compose "$@"\n`;
-  writeFileSync(plugin, script, { mode: 0o755 });
-}
-
 test('the local stack after an upgrade', async (t) => {
   const machine = await Machine.begin(t);
   const installation = new Installation(t);
   const project = join(machine.folder, 'site/project');
-  setEdition(project, 1);
   const options = { cwd: project, env: machine.environment, wrap: machine.inside.split(' ') };
   const run = (...args) => installation.succeeds(['run', ...args], options);
   const containers = async () => (await machine.ends('docker ps --all --format {{.Names}}')).split('\n').filter(Boolean).sort();
@@ -60,16 +48,10 @@ test('the local stack after an upgrade', async (t) => {
   }
 
   writeImages(join(machine.folder, 'site'));
-  if (isFormat2Release) numberCompose(machine.environment.DOCKER_CONFIG);
   await run('coophive/install');
 
   await t.test('a project that the released version tried to boot without Docker', async () => {
     const noDocker = { ...options, env: { ...options.env, DOCKER_HOST: `unix://${machine.folder}/no-daemon` } };
-    // The release with format 2 needs Docker even for anvil.
-    for (const args of [['coophive/boot'], ...(isFormat2Release ? [ANVIL] : [])]) {
-      assert.equal((await installation.runbook(['run', ...args], noDocker)).exit, 1);
-      await installation.succeeds(['cancel', '@last'], noDocker);
-    }
     assert.equal((await installation.runbook(['run', 'coophive/boot'], noDocker)).exit, 1);
     installation.installCurrent();
     await installation.succeeds(['run', 'coophive/status'], noDocker);
@@ -87,11 +69,8 @@ test('the local stack after an upgrade', async (t) => {
     });
   });
 
-  await t.test('boot and stop under a parent recipe of edition 2', async () => {
-    writeFileSync(join(project, 'parent.lua'),
-      "recipe { edition = 2 }\nrun_recipe('coophive/stop')\nrun_recipe('coophive/boot', { node = 'anvil' })\n");
-    installation.installReleased();
-    if ((await machine.run(`${installation.program} check parent.lua`)).code !== 0) return t.diagnostic('the release has no edition 2');
+  await t.test('boot and stop under a parent recipe', async () => {
+    writeFileSync(join(project, 'parent.lua'), "run_recipe('coophive/stop')\nrun_recipe('coophive/boot', { node = 'anvil' })\n");
     await resumes(['parent.lua'], { check: async () => assert.equal(await machine.sent(), 26) });
   });
 
@@ -106,8 +85,7 @@ test('the local stack after an upgrade', async (t) => {
       assert.deepEqual(await services(), []);
     };
     const released = await resumes(['coophive/services'], { prepare, check: async () => assert.equal((await services()).length, 5) });
-    const expected = new Set([...stepPaths(released), 'build coophive', 'check the programs']);
-    assert.deepEqual(stepPaths(await run('coophive/services')), [...expected].sort());
+    assert.deepEqual(stepPaths(await run('coophive/services')), stepPaths(released));
   });
 
   await t.test('run_job', async () => {
@@ -128,35 +106,13 @@ test('the local stack after an upgrade', async (t) => {
     assert.equal((await machine.ask(`${api}/deals`)).length, before + 1);
   });
 
-  await t.test("a project's copies of released libraries and recipes are used, and work", async () => {
-    const released = join(releasedRecipes, 'coophive');
-    const own = join(project, 'recipes/coophive');
-    const output = (recipe) => machine.ends(`${installation.program} run coophive/${recipe}`);
-    installation.installCurrent();
-    cpSync(join(released, 'lib'), join(own, 'lib'), { recursive: true });
-    const library = join(own, 'lib/running.lua');
-    writeFileSync(library, readFileSync(library, 'utf8').replace(/ (runs already|is already running)'/, " is kept by the copy'"));
-    assert.match(await output('boot -p node=anvil -p redeploy=true'), /chain is kept by the copy/);
-    assert.match(await output('services'), /bacalhau is kept by the copy/);
-    rmSync(own, { recursive: true });
-    mkdirSync(own);
-    for (const file of readdirSync(released).filter((name) => name.endsWith('.lua'))) {
-      writeFileSync(join(own, file), `${readFileSync(join(released, file), 'utf8')}step('from the copy', function() end)\n`);
-    }
-    assert.match(await output('boot -p node=anvil'), /from the copy/);
-    assert.match(await output('services'), /from the copy/);
-    assert.equal(await machine.sent(), 2 * 26);
-    rmSync(join(project, 'recipes'), { recursive: true });
-  });
-
   await t.test('faucet and saas', async () => {
     await resumes(['coophive/faucet'], { check: async () => assert.deepEqual(await containers(), ['coophive-faucet']) });
     const check = async () => assert.deepEqual(await containers(), ['coophive-faucet', 'coopsaas-api-1']);
     await resumes(['coophive/saas'], { check });
     const before = await machine.ends('docker ps --quiet');
     await run('coophive/saas');
-    assert.equal(await machine.ends('docker ps --quiet'), before, 'the renamed Compose file replaces no container');
-    assert.match(readFileSync(join(project, '../coophive/docker-compose.runbook.yaml'), 'utf8'), /WEB3_RPC_URL/);
+    assert.equal(await machine.ends('docker ps --quiet'), before, 'a second run replaces no container');
     await run('coophive/saas', '-p', 'action=stop');
   });
 

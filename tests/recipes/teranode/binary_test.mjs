@@ -8,7 +8,6 @@ import { test } from 'node:test';
 import { top } from '../../support/paths.mjs';
 import { sampledTest } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
 import { Machine, filesWith } from './machine.mjs';
 import { oneNode, threeNodes } from './scenarios.mjs';
 import { freePort, startDependencies } from '../../fakes/teranode/node.mjs';
@@ -98,12 +97,9 @@ sampledTest('stop and clean report a node that was started manually, and keep it
   await machine.ends(machine.recipe('stop'));
   const manual = machine.start('teranode/regtest/start/teranode');
   await waitUntil(() => running(machine)['regtest blockchain'], { process: manual, seconds: 600, retryOn: Error });
-  for (const [edition, exit] of [[1, 0], [3, 12]]) {
-    setEdition(machine.folder, edition);
-    assert.match(await machine.ends(machine.recipe('stop'), exit), /regtest is still running/);
-    assert.match(await machine.ends(clean(), 12), new RegExp(`kill ${manual.child.pid};`));
-    assert.deepEqual([manual.hasEnded, existsSync(join(machine.folder, 'teranode/regtest/wallet_key'))], [false, true]);
-  }
+  assert.match(await machine.ends(machine.recipe('stop'), 12), /regtest is still running/);
+  assert.match(await machine.ends(clean(), 12), new RegExp(`kill ${manual.child.pid};`));
+  assert.deepEqual([manual.hasEnded, existsSync(join(machine.folder, 'teranode/regtest/wallet_key'))], [false, true]);
   manual.child.kill();
   await manual.ended;
   await machine.ends(clean());
@@ -119,9 +115,8 @@ sampledTest('stopping a stopped node does not affect another node on its ports',
   assert.match(await machine.ends(machine.recipe('status', '-p node=regtest')), /RUNNING/);
 });
 
-sampledTest('in edition 3, a resume applies a corrected local.env, and warns of a corrected teranode.yaml', async (t) => {
+sampledTest('a resume applies a corrected local.env, and warns of a corrected teranode.yaml', async (t) => {
   const machine = new Machine(t);
-  setEdition(machine.folder, 3);
   const [overrides, local] = ['teranode.yaml', 'teranode/regtest/local.env'].map((name) => join(machine.folder, name));
   mkdirSync(join(local, '..'), { recursive: true });
   writeFileSync(local, "standin_never_healthy='asset'\n");

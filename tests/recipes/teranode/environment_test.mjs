@@ -7,7 +7,6 @@ import { test } from 'node:test';
 
 import { top } from '../../support/paths.mjs';
 import { killCount } from '../../support/share.mjs';
-import { setEdition } from '../edition.mjs';
 import { Kubernetes } from './kubernetes.mjs';
 
 const miners = ['miner1', 'miner2', 'miner3'];
@@ -130,9 +129,8 @@ test('the operator starts without its deleted proxy image, and an overrides file
   cluster.kubectl(['wait', '--namespace=miner1', '--for=delete', 'deployment/validator', '--timeout=2m']);
 });
 
-test('edition 3 notices a corrected file and a deleted release, and a removal names the remaining volumes', async (t) => {
+test('a resume notices a corrected file and a deleted release, and a removal names the remaining volumes', async (t) => {
   const cluster = await Kubernetes.begin(t, 'miner1');
-  setEdition(cluster.folder, 3);
   const runbook = (exit, ...words) => cluster.ends(cluster.start(['runbook', ...words]), exit);
   const run = (name, ...words) => runbook(0, 'run', `${top}recipes/teranode/${name}.lua`, '-p', 'operator=operator', ...words);
   const setLevel = (level) => writeFileSync(join(cluster.folder, 'teranode.yaml'), `settings: { logLevel: ${level} }\n`);

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { install } from '../../fakes/teranode/node.mjs';
 import { runbook, top } from '../../support/paths.mjs';
 import { environment, killAll, start } from '../../support/processes.mjs';
-import { setEdition } from '../edition.mjs';
 
 /// The ranges that contain the ports of a node, before the offset is added.
 const PORT_RANGES = [[8000, 8099], [8833, 8892], [9091, 9115], [9292, 9292], [9904, 9908]];
@@ -34,7 +33,6 @@ export class Machine {
   constructor(t, ...values) {
     this.folder = mkdtempSync(join(tmpdir(), 'teranode-'));
     install(join(this.folder, 'program'), ...values);
-    setEdition(this.folder);
     symlinkSync(runbook, join(this.folder, 'runbook'));
     this.environment = environment({ PATH: `${this.folder}:${process.env.PATH}`, HOME: this.folder });
     this.ports = unusedOffset();

@@ -1,13 +1,11 @@
-// The Kubernetes recipes against the operator's defects, on a system that version 9802a88 has built. The operator is the
-// fake, or the real one with the argument --real-operator; see README.md.
+// The Kubernetes recipes against the operator's defects. The operator is the fake, or the real one with the argument
+// --real-operator; see README.md.
 import { strict as assert } from 'node:assert';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { waitUntil } from '../../support/wait.mjs';
-import { setEdition } from '../edition.mjs';
-import { Installation } from '../upgrade.mjs';
+import { runbook, top } from '../../support/paths.mjs';
 import { Kubernetes } from './kubernetes.mjs';
 
 const [OLD, NEW] = ['teranode:v0.14.4', 'teranode:v0.15.0'];
@@ -15,21 +13,14 @@ const ENVIRONMENT = ['environment', 'operator=operator', 'patience=3m', `image=$
 const TOPIC = 'kafka_validatortxsConfig';
 
 class Site {
-  constructor(t, cluster) {
-    setEdition(cluster.folder, 1);
+  constructor(cluster) {
     this.cluster = cluster;
-    this.installation = new Installation(t);
   }
 
-  /// Runs the installed version, checks its exit code, and returns its events and step logs as text.
-  async runbook(args, expected = 0) {
-    const { exit, events, stderr } = await this.installation.runbook(args, { cwd: this.cluster.folder, env: this.cluster.environment });
-    assert.equal(exit, expected, stderr + JSON.stringify(events.slice(-4)));
-    return JSON.stringify(events) + this.cluster.does(this.installation.program, ['logs', '@last']);
-  }
-
-  run([name, ...params], expected, ...flags) {
-    return this.runbook(['run', `teranode/${name}`, ...params.flatMap((param) => ['-p', param]), ...flags], expected);
+  /// Runs a recipe, checks its exit code, and returns its output and step logs.
+  async run([name, ...params], expected = 0) {
+    const words = ['runbook', 'run', `${top}recipes/teranode/${name}.lua`, ...params.flatMap((param) => ['-p', param])];
+    return (await this.cluster.ends(this.cluster.start(words), expected)) + this.cluster.does(runbook, ['logs', '@last']);
   }
 
   writeOverrides(text) {
@@ -60,30 +51,15 @@ class Site {
 }
 
 test('a testing environment', async (t) => {
-  const site = new Site(t, await Kubernetes.begin(t, 'miner1', 'miner2'));
+  const site = new Site(await Kubernetes.begin(t, 'miner1', 'miner2'));
   const oneMiner = [...ENVIRONMENT, 'miners=1'];
-  const runReleased = async (overrides, ...flags) => {
-    site.installation.installReleased();
-    site.writeOverrides(overrides);
-    const events = await site.run(oneMiner, flags.length > 0 ? 0 : 1, ...flags);
-    site.installation.installCurrent();
-    return events;
-  };
-  assert.match(await runReleased('services: { asset: { settings: { own: 1 } } }'), /Failed to parse request/);
+  site.writeOverrides('services: { asset: { settings: { own: 1 } } }');
+  assert.doesNotMatch(await site.run(oneMiner), /has new settings/);
+  assert.deepEqual([site.topicInPod(), site.setting('asset')], ['', '1']);
   const kept = site.keysAndVolumes();
 
-  await t.test('a released run resumes, and propagation stops writing to the topic', async () => {
-    assert.equal(site.topicInPod(), 'default');
-    assert.doesNotMatch(await site.runbook(['resume']), /has new settings/);
-    assert.equal(site.topicInPod(), '');
-  });
-
-  await t.test('a resume removes a leftover setting, and ends the endless rollout of propagation', async () => {
-    await runReleased('services: { propagation: { settings: { own: 1 } } }', '--until', 'start/miner1/blockchain');
-    await waitUntil(() => site.setting('propagation').startsWith('1 1'), { seconds: 120 });
-    assert.equal(site.setting('asset'), '1');
-    await site.runbook(['resume']);
-    assert.deepEqual([site.setting('asset'), site.setting('propagation')], ['', '']);
+  await t.test('settings of propagation are rejected', async () => {
+    site.writeOverrides('services: { propagation: { settings: { own: 1 } } }');
     assert.match(await site.run(oneMiner, 2), /services.propagation.settings is not supported/);
   });
 
@@ -105,12 +81,9 @@ test('a testing environment', async (t) => {
     assert.deepEqual([pods(), site.topicInPod('miner2')], [before, '']);
   });
 
-  await t.test('a released upgrade resumes, reaches rpc, and is rolled back only once', async () => {
+  await t.test('an upgrade reaches rpc, and is rolled back only once', async () => {
     const images = () => ['miner1', 'miner2'].flatMap((name) => site.images(name));
-    site.installation.installReleased();
-    await site.run(['upgrade', `image=${NEW}`, 'patience=3m'], 1);
-    site.installation.installCurrent();
-    await site.runbook(['resume']);
+    await site.run(['upgrade', `image=${NEW}`, 'patience=3m']);
     assert.deepEqual(images(), [NEW, NEW]);
     await site.run(['roll_back']);
     assert.doesNotMatch(await site.run(['roll_back']), /change the image/);
@@ -120,18 +93,16 @@ test('a testing environment', async (t) => {
   assert.deepEqual(site.keysAndVolumes(), kept);
 });
 
-test('a released mainnet run resumes, and a second run keeps its keys, volume and pods', async (t) => {
-  const site = new Site(t, await Kubernetes.begin(t, 'mainnet'));
+test('a second mainnet run keeps its keys, volume and pods', async (t) => {
+  const site = new Site(await Kubernetes.begin(t, 'mainnet'));
   Object.assign(site.cluster.environment, {
     BLOCKCHAIN_STORE: 'postgres://teranode:correct-horse@database.example.com:5432/teranode',
     UTXOSTORE: 'aerospike://aerospike.example.com:3000/utxo-store?set=utxo',
     MINER_WALLET_PRIVATE_KEYS: 'L56TgyTpDdvL3W24SMoALYotibToSCySQeo4pThLKxw6EFR6f93Q',
   });
   const mainnet = ['mainnet', 'operator=operator', 'queue=kafka.example.com:9092'];
-  assert.match(await site.run(mainnet, 1), /Failed to parse request/);
+  await site.run(mainnet);
   const kept = site.keysAndVolumes('mainnet');
-  site.installation.installCurrent();
-  await site.runbook(['resume']);
   assert.equal(site.topicInPod('mainnet'), '');
   const pods = () => site.read('pods --selector=app', '.items[*].metadata.uid', 'mainnet');
   const before = pods();

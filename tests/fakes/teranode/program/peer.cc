@@ -62,9 +62,7 @@ class Peers {
     for (std::string id; cache >> id;) {
       cached_.insert(id);
     }
-    const bool is_lenient = node.settings.is_true("standin_lenient_p2p");
-    const char* const key = is_lenient ? "p2p_static_peers" : "p2p_bootstrap_peers";
-    for (const std::string& peer : list_setting(node.settings, key)) {
+    for (const std::string& peer : list_setting(node.settings, "p2p_bootstrap_peers")) {
       if (!peer.starts_with('/')) {
         log("ERROR", "p2p", "Invalid bootstrap address " + peer + ": must begin with /");
       } else if (!peer.starts_with("/dnsaddr/")) {  // the public networks are not simulated
@@ -203,9 +201,6 @@ class Peers {
 }  // namespace
 
 void check_peer_settings(const Settings& settings) {
-  if (settings.is_true("standin_lenient_p2p")) {
-    return;
-  }
   for (const std::string& address : announced_addresses(settings)) {
     if (!address.starts_with('/')) {
       throw std::runtime_error("invalid announce address " + address + ": must begin with /");

@@ -68,8 +68,7 @@ class Rpc {
       if (!call.is_object()) {
         throw Refusal{-32700, "Failed to parse request"};
       }
-      if (call.value("params", Json()).is_object() &&
-          !node_.settings.is_true("standin_lenient_rpc")) {
+      if (call.value("params", Json()).is_object()) {
         throw Refusal{-32700, "Failed to parse request: params is not an array"};
       }
       reply["id"] = call.value("id", Json());

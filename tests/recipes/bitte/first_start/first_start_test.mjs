@@ -7,7 +7,6 @@ import { test } from 'node:test';
 import { cache, runbook, top } from '../../../support/paths.mjs';
 import { start } from '../../../support/processes.mjs';
 import { waitUntil } from '../../../support/wait.mjs';
-import { setEdition } from '../../edition.mjs';
 import { answers, isWhole, makeSiteWithoutMachines, parameters } from '../cluster.mjs';
 import { Cloud, bucket } from './cloud.mjs';
 import { programs } from './machine.mjs';
@@ -90,7 +89,6 @@ test('bootstrap starts a cluster, and repairs it after core-1 is replaced', asyn
     NIX_FOLDER: '/run/bitte/nix',
     SOPS_DISABLE_VERSION_CHECK: '1',
   });
-  setEdition(site.folder, 3);
   const skeleton = await makeSkeleton(site);
   const cloud = new Cloud(site);
   await cloud.start(t);
