@@ -170,12 +170,10 @@ class RivalSearch {
     return std::ranges::all_of(runs_to_restart(), can_restart);
   }
 
-  /// Returns whether the asked run is a tick, and `other` belongs to another schedule. For version
-  /// 0.1.0, the tick's run would supersede `other`, and unblock that schedule.
+  /// Returns whether the asked run is a tick, and `other` belongs to another schedule.
   bool is_independent(const RunRow& other, const RunState& state) {
     return is_tick_ && are_of_different_schedules(asked_.once_for, other.once_for) &&
-           ticks_.is_tick(other.once_for) && state.submission &&
-           string_field(state.submission->request, "version") != "0.1.0";
+           ticks_.is_tick(other.once_for) && state.submission;
   }
 
   /// A lock that contains a path in the project counts as the same lock in another checkout.

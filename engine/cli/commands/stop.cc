@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <optional>
@@ -107,8 +106,6 @@ class StopCommand {
  private:
   /// Returns true once nothing executes the run or is expected to.
   bool poll() {
-    // In this order, a message that is gone without a reply or a change of the run was discarded.
-    const bool is_gone = !is_accepted_ && !is_in_inbox();
     receive_reply();
     const RunOwner owner = find_run_owner(*store_, run_);
     read_new_events();
@@ -120,7 +117,7 @@ class StopCommand {
     } else if (owner.silent) {
       throw silent_owner_error(run_, *owner.silent, "executing");
     } else if (!is_accepted_) {
-      check_delivery(owner.driver, is_gone);
+      check_delivery(owner.driver);
     }
     return false;
   }
@@ -132,10 +129,6 @@ class StopCommand {
     message_ = dump_json(request_.to_json());
     store_->put_message(run_, message_);
     sent_ = context_.clock.steady();
-  }
-
-  bool is_in_inbox() const {
-    return std::ranges::count(store_->list_messages(run_), message_, &InboxMessage::payload) > 0;
   }
 
   void receive_reply() {
@@ -170,16 +163,7 @@ class StopCommand {
     }
   }
 
-  void check_delivery(const Driver& driver, bool is_gone) const {
-    if (is_gone && state_.session_open) {
-      throw advised_error(
-          Code::run_locked,
-          fmt::format(
-              "run {} continues: {} is an older version of runbook, which ignores this command",
-              run_, driver_text(driver)),
-          format_advice("press Ctrl-C in its terminal, or end the run permanently: {}",
-                        CommandLine{"cancel", run_}));
-    }
+  void check_delivery(const Driver& driver) const {
     if (context_.clock.steady() - sent_ > std::chrono::minutes(1)) {
       throw advised_error(
           Code::run_locked,

@@ -68,7 +68,6 @@ class GitRefs {
   const Values& reftable_refs() const;
 
   std::filesystem::path tree_;
-
   bool has_reftable_ = false;
   mutable std::string table_names_;  ///< of the tables that `table_refs_` was read from
   mutable Values table_refs_;

@@ -10,7 +10,7 @@ namespace runbook {
 struct HttpResponse;
 
 /// Returns the header's seconds; zero if it is absent, invalid or a date. Clients give up instead
-/// of waiting long, so reading a date here would fail calls that succeed in released versions.
+/// of waiting long, so only requested_backoff() reads a date.
 std::chrono::seconds retry_after_of(const HttpResponse& response);
 
 /// If the server asks to wait, sets `detail.retry_after`, or for a date `detail.retry_date_in`.

@@ -261,7 +261,6 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
     advice.findings.push_back(titled_message(
         titles, fmt::format("May have used the old value: {}.", listed_steps(unsure))));
   }
-  error.detail["rerun"] = Json::array();
   error.detail["head"] = state.last;
   ParameterUse use{.used = used, .unsure = unsure, .others = find_other_corrections(run, allowed)};
   const bool has_old_value = !advice.findings.empty();
@@ -322,9 +321,8 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
     advice.findings.push_back(titled_message(StepTitles(state), finding));
   }
   advice.findings.emplace_back("Anything that was created with the old value keeps it.");
-  const bool offers_repetition = options.purpose == Purpose::run &&
-
-                                 !kept_steps_in(state, options, paths).empty();
+  const bool offers_repetition =
+      options.purpose == Purpose::run && !kept_steps_in(state, options, paths).empty();
   Advice::Answer& accept = advice.answers.front();
   if (options.purpose == Purpose::run && session.settings.has_terminal) {
     error.detail["head"] = state.last;

@@ -324,15 +324,15 @@ EditRepair StepComparison::repair(std::set<std::string> paths) {
   paths.insert(reads.begin(), reads.end());
   Suggestion command = rerun_paths();
   const OutdatedSteps work(outdated);
-  const std::set<std::string_view> repeated(paths.begin(), paths.end());
-  OutdatedSteps::Steps kept = work.later();
-  std::erase_if(kept, [&](const StepState* step) { return is_under_any(step->path, repeated); });
   if (work.has_doubt()) {  // otherwise they are the finished items of a corrected list
-    for (const StepState* step : kept) {
-      paths.insert(step->path);
+    const std::set<std::string_view> repeated(paths.begin(), paths.end());
+    for (const StepState* step : work.later()) {
+      if (!is_under_any(step->path, repeated)) {
+        paths.insert(step->path);
+      }
     }
   }
-  return {std::move(command), listed_steps(kept), correction_list(outdated), users, rerun_paths()};
+  return {std::move(command), correction_list(outdated), users, rerun_paths()};
 }
 
 }  // namespace runbook

@@ -32,7 +32,6 @@ struct ComparedSteps {
 
 struct EditRepair {
   Suggestion command;
-  std::string kept;  ///< lists the later steps that it keeps, although they may need the change
   CorrectionList list;
   std::set<std::string> steps;  ///< the given ones, and those that use their results
   Suggestion complete;          ///< also repeats the later steps that may depend on the change

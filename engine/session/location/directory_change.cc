@@ -90,7 +90,7 @@ std::map<std::string, std::string> source_differences(
 // Mocks answer a tested run, so it ships nothing.
 DirectoryChange::DirectoryChange(const RunContext& context, const RunOptions& options,
                                  PreparedRun& run, SharedStore* shared)
-    : files(options, run, context.reporter),
+    : files(options, run),
       store_(context.store),
       reporter_(context.reporter),
       options_(options),

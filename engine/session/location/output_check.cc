@@ -56,10 +56,9 @@ std::string missing_work_kind(const MissingWork& work) {
 
 }  // namespace
 
-OutputCheck::OutputCheck(const RunOptions& options, PreparedRun& run, RunReporter& reporter)
+OutputCheck::OutputCheck(const RunOptions& options, PreparedRun& run)
     : options_(options),
       run_(run),
-      reporter_(reporter),
       state_(run.parts.journal.state()),
       is_accepted_(options.accept_files),
       edits_(options.root, options.submission != 0) {}
@@ -157,8 +156,6 @@ void OutputCheck::check(std::vector<Notice>& notices, std::vector<Notice>& warni
 }
 
 void OutputCheck::compare() {
-  found_.files.clear();
-  partial_.clear();
   for (const auto& [file, writers] : named_) {
     if (!restores(file)) {
       compare_named_file(file, writers);

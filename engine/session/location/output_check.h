@@ -18,7 +18,7 @@ namespace runbook {
 class OutputCheck {
  public:
   /// All arguments must outlive it.
-  OutputCheck(const RunOptions& options, PreparedRun& run, RunReporter& reporter);
+  OutputCheck(const RunOptions& options, PreparedRun& run);
 
   /// Compares the saved edits, and changes nothing. REQUIRES: the session has appended no event,
   /// because this uses the store on the calling thread.
@@ -27,8 +27,7 @@ class OutputCheck {
   bool restores(const std::string& path) const { return may_restore_ && edits_.restores(path); }
   /// Returns the paths that the run has written or edited.
   std::vector<std::string> run_files() const;
-  /// Restores the edits; a dry run only notes them. May ask at the terminal. Throws
-  /// Error(files_differ | file_unwritable).
+  /// Restores the edits; a dry run only notes them. Throws Error(files_differ | file_unwritable).
   void check(std::vector<Notice>& notices, std::vector<Notice>& warnings);
   /// Records the accepted files and the warnings. REQUIRES: the session's start is recorded.
   void record();
@@ -44,7 +43,6 @@ class OutputCheck {
 
   const RunOptions& options_;
   PreparedRun& run_;
-  RunReporter& reporter_;
   const RunState& state_;
   bool has_moved_ = false;
   bool is_compared_ = false;  ///< it has moved, and the session may use its files

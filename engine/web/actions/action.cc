@@ -280,8 +280,7 @@ class RunActionReader {
     if (form_.has("options") && !command().is_plan) {
       add_recorded_options(command());
     }
-    for (const char* name :
-         {"retry-failed", "accept-changes", "accept-files", "restore-files", "host-gone"}) {
+    for (const char* name : {"retry-failed", "accept-changes", "accept-files", "host-gone"}) {
       add_checkbox(command(), form_, name);
     }
     if (form_.has("repeat")) {
