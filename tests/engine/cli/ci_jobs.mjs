@@ -8,7 +8,6 @@ local sh = process.sh
 local function shell(name, script, options) return step(name, options or {}, function() sh(script) end) end
 `;
 export const COMMIT = 'git add -A; git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m change';
-export const EDITION_2 = 'recipe { edition = 2 }';
 export const SET_IMAGE = "shell('set image', 'sed -i s/shop:1/shop:2/ app.yaml')";
 export const APPLY = "shell('apply', 'cat app.yaml >>$DONE')";
 export const APPROVE = ['resume', '--approve', 'go'];

@@ -13,17 +13,16 @@ const ENDINGS = { failed: ['exit 1', 1], interrupted: ['kill -9 $$', 11] };
 
 class Stopped extends Project {
   /** Runs `body`, whose first command ends as `ending` says after it has acted. */
-  static async create(t, body, { edition = 4, ending = 'failed' } = {}) {
+  static async create(t, body, { ending = 'failed' } = {}) {
     const [end, code] = ENDINGS[ending];
-    const project = Object.assign(new Stopped(t), { edition, end });
+    const project = Object.assign(new Stopped(t), { end });
     project.recipe(body);
     await project.exits(code, 'run', 'r.lua');
     return project;
   }
 
   recipe(body) {
-    this.write('r.lua', `recipe { edition = ${this.edition} }
-      local sh = require('process').sh
+    this.write('r.lua', `local sh = require('process').sh
       local function act(name) sh('echo ' .. name .. ' >> acts; [ -e again ] || { touch again; ${this.end}; }') end
       ${body}\n`);
   }
@@ -111,17 +110,6 @@ test('--new runs the command of a skipped step', async (t) => {
   await project.exits(0, 'resume', '--new', 'send');
   assert.deepEqual(project.lines('acts'), ['charge', 'charge', 'rest']);
 });
-
-for (const [body, step, edited, same] of [[CHARGE, 'charge', MOVED, 'send'], [PAYOUT, 'payout', RENAMED, 'payouts']]) {
-  test(`edition 3 asks about ${same} only if ${step} was marked as done`, async (t) => {
-    const done = await Stopped.create(t, body, { edition: 3 });
-    await done.decide(step, 'done');
-    await done.assertKept(edited, same);
-    const skipped = await Stopped.create(t, body, { edition: 3 });
-    await skipped.decide(step, 'skip');
-    await skipped.assertSilent(edited, ['charge', 'charge', same === 'send' ? 'rest' : 'mail']);
-  });
-}
 
 test('harmless: a failed command without a decision is moved', async (t) => {
   const project = await Stopped.create(t, CHARGE);

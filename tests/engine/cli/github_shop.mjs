@@ -24,7 +24,7 @@ const REGION = { AWS_REGION: 'eu-west-1', AWS_DEFAULT_REGION: 'eu-west-1' };
 
 // The file NAME.fails makes a step fail, and NAME.hangs holds it. Each attempt adds its host and token to the file attempts.
 export const RECIPE = `local process = require 'process'
-local p = recipe { edition = 3, params = { key = param.secret { env = 'DEPLOY_TOKEN', may_change = true } } }
+local p = recipe { params = { key = param.secret { env = 'DEPLOY_TOKEN', may_change = true } } }
 local function system(name, script)
   return step(name, function()
     local checks = 'at=$SYSTEM/' .. name .. '; touch $at.started; while [ -e $at.hangs ]; do sleep 0.1; done; [ ! -e $at.fails ] && '

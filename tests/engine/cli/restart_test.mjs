@@ -120,7 +120,7 @@ test('it rejects a run that is executing, and one with an unknown outcome', asyn
 });
 
 test('it replaces a run that has stopped for a replay conflict', async (t) => {
-  const project = projectWith(t, `step('copy', function() fs.copy('input', 'output') end) ${CHECK}`, 'edition = 2');
+  const project = projectWith(t, `step('copy', function() fs.copy('input', 'output') end) ${CHECK}`);
   project.write('input', 'one');
   await project.exits(1, ...RUN);
   project.write('input', 'two');
@@ -146,7 +146,7 @@ test('with --yes, it lists the repeated calls and continues', async (t) => {
 });
 
 test('it repeats a failed command, which the advice names without leading with --restart', async (t) => {
-  const project = projectWith(t, "step('pay', function() process.sh 'echo pay >>effects; test -e online' end)", 'edition = 3');
+  const project = projectWith(t, "step('pay', function() process.sh 'echo pay >>effects; test -e online' end)");
   await commit(project);
   await project.exits(1, ...RUN);
   await commit(project);
@@ -208,7 +208,7 @@ test('it never cancels a run with another lock', async (t) => {
 });
 
 test('it never cancels the run of another clone', async (t) => {
-  const project = projectWith(t, CHECK, 'edition = 2');
+  const project = projectWith(t, CHECK);
   project.env.RUNBOOK_STATE = project.path('store/shared');
   await project.sh('mkdir store; git init -q; git add r.lua');
   await commit(project);
@@ -240,7 +240,7 @@ test('a blocked start and a changed parameter suggest it', async (t) => {
 
 test('for another commit it comes first, unless it would repeat a non-idempotent call', async (t) => {
   for (const steps of [BUILD, PAY]) {
-    const project = projectWith(t, `${steps} ${CHECK}`, 'edition = 2');
+    const project = projectWith(t, `${steps} ${CHECK}`);
     await commit(project);
     await project.exits(1, ...RUN, '--continue');
     await commit(project);
@@ -268,8 +268,7 @@ test('the suggestion keeps --until, and a value that contains options', async (t
 
 for (const [script, result] of [['sed -i s/shop/my-shop/ app.yaml', 'my-shop:1'], [':', 'shop:1']]) {
   test(`in a fresh checkout, the new run does not build on restored edits: ${script}`, async (t) => {
-    const ci = await CiJobs.create(t, `recipe { edition = 3 }
-      step('edit', function() sh { '${script}', idempotent = true } end)
+    const ci = await CiJobs.create(t, `step('edit', function() sh { '${script}', idempotent = true } end)
       shell('apply', 'test -e $OUTSIDE/online && cat app.yaml >>$DONE')`);
     await ci.job(1, ...RUN);
     ci.write('online', '');
@@ -294,7 +293,7 @@ test('the suggestion does not start a namesake in the current directory', async 
 });
 
 test('after a declined restart, the printed resume corrects the parameter', async (t) => {
-  const project = await failed(t, `${PAY} step('use', function() assert(p.v == 'right') end)`, 'edition = 3, params = { v = param.string {} }', '-p', 'v=wrong');
+  const project = await failed(t, `${PAY} step('use', function() assert(p.v == 'right') end)`, 'params = { v = param.string {} }', '-p', 'v=wrong');
   const declined = new TerminalRun(project, [...RESTART, '-p', 'v=right']);
   await declined.expect('[y/N]:');
   declined.press('Enter');

@@ -13,7 +13,7 @@ const REPEATED = [...FIRST_RUN, 'build', 'pay', 'install'];
 async function failed(t, { header = '', flags = [], last = '' } = {}) {
   const project = new Project(t);
   project.write('r.lua', `local sh = require('process').sh
-    local p = recipe { edition = 3, ${header} }
+    local p = recipe { ${header} }
     step('order', function() sh 'echo order >>effects' end)
     step('build', function() sh { 'echo build$V >>effects', env = { V = ${header.includes('version') ? 'p.version' : "''"} }, idempotent = true } end)
     step('pay', function() sh 'echo pay >>effects' end)

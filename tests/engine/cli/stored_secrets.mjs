@@ -8,9 +8,7 @@ import { APPROVE, CiJobs, SET_IMAGE } from './ci_jobs.mjs';
 
 export const SECRETS = { A: "marker-a'1", B: 'marker-b2' };
 export const WRITE_ENV = "step('configure', function() fs.write('.env', 'A=' .. p.a) end)";
-export const header = (edition) => `local p = recipe { ${edition} params = { a = param.secret { env = 'A' } } }`;
-const NEW = header('edition = 2,');
-const OLD = header('');
+export const header = () => "local p = recipe { params = { a = param.secret { env = 'A' } } }";
 const TRACE = `sh { [[bash -xc ': "$P"']], env = { P = p.a } }`;
 
 function decoded(name, content) {
@@ -36,8 +34,8 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
   const holders = async (ci) => [...new Set([...await localHolders(ci), ...withMarkers(await remoteFiles(ci))])];
 
   for (const CI of ['true', '']) {
-    test(`a finished run of edition 2 stores no supplied secret (CI=${CI})`, async (t) => {
-      const ci = await create(t, `${NEW} ${WRITE_ENV} shell('edit', 'echo "$A" >>app.yaml')
+    test(`a finished run stores no supplied secret (CI=${CI})`, async (t) => {
+      const ci = await create(t, `${header()} ${WRITE_ENV} shell('edit', 'echo "$A" >>app.yaml')
         step('trace', function() ${TRACE} end) shell('diagnose', 'env | grep ^B=') gate 'go'
         secret('b', { may_change = true, env = 'B' })`, { CI });
       await ci.job(10, 'run', 'r.lua');
@@ -51,7 +49,7 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
   }
 
   test('the copies of a file go when the run deletes it, also in a later job', async (t) => {
-    const ci = await create(t, `${OLD} step('install', function() fs.write('.npmrc', p.a) sh 'true' fs.remove '.npmrc' end)
+    const ci = await create(t, `${header()} step('install', function() fs.write('.npmrc', p.a) sh 'true' fs.remove '.npmrc' end)
       ${WRITE_ENV} gate 'go' shell('clean', 'rm .env') gate 'last'`);
     await ci.job(10, 'run', 'r.lua');
     assert.deepEqual(await holders(ci), ['edits-3']);
@@ -68,7 +66,7 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
 
   for (const flags of [[], ['--force']]) {
     test(`a cancel deletes the copies without knowing the secret [${flags}]`, async (t) => {
-      const ci = await create(t, `${NEW} ${WRITE_ENV} gate 'go'`);
+      const ci = await create(t, `${header()} ${WRITE_ENV} gate 'go'`);
       await ci.job(10, 'run', 'r.lua');
       delete ci.env.A;
       delete ci.env.CI;
@@ -77,21 +75,21 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
     });
   }
 
-  test('without an edition, the last lines name what keeps a secret, and an undo in a fresh checkout has it', async (t) => {
-    const ci = await create(t, `${OLD} ${WRITE_ENV}
-      step('login', { undo = function(key) sh('cat .env ' .. key .. ' >$DONE') end }, function()
+  test('the last lines name the file that keeps a secret, and an undo in a fresh checkout has it', async (t) => {
+    const ci = await create(t, `${header()}
+      step('login', { undo = function(key) sh('cat ' .. key .. ' >$DONE') end }, function()
         local key = fs.temp() .. '/key'
         fs.write(key, p.a)
         return key
       end)`);
-    assert.match(await ci.job(0, 'run', 'r.lua'), /stores a secret in files\/tmp-\S+\/key, its copy of \.env $/);
-    assert.deepEqual(await holders(ci), ['edits-1', 'key']);
+    assert.match(await ci.job(0, 'run', 'r.lua'), /stores a secret in files\/tmp-\S+\/key $/);
+    assert.deepEqual(await holders(ci), ['key']);
     await ci.job(0, 'undo', '@last', '--yes');
-    assert.deepEqual(ci.done(), [`A=${SECRETS.A}${SECRETS.A}`]);
+    assert.deepEqual(ci.done(), [SECRETS.A]);
   });
 
-  test('in edition 2, an undo in a fresh checkout stops for a deleted copy, and restores the others', async (t) => {
-    const ci = await create(t, `${NEW} ${WRITE_ENV} ${SET_IMAGE} shell('deploy', 'true', { undo = function() sh 'cat app.yaml >$DONE' end })`);
+  test('an undo in a fresh checkout stops for a deleted copy, and restores the others', async (t) => {
+    const ci = await create(t, `${header()} ${WRITE_ENV} ${SET_IMAGE} shell('deploy', 'true', { undo = function() sh 'cat app.yaml >$DONE' end })`);
     await ci.job(0, 'run', 'r.lua');
     ci.env.CI = '';
     assert.match(await ci.job(12, 'undo', '@last', '--yes'), /\.env is missing/);
@@ -100,7 +98,7 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
   });
 
   test('an encoded secret stays if a step has returned it', async (t) => {
-    const ci = await create(t, `${OLD} step('trace', { undo = function(text) sh { 'cat >$DONE', stdin = text } end },
+    const ci = await create(t, `${header()} step('trace', { undo = function(text) sh { 'cat >$DONE', stdin = text } end },
       function() return ${TRACE}.stderr end)`);
     await ci.job(0, 'run', 'r.lua');
     await ci.job(0, 'undo', '@last', '--yes');

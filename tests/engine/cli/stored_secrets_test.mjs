@@ -7,8 +7,8 @@ import { SECRETS, testStoredSecrets } from './stored_secrets.mjs';
 
 testStoredSecrets(() => ({}));
 
-test('without an edition, a secret that was printed before its declaration is reported', async (t) => {
-  const ci = await CiJobs.create(t, "shell('diagnose', 'env | grep ^B=') secret('b', { env = 'B' })", { env: SECRETS });
+test('a secret that was printed before its declaration with a computed variable is reported', async (t) => {
+  const ci = await CiJobs.create(t, "shell('diagnose', 'env | grep ^B=') secret('b', { env = ('b'):upper() })", { env: SECRETS });
   assert.match(await ci.job(0, 'run', 'r.lua'), /step "diagnose" printed the secret b before the recipe declared it/);
 });
 

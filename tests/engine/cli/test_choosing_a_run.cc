@@ -27,7 +27,7 @@ struct Three {
   Folder folder;
 };
 
-TEST_CASE("resume without a run takes the newest, or the only one that is unfinished", "[cli]") {
+TEST_CASE("resume without a run takes the newest, and names an earlier unfinished one", "[cli]") {
   const Three three;
   CHECK(three.run({"run", "cleanup.lua"}).exit == 1);
   const std::string cleanup = three.newest();
@@ -36,8 +36,9 @@ TEST_CASE("resume without a run takes the newest, or the only one that is unfini
   CHECK_THAT(newest.err, ContainsSubstring("Resuming run " + cleanup + " of cleanup.lua."));
   CHECK(three.run({"run", "hello.lua"}).exit == 0);
   const Ran only = three.run({"resume"});
-  CHECK(only.exit == 1);
-  CHECK_THAT(only.err, ContainsSubstring("Resuming run " + cleanup + " of cleanup.lua."));
+  CHECK(only.exit == 12);
+  CHECK_THAT(only.err,
+             ContainsSubstring("RB0106") && ContainsSubstring("runbook resume " + cleanup));
 }
 
 TEST_CASE("resume without a run does not guess between several", "[cli]") {
@@ -63,7 +64,7 @@ TEST_CASE("resume without a run does not guess between several", "[cli]") {
   CHECK_THAT(terminal.screen(), ContainsSubstring("Resuming run " + cleanup + " of cleanup.lua."));
 }
 
-TEST_CASE("resume says that a newer run of the recipe is done, and asks where it can", "[cli]") {
+TEST_CASE("resume stops if a newer run of the recipe is done, and asks where it can", "[cli]") {
   const Three three;
   three.folder.write("release.lua",
                      "local p = recipe { params = { version = param.integer {} } }\n"
@@ -74,8 +75,8 @@ TEST_CASE("resume says that a newer run of the recipe is done, and asks where it
   const std::string told =
       "Run " + three.newest() + " of this recipe started later and has finished";
   const Ran script = three.run({"resume", older});
-  CHECK(script.exit == 1);
-  CHECK(script.err.find(told) < script.err.find("Resuming run " + older + " of release.lua."));
+  CHECK(script.exit == 12);
+  CHECK_THAT(script.err, ContainsSubstring(told) && !ContainsSubstring("Resuming run"));
 
   TerminalProgram terminal({RUNBOOK_BINARY, "resume", older, "--output", "plain", "--state",
                             (three.folder.path() / ".runbook").string()},

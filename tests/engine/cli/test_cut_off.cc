@@ -208,10 +208,10 @@ TEST_CASE("a finally that was cut off is done again, by --rerun or after it was 
   CHECK_THAT(stopped.err, ContainsSubstring("finally/1 not-done"));
   if (says_so) {
     CHECK(run_here(folder, {"mark", "@last", "finally/1", "not-done", "--reason", "r"}).exit == 0);
-    CHECK(run_here(folder, {"resume"}).exit == 143);
+    CHECK(run_here(folder, {"resume"}).exit == 0);
   } else {
-    CHECK(run_here(folder, {"resume", "@last", "--rerun", "work"}).exit != 143);
-    CHECK(run_here(folder, {"resume", "@last", "--rerun", "finally/1"}).exit == 143);
+    CHECK(run_here(folder, {"resume", "@last", "--rerun", "work"}).exit != 0);
+    CHECK(run_here(folder, {"resume", "@last", "--rerun", "finally/1"}).exit == 0);
   }
   CHECK(folder.read("ledger") == "tidied\n");
 }

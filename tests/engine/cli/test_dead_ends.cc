@@ -56,7 +56,9 @@ TEST_CASE("a run whose key was rotated goes on, is undone or cancelled once some
   CHECK_THAT(refused.err, ContainsSubstring("RB1322  key has changed"));
   CHECK(folder.read("ledger") == "a first-secret\n");
   std::string said =
-      behind(refused.err, "If it was rotated or corrected, continue with the new value.\n");
+      behind(refused.err, command.starts_with("resume")
+                              ? "If it was only rotated, keep the finished work.\n"
+                              : "If it was rotated or corrected, continue with the new value.\n");
   said += command.ends_with("--yes") ? " --yes" : "";
   const Ran done = type(folder.path(), kRotated + said);
   INFO(said << "\n" << done.err);

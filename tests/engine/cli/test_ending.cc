@@ -112,7 +112,7 @@ step('work', function() fail 'cannot' end)
   folder.write("r.lua", "(");
   const Ran resumed = run(folder, {"resume"});
   INFO(resumed.err);
-  CHECK(resumed.exit == 143);
+  CHECK(resumed.exit == 0);
   CHECK(folder.read("log") == "done\n");
   CHECK(status_of(folder).at("state") == "cancelled");
 }
@@ -135,7 +135,7 @@ step('work', function() fail 'cannot' end)
   CHECK_THAT(stopped.err, ContainsSubstring("RB0801"));
   CHECK(status_of(folder).at("state") == "failed");
   folder.write("config", "x");
-  CHECK(run(folder, {"resume"}).exit == 143);
+  CHECK(run(folder, {"resume"}).exit == 0);
   CHECK(folder.read("log") == "finally\n");
 }
 

@@ -111,5 +111,5 @@ end))");
   write_recipe("wages");
   REQUIRE(run_runbook({"resume"}, folder.path()).exit == 1);
   CHECK_THAT(marked_status(folder).at("next").at(0).get<std::string>(),
-             ContainsSubstring("--rerun wages/c"));
+             ContainsSubstring("wages/c not-done"));
 }

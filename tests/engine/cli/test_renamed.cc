@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "tests/support/advice.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 
@@ -112,12 +113,6 @@ TEST_CASE("an edited recipe with equal calls goes on without a question", "[cli]
        "for i = 1, 4 do step('tick ' .. i, " + tick + ") end", "4"},
       {"an each", "each('tick', { 1, 2 }, { jobs = 2 }, " + tick + ")",
        "each('tick', { 0, 1, 2, 3 }, { jobs = 2 }, " + tick + ")", "4"},
-      {"a step before the other", "step('one', " + tick + ")",
-       "step('zero', " + tick + ") step('one', " + tick + ")", "2"},
-      {"a loop that begins earlier", "for i = 2, 3 do step('tick ' .. i, " + tick + ") end",
-       "for i = 1, 3 do step('tick ' .. i, " + tick + ") end", "3"},
-      {"a list that begins earlier", "for _, at in ipairs { 'b' } do step(at, " + tick + ") end",
-       "for _, at in ipairs { 'a', 'b' } do step(at, " + tick + ") end", "2"},
       {"a branch", "if true then step('one', " + tick + ") end",
        "if false then step('one', " + tick + ") end step('two', " + tick + ")", "2"},
       {"one function in two steps",
@@ -126,7 +121,8 @@ TEST_CASE("an edited recipe with equal calls goes on without a question", "[cli]
            ") end step('a', notify) step('b', notify)",
        "2"},
       {"undo, on_fail and finally",
-       "on_fail(" + tick + ") step('one', { undo = " + tick + " }, " + tick + ")",
+       "on_fail({ reverts = false }, " + tick + ") step('one', { undo = " + tick + " }, " + tick +
+           ")",
        "finally(" + tick + ") step('one', { undo = " + tick + " }, " + tick + ") step('two', " +
            tick + ")",
        "4"},
@@ -134,6 +130,28 @@ TEST_CASE("an edited recipe with equal calls goes on without a question", "[cli]
   INFO(edit.name);
   const Folder folder;
   CHECK(edited(folder, edit.before, edit.after).exit == 0);
+  const std::string ledger = folder.read("ledger");
+  CHECK(std::to_string(std::count(ledger.begin(), ledger.end(), '\n')) == edit.renamed_from);
+}
+
+TEST_CASE("an inserted step with an equal call is not taken for a renamed one", "[cli][renamed]") {
+  const std::string tick = "function() process.run { 'sh', '-c', 'echo tick >> ledger' } end";
+  const Edit edit = GENERATE_COPY(values<Edit>({
+      {"a step before the other", "step('one', " + tick + ")",
+       "step('zero', " + tick + ") step('one', " + tick + ")", "2"},
+      {"a loop that begins earlier", "for i = 2, 3 do step('tick ' .. i, " + tick + ") end",
+       "for i = 1, 3 do step('tick ' .. i, " + tick + ") end", "3"},
+      {"a list that begins earlier", "for _, at in ipairs { 'b' } do step(at, " + tick + ") end",
+       "for _, at in ipairs { 'a', 'b' } do step(at, " + tick + ") end", "2"},
+  }));
+  INFO(edit.name);
+  const Folder folder;
+  const Ran stopped = edited(folder, edit.before, edit.after);
+  CHECK(stopped.exit == 11);
+  CHECK_THAT(stopped.err, ContainsSubstring("RB1227  the recipe now has"));
+  CHECK(
+      type(folder.path(), "runbook resume 2>&1 | grep '^ *runbook resume .* --reuse' | sh").exit ==
+      0);
   const std::string ledger = folder.read("ledger");
   CHECK(std::to_string(std::count(ledger.begin(), ledger.end(), '\n')) == edit.renamed_from);
 }

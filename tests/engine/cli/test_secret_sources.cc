@@ -109,7 +109,8 @@ step('read', function() end)
 secret('key', { env = 'STAGING' })
 local key = secret('key', { env = 'COPY' })
 )lua" + step);
-  CHECK(exit_of(folder, {"resume"}) == 1);
+  CHECK(exit_of(folder, {"resume"}) == 11);
+  CHECK(exit_of(folder, {"resume", "--reuse", "read"}) == 1);
   folder.write("go", "");
   CHECK(exit_of(folder, {"resume"}) == 0);
   CHECK(folder.read("used") == "a staging-value\n");

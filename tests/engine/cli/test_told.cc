@@ -120,8 +120,7 @@ TEST_CASE("a recipe that fails before it has begun is started again, not resumed
              ContainsSubstring("then repeat the command") && !ContainsSubstring("runbook resume"));
 }
 
-TEST_CASE("a rerun says that the steps behind it keep their results, and which used the former one",
-          "[told]") {
+TEST_CASE("a rerun with a new result stops for the steps that used the former one", "[told]") {
   const Folder folder;
   const auto write = [&folder](const std::string& port) {
     folder.write(
@@ -138,14 +137,13 @@ TEST_CASE("a rerun says that the steps behind it keep their results, and which u
   CHECK(run_runbook({"run", "config.lua"}, folder.path()).exit == 1);
   const std::vector<std::string> rerun = {"resume", "@last", "--rerun", "choose the port"};
   CHECK_THAT(run_runbook(rerun, folder.path()).err,
-             ContainsSubstring("choose the port; later steps keep their results") &&
-                 !ContainsSubstring("has changed"));
+             ContainsSubstring("RB0612") && !ContainsSubstring("has changed"));
   write("9090");
   const Ran changed = run_runbook(rerun, folder.path());
   INFO(changed.err);
+  CHECK(changed.exit == 11);
   CHECK_THAT(changed.err, ContainsSubstring(R"(port has changed since "write it" used it)") &&
-                              ContainsSubstring("To apply the change: runbook resume ") &&
-                              ContainsSubstring("--rerun 'write it'"));
+                              ContainsSubstring("--from 'write it'"));
   CHECK(run_runbook({"rewind", "@last", "--to", "choose the port", "--yes"}, folder.path()).exit ==
         0);
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);

@@ -9,8 +9,8 @@ const ORIGIN = 'git symbolic-ref HEAD refs/heads/main; git config receive.denyCu
 const SHALLOW = 'rm -rf work; git clone -q --depth 1 --no-tags file://$PWD/origin work';
 const EXPERIMENT = `git switch -qc experiment; echo shop:0 >app.yaml; ${COMMIT}`;
 
-function create(t, recipe, { edition = 3, setup = ':', env = {} } = {}) {
-  return CiJobs.create(t, `recipe { edition = ${edition} }\n${recipe}`, { setup: `${ORIGIN}; ${setup}`, env: { ...AUTHOR, ...env } });
+function create(t, recipe, { setup = ':', env = {} } = {}) {
+  return CiJobs.create(t, recipe, { setup: `${ORIGIN}; ${setup}`, env: { ...AUTHOR, ...env } });
 }
 
 /** Runs the script `before` in one job, which stops at a gate. The script `after` follows the gate. */
@@ -47,9 +47,9 @@ test('a shallow clone of a newer commit is told to fetch the commit of the run',
   assert.deepEqual(ci.done(), ['shop:1']);
 });
 
-for (const [name, edition, isElsewhere, flags] of [['edition 2', 2, true, []], ["the run's own directory", 3, false, []], ['--accept-changes', 3, true, ['--accept-changes']]]) {
+for (const [name, isElsewhere, flags] of [["the run's own directory", false, []], ['--accept-changes', true, ['--accept-changes']]]) {
   test(`another commit is a note, which status keeps: ${name}`, async (t) => {
-    const ci = await gated(t, ':', 'cat app.yaml >>$DONE', { edition });
+    const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
     await (isElsewhere ? ci.clone(EXPERIMENT) : ci.sh(`cd work; ${EXPERIMENT}`));
     const output = await ci.here(0, ...APPROVE, ...flags);
     assert.match(output, /the Git commit was \w{12} and is now \w{12}/);
@@ -58,14 +58,6 @@ for (const [name, edition, isElsewhere, flags] of [['edition 2', 2, true, []], [
     assert.deepEqual(await warnings(ci), ['changed_commit']);
   });
 }
-
-test('in edition 2, another commit under an earlier approval ends with a warning', async (t) => {
-  const ci = await gated(t, ':', 'cat app.yaml >>$DONE', { edition: 2 });
-  await ci.here(0, 'approve', '@last', 'go');
-  await ci.clone(EXPERIMENT);
-  assert.match(await ci.here(0, 'resume'), /warning: the run was at commit \w{12}, and was resumed at commit \w{12}/);
-  assert.deepEqual(await warnings(ci), ['changed_commit']);
-});
 
 test("a colleague's uncommitted changes are not deployed under the old approval", async (t) => {
   const ci = await gated(t, 'echo 2 >>version', 'cat app.yaml version >>$DONE', { setup: 'echo 1 >version' });
@@ -84,15 +76,13 @@ test('a file that every job modifies before it starts runbook only gets a note',
   assert.match(await ci.here(0, ...APPROVE), /note .*uncommitted files has changed: \.npmrc/);
 });
 
-for (const [edition, code] of [[3, 12], [2, 0]]) {
-  test(`a checkout without the last session's uncommitted fix exits with ${code} in edition ${edition}`, async (t) => {
-    const ci = await gated(t, ':', 'cat app.yaml >>$DONE', { edition });
-    ci.write('work/app.yaml', 'shop:2\n');
-    await ci.here(10, 'resume');
-    assert.equal(/lacks its uncommitted changes of app\.yaml/.test(await ci.job(code, ...APPROVE)), code === 12);
-    assert.deepEqual(ci.done(), code ? [] : ['shop:1']);
-  });
-}
+test("a checkout without the last session's uncommitted fix stops the resume", async (t) => {
+  const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
+  ci.write('work/app.yaml', 'shop:2\n');
+  await ci.here(10, 'resume');
+  assert.match(await ci.job(12, ...APPROVE), /lacks its uncommitted changes of app\.yaml/);
+  assert.deepEqual(ci.done(), []);
+});
 
 test("a step's edit is no missing fix in later jobs", async (t) => {
   const ci = await gated(t, 'echo shop:2 >app.yaml', 'cat app.yaml >>$DONE');
@@ -192,12 +182,6 @@ for (const [name, [before, after, expected, setup]] of Object.entries(UNSAVED)) 
       assert.deepEqual(ci.done(), expected);
     });
   }
-
-  test(`${name} only warns in edition 2`, async (t) => {
-    const ci = await gated(t, before, after, { setup, edition: 2 });
-    assert.match(await ci.job(0, ...APPROVE), /warning: this working directory lacks the run's (switch|staged)/);
-    assert.ok((await warnings(ci)).includes('unsaved_work'));
-  });
 }
 
 test('staging a later version than the run did is not accepted', async (t) => {
@@ -232,18 +216,16 @@ for (const [name, [first, second]] of Object.entries(HARMLESS)) {
   });
 }
 
-// The cases with exit code 0 use edition 2, and the others edition 3.
 const FETCHES = [
   ['git fetch -q --tags --unshallow', 0, /warning: .* the fetched tags v1, v2.* the fetched history/],
   ['git fetch -q origin old:previous', 0, /warning: .* branch previous/],
   ['git fetch -q --tags; git tag v3', 12, /lacks the run's tag v3 /],
-  ['git tag v9; git gc -q', 0, /end ok/],
   ['git tag v9; git gc -q', 12, /lacks the run's tag v9 /],
   ['git fetch -q origin old; git reset -q --hard FETCH_HEAD', 12, /lacks the run's commit/],
 ];
 for (const [script, code, message] of FETCHES) {
   test(`a shallow clone exits with ${code} after: ${script}`, async (t) => {
-    const ci = await create(t, `shell('history', '${script}') gate 'go'`, { edition: code === 0 ? 2 : 3, setup: `${OLD_TAG}; git branch old` });
+    const ci = await create(t, `shell('history', '${script}') gate 'go'`, { setup: `${OLD_TAG}; git branch old` });
     await ci.sh(`git -C origin tag -am v2 v2; ${SHALLOW}`);
     await ci.here(10, 'run', 'r.lua');
     await ci.sh(SHALLOW);
@@ -288,16 +270,14 @@ test('no command is offered that would discard an edit from before the run', asy
 });
 
 for (const [write, remove] of [["sh 'echo new >new.txt'", "sh 'rm new.txt'"], ["fs.write('new.txt', 'new\\n')", "fs.remove 'new.txt'"]]) {
-  for (const edition of [2, 3]) {
-    test(`a rewind that needs a deleted file offers its writer in edition ${edition}: ${remove}`, async (t) => {
-      const ci = await create(t, `step('write', function() ${write} end)\nshell('publish', 'cat *.txt >$DONE')
-        step('clean', function() if fs.exists 'new.txt' then ${remove} end end)\ngate 'go'`, { edition, setup: 'echo old >old.txt' });
-      await ci.job(10, 'run', 'r.lua');
-      assert.doesNotMatch(await ci.job(10, 'resume'), /lacks/);
-      await ci.job(0, 'rewind', '@last', '--to', 'publish', '--yes');
-      assert.match(await ci.job(edition === 3 ? 12 : 10, 'resume'), /lacks new\.txt: .* --rerun write/);
-      await ci.here(0, ...APPROVE, '--rerun', 'write', ...(edition === 3 ? [] : ['--rerun', 'publish']));
-      assert.deepEqual(ci.done(), ['new', 'old']);
-    });
-  }
+  test(`a rewind that needs a deleted file offers its writer: ${remove}`, async (t) => {
+    const ci = await create(t, `step('write', function() ${write} end)\nshell('publish', 'cat *.txt >$DONE')
+      step('clean', function() if fs.exists 'new.txt' then ${remove} end end)\ngate 'go'`, { setup: 'echo old >old.txt' });
+    await ci.job(10, 'run', 'r.lua');
+    assert.doesNotMatch(await ci.job(10, 'resume'), /lacks/);
+    await ci.job(0, 'rewind', '@last', '--to', 'publish', '--yes');
+    assert.match(await ci.job(12, 'resume'), /lacks new\.txt: .* --rerun write/);
+    await ci.here(0, ...APPROVE, '--rerun', 'write');
+    assert.deepEqual(ci.done(), ['new', 'old']);
+  });
 }

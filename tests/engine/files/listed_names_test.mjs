@@ -8,10 +8,10 @@ const FILES = { 'm/1.sql': 'a', 'm/old/up.sql': 'a', '[id]/1.sql': 'a' };
 const ADD = `git add -A; ${COMMIT}`;
 
 /** Returns a project whose run has applied the listed names and then failed, after this correction. */
-async function corrected(t, call, correction, { edition = 4, before = 'ln -s m link' } = {}) {
+async function corrected(t, call, correction, { before = 'ln -s m link' } = {}) {
   const project = await checkout(t, `local names = step('list', function() return require('fs').${call} end)
     each('apply', names, function(name) require('process').sh { 'echo "$N" >>out', env = { N = name } } end)
-    step('check', verify)`, FILES, `edition = ${edition}`);
+    step('check', verify)`, FILES);
   await project.sh(before);
   await project.failAndCorrect({});
   await project.sh(correction);
@@ -40,7 +40,6 @@ for (const [what, correction, options] of [
   ['an edit of a listed file', `echo b >m/1.sql; ${ADD}`],
   ['a new file that does not match', `echo b >m/README; echo b >m/old/down.sql; ${ADD}`],
   ['the commit of a file that was listed', ADD, { before: 'echo b >m/2.sql' }],
-  ['a new file in edition 3', `echo b >m/2.sql; ${ADD}`, { edition: 3 }],
 ]) {
   test(`${what} does not outdate fs.glob`, async (t) => {
     const project = await corrected(t, "glob 'm/*.sql'", correction, options);

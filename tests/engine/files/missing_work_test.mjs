@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { TerminalRun } from '../../support/terminal_run.mjs';
-import { APPLY, APPROVE, CiJobs, COMMIT, EDITION_2, SET_IMAGE } from '../cli/ci_jobs.mjs';
+import { APPLY, APPROVE, CiJobs, COMMIT, SET_IMAGE } from '../cli/ci_jobs.mjs';
 
 const GATED = `${SET_IMAGE} gate 'go' ${APPLY}`;
 const BUMP = `shell('bump', 'echo next >>app.yaml; ${COMMIT}; git tag v2')`;
@@ -18,8 +17,8 @@ async function warningKinds(ci) {
   return JSON.parse(await ci.here(0, 'status', '-o', 'json')).warnings?.map(({ kind }) => kind) ?? [];
 }
 
-test('edition 2 restores outside CI, but leaves a file that was reverted in the same checkout', async (t) => {
-  const ci = await waitingRun(t, `${EDITION_2} ${GATED}`);
+test('a resume restores outside CI, but leaves a file that was reverted in the same checkout', async (t) => {
+  const ci = await waitingRun(t, GATED);
   ci.env.CI = '';
   await ci.job(10, 'resume');
   assert.equal(ci.read('work/app.yaml'), 'shop:2\n');
@@ -28,16 +27,16 @@ test('edition 2 restores outside CI, but leaves a file that was reverted in the 
   assert.deepEqual(ci.done(), ['shop:1']);
 });
 
-test('edition 2 stops for the edit of a local run, which saves no copy', async (t) => {
-  const ci = await waitingRun(t, `${EDITION_2} ${GATED}`, { env: { CI: '' } });
+test('a resume stops for the edit of a local run, which saves no copy', async (t) => {
+  const ci = await waitingRun(t, GATED, { env: { CI: '' } });
   assert.equal(await ci.sh('find store -name "edits-*"'), '');
   assert.match(await ci.job(12, ...APPROVE), /app\.yaml is different \(step "set image"\)/);
   await ci.here(0, ...APPROVE, '--rerun', 'set image');
   assert.deepEqual(ci.done(), ['shop:2']);
 });
 
-test('edition 2 stops for an edit that cannot be restored, and for lost copies', async (t) => {
-  const ci = await waitingRun(t, `${EDITION_2} ${GATED}`);
+test('a resume stops for an edit that cannot be restored, and for lost copies', async (t) => {
+  const ci = await waitingRun(t, GATED);
   await ci.clone('echo shop:9 >app.yaml');
   assert.match(await ci.here(12, ...APPROVE), /edits of app\.yaml: the content here .* --rerun 'set image'/);
   await ci.sh('rm store/runs/*/files/edits-1');
@@ -46,7 +45,7 @@ test('edition 2 stops for an edit that cannot be restored, and for lost copies',
 });
 
 test("a job's log in the checkout does not stop later jobs", async (t) => {
-  const ci = await waitingRun(t, `${EDITION_2} shell('one', 'echo 1 >>deploy.log') gate 'first' shell('two', 'echo 2 >>deploy.log') gate 'go'`);
+  const ci = await waitingRun(t, `shell('one', 'echo 1 >>deploy.log') gate 'first' shell('two', 'echo 2 >>deploy.log') gate 'go'`);
   await ci.clone('echo second >deploy.log');
   await ci.here(10, 'resume', '--approve', 'first');
   await ci.clone('echo third >deploy.log');
@@ -54,34 +53,15 @@ test("a job's log in the checkout does not stop later jobs", async (t) => {
   assert.deepEqual(await warningKinds(ci), []);
 });
 
-test('without an edition, an unattended resume keeps its warning', async (t) => {
-  const ci = await waitingRun(t, GATED);
-  ci.env.CI = '';
-  assert.match(await ci.job(0, ...APPROVE), /warning: set image: .* lacked the run's edits of app\.yaml $/);
-  assert.deepEqual([ci.done(), await warningKinds(ci)], [['shop:1'], ['missing_edit']]);
-});
-
-for (const [key, code, applied] of [['r', 0, ['shop:2']], ['c', 0, ['shop:1']], ['x', 12, []], ['C-c', 12, []]]) {
-  test(`without an edition, a terminal asks whether to restore (${key})`, async (t) => {
-    const ci = await waitingRun(t, GATED);
-    await ci.clone();
-    const checkout = { root: ci.path('work'), env: { ...ci.env, CI: '' }, path: (name) => ci.path(name), defer: (work) => ci.defer(work) };
-    const terminal = new TerminalRun(checkout, APPROVE);
-    await terminal.answer(/lacks its\s+edits of app\.yaml/, key);
-    await terminal.exits(code);
-    assert.deepEqual(ci.done(), applied);
-  });
-}
-
 test('a missing commit and tag stop before any file is restored, so --rerun edits only once', async (t) => {
-  const ci = await waitingRun(t, `${EDITION_2} ${BUMP} gate 'go' ${APPLY}`);
+  const ci = await waitingRun(t, `${BUMP} gate 'go' ${APPLY}`);
   assert.match(await ci.job(12, ...APPROVE), /commit \w{12} \(step "bump"\) .* tag v2 \(step "bump"\) .* --rerun bump/);
   await ci.here(0, ...APPROVE, '--rerun', 'bump');
   assert.deepEqual(ci.done(), ['shop:1', 'next']);
 });
 
 test('a pushed commit must be checked out, and may have successors', async (t) => {
-  const ci = await waitingRun(t, `${EDITION_2} ${BUMP} shell('push', 'git pack-refs --all; git push -q origin v2') gate 'go'`);
+  const ci = await waitingRun(t, `${BUMP} shell('push', 'git pack-refs --all; git push -q origin v2') gate 'go'`);
   assert.match(await ci.job(12, ...APPROVE), /commit \w{12}: it is not checked out \(step "bump"\) Next/);
   await ci.clone(`git merge -q v2; ${COMMIT}`);
   assert.doesNotMatch(await ci.here(0, ...APPROVE), /lacks/);
@@ -110,7 +90,7 @@ test('a failure after a restoration names the restored files', async (t) => {
 
 for (const [CI, code, applied] of [['true', 0, ['shop:2']], ['', 12, []]]) {
   test(`the edit of a failed command counts once it is marked as done (CI=${CI})`, async (t) => {
-    const ci = await CiJobs.create(t, `${EDITION_2} shell('edit', 'echo shop:2 >app.yaml; false') ${APPLY}`, { env: { CI } });
+    const ci = await CiJobs.create(t, `shell('edit', 'echo shop:2 >app.yaml; false') ${APPLY}`, { env: { CI } });
     await ci.job(1, 'run', 'r.lua');
     await ci.here(0, 'mark', '@last', 'edit', 'call-done', '--reason', 'checked');
     await ci.job(code, 'resume');
@@ -119,7 +99,7 @@ for (const [CI, code, applied] of [['true', 0, ['shop:2']], ['', 12, []]]) {
 }
 
 test('a cancel without finally restores nothing, but an undo after it does', async (t) => {
-  const ci = await waitingRun(t, `${EDITION_2} ${SET_IMAGE}
+  const ci = await waitingRun(t, `${SET_IMAGE}
     shell('deploy', 'true', { undo = function() sh 'cat app.yaml >>$DONE' end }) gate 'go'`);
   ci.env.CI = '';
   await ci.job(0, 'cancel', '@last');

@@ -46,14 +46,12 @@ describe('another checkout', { concurrency: 2 }, () => {
     assert.match(await deployment.exits(11, `${RESUME} --accept-changes`), /site has changed/);
   });
 
-  for (const [name, before, options] of [['a shallow clone', ':', '--depth 1'], ['edition 2', 'sed -i 1s/3/2/ r.lua', '']]) {
-    test(`${name} warns of a corrected directory`, async (t) => {
-      const deployment = await failed(t, { before });
-      await deployment.project.sh(FIX);
-      await deployment.clone(options);
-      await warnsAndRepairs(deployment, `${RESUME} --accept-changes`, 'directory');
-    });
-  }
+  test('a shallow clone warns of a corrected directory', async (t) => {
+    const deployment = await failed(t);
+    await deployment.project.sh(FIX);
+    await deployment.clone('--depth 1');
+    await warnsAndRepairs(deployment, `${RESUME} --accept-changes`, 'directory');
+  });
 
   test('an untracked file causes a warning, and an ignored one does not', async (t) => {
     const deployment = await failed(t);
@@ -138,7 +136,7 @@ describe('a new host name', { concurrency: 2, skip: !canIsolate && 'needs user n
   test("does not lose the run's edit when it resets the checkout", async (t) => {
     const bump = `step('bump', function() require('fs').write('version', '2') end) step('online', function() assert(require('fs').exists 'on') end)`;
     const project = new Project(t);
-    project.write('r.lua', `recipe { edition = 3 } ${bump}`);
+    project.write('r.lua', bump);
     project.write('version', '1');
     project.write('container', container());
     await project.sh(`git init -q; git add -A; ${COMMIT}; ! sh container run r.lua; ! sh container resume; git reset -q --hard; touch on`);

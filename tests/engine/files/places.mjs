@@ -5,8 +5,7 @@ import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
 import { cache, Project, runbook, top } from '../../support/project.mjs';
 import { COMMIT } from './inputs/checkout.mjs';
 
-const RECIPE = `recipe { edition = 3 }
-local fs, sh = require 'fs', require('process').sh
+const RECIPE = `local fs, sh = require 'fs', require('process').sh
 local OUT = env 'OUT'
 local VERSION = 'old'
 step('command', function() sh { 'cp app.conf "$OUT/command"', idempotent = true } end)

@@ -6,8 +6,8 @@ import { cache } from '../../support/project.mjs';
 import { APPROVE, CiJobs, COMMIT } from '../cli/ci_jobs.mjs';
 
 /** Runs the script in a job that stops at a gate. */
-async function gated(t, script, edition = 3) {
-  const ci = await CiJobs.create(t, `recipe { edition = ${edition} }\nshell('prepare', '${script}')\ngate 'go'`);
+async function gated(t, script) {
+  const ci = await CiJobs.create(t, `shell('prepare', '${script}')\ngate 'go'`);
   ci.install('git', `GIT_DEFAULT_REF_FORMAT=reftable exec '${cache}/conda/git/bin/git' "$@"`);
   await ci.job(10, 'run', 'r.lua');
   assert.ok(ci.exists('work/.git/reftable'));
@@ -33,8 +33,4 @@ test("a checkout needs the run's commit and tag", async (t) => {
   assert.match(await ci.job(12, ...APPROVE), /lacks the run's commit .* lacks the run's tag v1/);
   await ci.clone('git pull -q --tags ../first');
   await ci.here(0, ...APPROVE);
-});
-
-test('edition 2 does not stop for a tag', async (t) => {
-  await (await gated(t, 'git tag v1', 2)).job(0, ...APPROVE);
 });

@@ -12,9 +12,9 @@ const WITH_SUBMODULES = `git init -q ../inner; (cd ../inner; echo 1 >file; ${COM
   ${SUBMODULE} add $OUTSIDE/lib; (cd ../lib; echo 2 >conf/file; ${COMMIT})`;
 
 /** Runs one step for each script in a job that stops at a gate. */
-async function gated(t, scripts, { edition = 3, setup = WITH_SUBMODULES, checkout } = {}) {
+async function gated(t, scripts, { setup = WITH_SUBMODULES, checkout } = {}) {
   const steps = scripts.map((script, index) => `shell('s${index}', '${script}')`).join('\n');
-  const ci = await CiJobs.create(t, `recipe { edition = ${edition} }\n${steps}\ngate 'go'`, { setup });
+  const ci = await CiJobs.create(t, `${steps}\ngate 'go'`, { setup });
   await ci.clone(checkout);
   await ci.here(10, 'run', 'r.lua');
   return ci;
@@ -38,12 +38,6 @@ for (const change of ['git -C lib checkout -q origin/HEAD', 'echo 2 >lib/conf/fi
     assert.equal(ci.read('work/lib/conf/file'), '1\n');
   });
 }
-
-test("a submodule at another commit than a step's only warns in edition 2", async (t) => {
-  const ci = await gated(t, [`${INIT} --remote`], { edition: 2 });
-  await ci.clone(INIT);
-  assert.match(await ci.here(0, ...APPROVE), /warning: .* version of the submodule lib/);
-});
 
 for (const [checkout, warns] of [[':', true], [INIT, false]]) {
   test(`a submodule that a step has initialized ${warns ? 'warns if it is absent' : 'passes at the same commit'}`, async (t) => {

@@ -1,4 +1,4 @@
-// In edition 4, a failure that no edit follows leads to no question and no stop, wherever the run continues.
+// A failure that no edit follows leads to no question and no stop, wherever the run continues.
 // RUNBOOK_TEST_PLACES=docker or nomad selects the places that need that server.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -9,7 +9,7 @@ import { TerminalRun } from '../../support/terminal_run.mjs';
 import { Deployment, startContainers, startNomad } from './places.mjs';
 
 // The finished steps have used everything that a stop watches: files, values, helpers, the commit, an approval and a secret.
-const recipe = (mayChange) => `local p = recipe { edition = 4, params = {
+const recipe = (mayChange) => `local p = recipe { params = {
   token = param.secret { env = 'TOKEN', may_change = ${mayChange} },
   values = param.path { default = 'values.yaml' },
 } }

@@ -36,7 +36,6 @@ async function withServer(t, name, steps) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
   root.write(`tmp/${name}`, `local fs, http, process = require 'fs', require 'http', require 'process'
-    recipe { edition = 2 }
     local url = 'https://127.0.0.1:${server.address().port}'
     local function at(path) return { url .. path, ca_file = '/ca.pem' } end
     ${steps}`);

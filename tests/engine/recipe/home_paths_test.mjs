@@ -19,7 +19,7 @@ function withHome(t) {
   return { project, home: project.env.HOME, write: (name, ...rest) => user.write(`h[o]me/${name}`, ...rest) };
 }
 
-const saving = (params, rest = '') => `local p = recipe { edition = 3, params = { ${params} } }
+const saving = (params, rest = '') => `local p = recipe { params = { ${params} } }
   step('save', function() require('fs').write('saved.json', require('json').encode(p)) end) ${rest}`;
 const saved = (project) => JSON.parse(project.read('saved.json'));
 
@@ -31,7 +31,7 @@ test('every declared option with a local path resolves ~/', async (t) => {
   assert.ok(calls.length > 250, `${calls.length} options`);
   const { project } = withHome(t);
   project.write('~/x', '');
-  project.write('r.lua', `recipe { edition = 3, allow = { write = { '.' } } }
+  project.write('r.lua', `recipe { allow = { write = { '.' } } }
     local failures = {}
     local function try(module, name, option, value)
       local _, problem = pcall(require(module)[name], { [option] = value })
@@ -87,7 +87,7 @@ test('secrets, patterns, attachments, programs, permissions and flags resolve ~/
   write('dumps/a.sql', '');
   write('bin/say', '#!/bin/sh\necho "$1"\n', 0o755);
   write('p.env', 'name=ada\n');
-  project.write('r.lua', `local p = recipe { edition = 3, allow = { run = { 'say' }, write = { '~/out' } },
+  project.write('r.lua', `local p = recipe { allow = { run = { 'say' }, write = { '~/out' } },
       params = { name = param.string {}, key = param.secret { file = '~/token', required = false } } }
     local fs, other = require 'fs', secret('other', { file = '~/token' })
     step('use', function()
@@ -138,7 +138,7 @@ test('only a value that is used needs HOME, or is ambiguous', async (t) => {
 
 test('a resume keeps the recorded paths', async (t) => {
   const { project, home } = withHome(t);
-  const recipe = (prefix) => `local p = recipe { edition = 3, params = {
+  const recipe = (prefix) => `local p = recipe { params = {
       a = param.path { default = '${prefix}/a' }, b = param.path {}, c = param.path {}, d = param.path { default = '~/d' } } }
     step('write', function() require('fs').write(p.a, '', { parents = true }) end)
     step('save', function()

@@ -40,8 +40,8 @@ const VALUES = [
 ];
 
 /** Writes a recipe that saves its parameters, and returns a function that reads them. */
-function recipe(project, params, edition = 3) {
-  project.write('r.lua', `local p = recipe { edition = ${edition}, params = { ${params} } }
+function recipe(project, params) {
+  project.write('r.lua', `local p = recipe { params = { ${params} } }
     step('save', function() require('fs').write('saved.json', require('json').encode(p)) end)`);
   return () => JSON.parse(project.read('saved.json').replaceAll(project.root, 'ROOT'));
 }
@@ -98,41 +98,26 @@ test('an invalid value is rejected with its line', async (t) => {
   }
 });
 
-for (const [name, file, content, problem, used] of [
-  ['TOML with a syntax error', 'p.toml', 'host = "web1",\n', /p.toml is not valid TOML at line 1/, '"web1",'],
-  ['an unclosed quote', '.env', '\nhost="web1\n', /host starts with a quote that does not close.*line 2/, '"web1'],
-  ['text after a quote', '.env', 'host="web1";\n', /host starts with a quote that does not close.*line 1/, '"web1";'],
-  ['ciphertext in an env file', '.env', 'host=ENC[AES256_GCM,data:web1]\n', /host is still encrypted.*line 1/, 'ENC[AES256_GCM,data:web1]'],
-  ['ciphertext in YAML', 'p.yaml', 'host: ENC[AES256_GCM,data:web1]\n', /sops --decrypt p.yaml/, 'ENC[AES256_GCM,data:web1]'],
+for (const [name, file, content, problem] of [
+  ['TOML with a syntax error', 'p.toml', 'host = "web1",\n', /p.toml is not valid TOML at line 1/],
+  ['an unclosed quote', '.env', '\nhost="web1\n', /host starts with a quote that does not close.*line 2/],
+  ['text after a quote', '.env', 'host="web1";\n', /host starts with a quote that does not close.*line 1/],
+  ['ciphertext in an env file', '.env', 'host=ENC[AES256_GCM,data:web1]\n', /host is still encrypted.*line 1/],
+  ['ciphertext in YAML', 'p.yaml', 'host: ENC[AES256_GCM,data:web1]\n', /sops --decrypt p.yaml/],
 ]) {
-  test(`${name} is an error in edition 4, and a warning before`, async (t) => {
+  test(`${name} is an error`, async (t) => {
     const project = new Project(t);
     project.write(file, content);
-    const saved = recipe(project, 'host = param.string {}');
-    const warning = await runWith(project, 0, file);
-    assert.match(warning, new RegExp(`warning: .*${problem.source}.*Edition 4 rejects this`));
-    assert.equal(saved().host, used);
-    assert.equal((await project.runbook('run', 'r.lua', '-P', file, '--output', 'quiet')).stderr, '');
-    recipe(project, 'host = param.string {}', 4);
+    recipe(project, 'host = param.string {}');
     const error = await runWith(project, 2, file);
     assert.match(error, new RegExp(`RB0103.*${problem.source}`));
     assert.doesNotMatch(error, /web1/);
   });
 }
 
-test('the edition with which a run started decides about its files', async (t) => {
-  const project = new Project(t);
-  project.write('r.lua', `recipe { params = { host = param.string {} } } step('one', function() end) gate 'go'`);
-  project.write('.env', 'host="web1\n');
-  await project.exits(10, 'run', 'r.lua', '-P', '.env');
-  project.write('runbook.yaml', 'version: 1\nedition: 4\n');
-  await project.exits(10, 'resume', '-P', '.env');
-  await project.exits(2, 'run', 'r.lua', '-P', '.env', '--fresh');
-});
-
 test('values that are not used are neither rejected nor reported', async (t) => {
   const project = new Project(t);
-  const saved = recipe(project, 'a = param.string {}, b = param.string {}', 4);
+  const saved = recipe(project, 'a = param.string {}, b = param.string {}');
   project.write('.env', 'PROMPT="$ "x\na="web1\nb=$OTHER\n');
   assert.doesNotMatch(await project.exits(0, 'run', 'r.lua', '-P', '.env', '-p', 'a=1', '-p', 'b=2'), /quote|expand/);
   assert.deepEqual(saved(), { a: '1', b: '2' });
@@ -153,7 +138,7 @@ test('shell syntax in an env file is reported, and stays in the value', async (t
     ...[`'$2b$10$\\n\${a}'`, `"it's"`, '"C:\\keys"', 'costs-5$', '{"a":1}', 'a=b&c=d'].map((value) => [value]),
   ];
   const project = new Project(t);
-  const saved = recipe(project, rows.map((_, index) => `v${index} = param.string {}`).join(', '), 4);
+  const saved = recipe(project, rows.map((_, index) => `v${index} = param.string {}`).join(', '));
   project.write('.env', rows.map(([value], index) => `v${index}=${value}\n`).join(''));
   const output = await project.exits(0, 'run', 'r.lua', '-P', '.env');
   for (const [index, [value, note]] of rows.entries()) {
@@ -194,9 +179,9 @@ test('the end of a wrapped base64 value is not printed as an ignored name', asyn
   assert.doesNotMatch(output, /hunter2/);
 });
 
-test('edition 4 rejects ciphertext inside a list or a JSON value', async (t) => {
+test('ciphertext inside a list or a JSON value is rejected', async (t) => {
   const project = new Project(t);
   project.write('p.yaml', 'hosts: [a, "ENC[AES256_GCM,data:x]"]\nlogin: { password: "ENC[AES256_GCM,data:x]" }\n');
-  recipe(project, 'hosts = param.list {}, login = param.json {}', 4);
+  recipe(project, 'hosts = param.list {}, login = param.json {}');
   assert.match(await runWith(project, 2, 'p.yaml'), /hosts is still encrypted.*login is still encrypted/);
 });

@@ -137,20 +137,23 @@ test("a job's pseudo-terminal is not asked with quiet or JSON output", async (t)
   assert.deepEqual(home.lines('ledger'), ['paid', 'paid']);
 });
 
-test('a runbook.yaml with only an edition is obeyed, and every session reports an ignored one', async (t) => {
+test('every session reports an ignored runbook.yaml', async (t) => {
   const project = new Project(t);
   project.write('pay.lua', PAY.replace('ledger', 'ledger; false'));
-  project.write('runbook.yaml', 'edition: 3\n');
-  assert.doesNotMatch(await project.exits(1, 'run', 'pay.lua'), /ignored/);
-  await project.exits(12, 'run', 'pay.lua', '--continue');
-  assert.deepEqual(project.lines('ledger'), ['paid']);
-  project.write('runbook.yaml', 'edition: 3\nproject: shop\n');
-  for (const args of [['resume'], ['run', 'pay.lua', '--continue']]) {
-    assert.match((await project.runbook(...args)).output, /runbook.yaml is ignored: .*"version: 1".*edition 3/);
+  project.write('runbook.yaml', 'project: shop\n');
+  for (const args of [['run', 'pay.lua'], ['resume'], ['run', 'pay.lua', '--continue']]) {
+    assert.match((await project.runbook(...args)).output, /runbook.yaml is ignored: .*"version: 1"/);
   }
-  project.write('ops/runbook.yaml', 'edition: 3\n');
-  project.write('ops/r.lua', '');
-  assert.match(await project.sh(`cd ops; '${runbook}' run r.lua 2>&1`), /Its edition does not apply/);
+});
+
+test('a mistake in runbook.yaml does not block a resume', async (t) => {
+  for (const line of ['profils: {}', 'web: [']) {
+    const project = new Project(t);
+    project.write('r.lua', "gate 'go'");
+    await project.exits(10, 'run', 'r.lua');
+    project.write('runbook.yaml', `version: 1\n${line}\n`);
+    await project.exits(0, 'resume', '--approve', 'go');
+  }
 });
 
 test('a repository in the home directory covers only the directories that it tracks', async (t) => {

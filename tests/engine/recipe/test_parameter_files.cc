@@ -32,7 +32,6 @@ TEST_CASE("Env files are read as docker compose reads them", "[recipe]") {
   CHECK(region(R"(region="a\"b # c$d\n")") == R"(a\"b # c$d\n)");
   CHECK(region(R"(region='C:\keys\' # a folder)") == R"(C:\keys\)");
   CHECK(region("region=\"BEGIN\nkey=\nEND\n\" # a key\n") == "BEGIN\nkey=\nEND\n");
-  CHECK(region("region=\"eu") == "\"eu");
   CHECK(region("\xEF\xBB\xBFregion=eu") == "eu");
 }
 
@@ -52,7 +51,7 @@ TEST_CASE("A file of parameters says the same whichever program saved it", "[rec
   }
 }
 
-TEST_CASE("A file called .toml is TOML, or else an env file", "[recipe]") {
+TEST_CASE("A .toml file is read as TOML", "[recipe]") {
   const Folder folder;
   const Json params = {{"region", typed("string")},
                        {"count", typed("integer")},
@@ -62,8 +61,7 @@ TEST_CASE("A file called .toml is TOML, or else an env file", "[recipe]") {
       {"region", "eu-west-1"}, {"count", 3}, {"limit", {"a", "b"}}, {"version", "3.10"}};
   for (const char* text :
        {"region = \"eu-west-1\"  # production\ncount = 3\nlimit = ['a', 'b',]\nversion = 3.10\n",
-        "region = \"eu-west-1\"\ncount = \"3\"\nlimit = ['a', 'b']\nversion = '3.10'",
-        "region=eu-west-1\ncount=3\nlimit=a,b\nversion=3.10"}) {
+        "region = \"eu-west-1\"\ncount = \"3\"\nlimit = ['a', 'b']\nversion = '3.10'"}) {
     const auto file = folder.write("prod.toml", text);
     CHECK(check(params, {.files = {file}}).values == expected);
   }

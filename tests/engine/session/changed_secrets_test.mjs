@@ -5,10 +5,9 @@ import test from 'node:test';
 import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
-async function corrected(t, edition = 3, effect = '') {
+async function corrected(t, effect = '') {
   const project = new Project(t, { PASS: 'zq81-wrong' });
-  project.write('r.lua', `local p = recipe { edition = ${edition},
-      params = { pass = param.secret { env = 'PASS' }, site = param.string { default = 'a' } } }
+  project.write('r.lua', `local p = recipe { params = { pass = param.secret { env = 'PASS' }, site = param.string { default = 'a' } } }
     local sh = require('process').sh
     step('prepare', function() sh { 'true', reads = true } end)
     step('key', function() sh { 'echo $P >>keys', env = { P = p.pass }, ${effect} } end)
@@ -38,8 +37,7 @@ test('a terminal can leave, or accept the secret together with an unused paramet
   assert.equal(project.read('keys'), 'zq81-wrong\n');
 });
 
-test('a terminal is not asked before edition 3, with --no-input or in CI', async (t) => {
-  await new TerminalRun(await corrected(t, 2), ['resume']).exits(12);
+test('a terminal is not asked with --no-input or in CI', async (t) => {
   const project = await corrected(t);
   await new TerminalRun(project, ['resume', '--no-input']).exits(12);
   project.env.CI = 'true';
@@ -47,19 +45,19 @@ test('a terminal is not asked before edition 3, with --no-input or in CI', async
 });
 
 test('a correction that does not stop the run is reported after a change, but not after reads', async (t) => {
-  const resume = async (effect) => (await corrected(t, 3, effect)).exits(0, 'resume');
+  const resume = async (effect) => (await corrected(t, effect)).exits(0, 'resume');
   assert.match(await resume('idempotent = true'), /new value of pass.*--rerun STEP/);
   assert.doesNotMatch(await resume('reads = true'), /new value/);
 });
 
 test("a note's command names a store that is not the default", async (t) => {
-  const project = await corrected(t, 3, 'idempotent = true');
+  const project = await corrected(t, 'idempotent = true');
   await project.sh('mv .runbook other');
   assert.match(await project.exits(0, 'resume', '--state', 'other'), /new value of pass.*runbook resume --state other \S+ --rerun STEP/);
 });
 
 test('a corrected secret is guarded again once it is used', async (t) => {
-  const project = await corrected(t, 3, 'reads = true');
+  const project = await corrected(t, 'reads = true');
   project.write('r.lua', `${project.read('r.lua')} step('check', function() sh { 'test -e ok', reads = true } end)`);
   await project.exits(1, 'resume');
   assert.doesNotMatch(await project.exits(1, 'resume'), /new value/);
@@ -78,8 +76,8 @@ test("the report's command keeps the typed options", async (t) => {
   assert.equal(project.read('keys'), 'zq81-wrong\nzq81-right\n');
 });
 
-test('in edition 4, the first command applies a secret together with an edit', async (t) => {
-  const project = await corrected(t, 4, 'idempotent = true');
+test('the first command applies a secret together with an edit', async (t) => {
+  const project = await corrected(t, 'idempotent = true');
   project.write('r.lua', project.read('r.lua').replace("'true', reads = true", "'touch prepared', idempotent = true"));
   const output = await project.exits(12, 'resume');
   assert.match(output, /Also, the code of "prepare" has changed/);

@@ -9,9 +9,9 @@ const TOKEN = 'correct-horse';
 const BOTH = `count = param.integer { help = 'number of copies' }, token = param.secret {}`;
 
 /** The step `use` writes the parameters, and `check` fails until the file ok exists. */
-function projectWith(t, edition = 4, params = BOTH) {
+function projectWith(t, params = BOTH) {
   const project = new Project(t);
-  project.write('r.lua', `local p = recipe { edition = ${edition}, params = { ${params} } }
+  project.write('r.lua', `local p = recipe { params = { ${params} } }
     local sh = require('process').sh
     step('use', { undo = function() sh 'touch undone' end }, function()
       sh { 'echo "$N $T" >>used', env = { N = tostring(p.count), T = p.token }, idempotent = true }
@@ -84,7 +84,7 @@ test('a cancel that needs no parameters asks for none', async (t) => {
 });
 
 test('a value that makes another parameter optional ends the questions', async (t) => {
-  const project = projectWith(t, 4, `count = param.integer { unless = 'token' }, token = param.secret { unless = 'count' }`);
+  const project = projectWith(t, `count = param.integer { unless = 'token' }, token = param.secret { unless = 'count' }`);
   project.write('r.lua', project.read('r.lua').split('\n')[0]);
   const terminal = new TerminalRun(project, ['run', 'r.lua']);
   await type(terminal, 'count (integer):', '3');
@@ -101,16 +101,16 @@ test('Ctrl-C at the question starts no run', async (t) => {
   assert.doesNotMatch(await project.exits(0, 'runs'), /r\.lua/);
 });
 
-for (const [name, edition, args] of [['edition 3', 3, []], ['--no-input', 4, ['--no-input']], ['another mistake', 4, ['-p', 'cuont=1']]]) {
+for (const [name, args] of [['--no-input', ['--no-input']], ['another mistake', ['-p', 'cuont=1']]]) {
   test(`a terminal does not ask with ${name}`, async (t) => {
-    const terminal = new TerminalRun(projectWith(t, edition), ['run', 'r.lua', ...args]);
+    const terminal = new TerminalRun(projectWith(t), ['run', 'r.lua', ...args]);
     assert.doesNotMatch(await terminal.expect('RB0103'), /\(integer\):/);
     await terminal.exits(2);
   });
 }
 
 test('the hint for a missing secret does not suggest -p', async (t) => {
-  const project = projectWith(t, 2, 'token = param.secret {}');
+  const project = projectWith(t, 'token = param.secret {}');
   for (const flags of [[], ['-P', 'absent.yaml']]) assert.doesNotMatch(await project.exits(2, 'run', 'r.lua', ...flags), / -p /);
   assert.match(await project.exits(2, 'run', 'r.lua'), /hint: .*-P FILE/);
 });

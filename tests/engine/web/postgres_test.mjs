@@ -84,7 +84,7 @@ test('runs of a colleague', async (t) => {
 
   await t.test('are resumed at another commit only if the operator accepts that', async (t) => {
     const [ci, host] = checkouts('moved', t);
-    const recipe = "recipe { edition = 3 } step('deploy', function() sh 'test -e up' end)";
+    const recipe = "step('deploy', function() sh 'test -e up' end)";
     const commit = 'git -c user.name=a -c user.email=a@b commit -q --allow-empty -m change';
     writeJob(ci, recipe);
     await ci.sh(`git init -q; git add job.lua; ${commit}`);
@@ -98,7 +98,7 @@ test('runs of a colleague', async (t) => {
     await server.shows(run, /Succeeded/);
   });
 
-  await t.test('are not resumed without their edits, which the dialog offers to restore', async (t) => {
+  await t.test('are resumed with their edits, whose restoration the dialog announces', async (t) => {
     const [ci, host] = checkouts('edits', t);
     const recipe = "step('edit', function() sh 'echo shop:2 >app.yaml' end) step('apply', function() sh 'test -e up && cp app.yaml live' end)";
     writeJob(ci, recipe);
@@ -106,10 +106,8 @@ test('runs of a colleague', async (t) => {
     await host.sh(`git clone -q ${ci.root} .; touch up`);
     const run = await startJob(ci, 1, recipe);
     const server = await serve(host);
-    const { html, fields } = await server.form(run, 'resume');
-    assert.match(html, /name="restore-files".*name="accept-files"/);
-    assert.match((await server.submit(fields)).error, /RB1225[^]*edits of app.yaml/);
-    await server.act(run, 'resume', '', { 'restore-files': 'on' });
+    assert.match((await server.form(run, 'resume')).html, /restores the run's saved edits.*name="accept-files"/);
+    await server.act(run, 'resume');
     await server.shows(run, /Succeeded/);
     assert.equal(host.read('live'), 'shop:2\n');
   });

@@ -14,7 +14,7 @@ end)`;
 const READ = "local text = step('read', function() return fs.read 'conf' end)";
 const CHECK = "step('check', verify)";
 const hosts = (project) => ['a', 'b', 'c'].map((host) => project.read(host));
-const corrected = (t, steps, header) => new InputProject(t, steps, undefined, header).failAndCorrect();
+const corrected = (t, steps) => new InputProject(t, steps).failAndCorrect();
 
 test('a resume names the file and its steps, and the recommended rerun updates every host', async (t) => {
   const project = await corrected(t, CONFIGURE);
@@ -46,14 +46,8 @@ test('a rerun of one step leaves the question about the others', async (t) => {
   assert.deepEqual(hosts(project), ['new', 'old', 'new']);
 });
 
-test('without an edition, an unattended resume warns', async (t) => {
-  const project = await corrected(t, CONFIGURE, "on_replay = 'ask'");
-  assert.match(await project.exits(0, 'resume', '-o', 'quiet'), /warning: .*conf has changed/);
-  assert.match(JSON.stringify((await status(project)).warnings), /changed_input/);
-});
-
 test('a terminal recommends applying the change', async (t) => {
-  const project = await corrected(t, CONFIGURE, '');
+  const project = await corrected(t, CONFIGURE);
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/\[f\]rom.*recommended/, 'f');
   await terminal.exits(0);
@@ -62,7 +56,7 @@ test('a terminal recommends applying the change', async (t) => {
 
 for (const [answer, expected] of [['--from', 'new'], ['--reuse', 'old']]) {
   test(`the web UI asks, and takes the answer ${answer}`, async (t) => {
-    const project = await corrected(t, CONFIGURE, '');
+    const project = await corrected(t, CONFIGURE);
     const [server, { run }] = [await serve(project), await status(project)];
     await server.submit((await server.form(run, 'resume')).fields);
     await server.shows(run, /conf has changed[^]*Apply the change…[^]*Reuse…/);
@@ -79,16 +73,14 @@ each('fund', rows, { key = function(row) return row[1] end }, function(row)
 end)`;
 const LIST = { list: '0xab\n0xc\n' };
 
-for (const [header, code] of [['edition = 2', 11], ['', 1]]) {
-  test(`a corrected list is read again, and nobody is paid twice: { ${header} }`, async (t) => {
-    const project = await new InputProject(t, fund(), LIST, header).failAndCorrect({ list: '0xab\n0xcd\n' });
-    const commands = advice(await project.exits(code, 'resume'));
-    assert.match(commands[0], /--rerun read .*keeps "fund\/0xab"/);
-    assert.doesNotMatch(commands.join(), /rewind/);
-    await project.follow(0, commands[0]);
-    assert.deepEqual(project.lines('paid'), ['0xab', '0xcd']);
-  });
-}
+test('a corrected list is read again, and nobody is paid twice', async (t) => {
+  const project = await new InputProject(t, fund(), LIST).failAndCorrect({ list: '0xab\n0xcd\n' });
+  const commands = advice(await project.exits(11, 'resume'));
+  assert.match(commands[0], /--rerun read .*keeps "fund\/0xab"/);
+  assert.doesNotMatch(commands.join(), /rewind/);
+  await project.follow(0, commands[0]);
+  assert.deepEqual(project.lines('paid'), ['0xab', '0xcd']);
+});
 
 test('a paid item whose key was corrected is not paid again unasked', async (t) => {
   const project = await new InputProject(t, fund(), LIST).failAndCorrect({ list: '0xAB\n0xcd\n' });
@@ -99,15 +91,13 @@ test('a paid item whose key was corrected is not paid again unasked', async (t) 
   assert.deepEqual(project.lines('paid'), ['0xab', '0xcd']);
 });
 
-for (const [edition, question] of [['', null], ['edition = 2', /no longer has/]]) {
-  test(`on_replay waives the question about a removed item only without an edition: { ${edition} }`, async (t) => {
-    const project = new InputProject(t, fund(), LIST, `on_replay = 'repeat', ${edition}`);
-    await project.failAndCorrect({ list: '0xcd\n' });
-    const terminal = new TerminalRun(project, ['resume', '--rerun', 'read']);
-    if (question) await terminal.answer(question, 'u');
-    await terminal.exits(0);
-  });
-}
+test('on_replay does not waive the question about a removed item', async (t) => {
+  const project = new InputProject(t, fund(), LIST, "on_replay = 'repeat'");
+  await project.failAndCorrect({ list: '0xcd\n' });
+  const terminal = new TerminalRun(project, ['resume', '--rerun', 'read']);
+  await terminal.answer(/no longer has/, 'u');
+  await terminal.exits(0);
+});
 
 test('a rerun asks the gates again, although the stopped command had approved them', async (t) => {
   const project = new InputProject(t, fund("gate 'go'"), LIST);
@@ -165,10 +155,10 @@ test('a file that is generated again before its use has not changed since', asyn
 });
 
 /** Returns a project whose run was killed after `script`, and whose processes have all ended. */
-async function killedAfter(t, script, header) {
+async function killedAfter(t, script) {
   const project = new InputProject(t, `${READ}
     step('w', function() change 'test -e online || { sleep 0.05; ${script}; kill -9 $PPID; }' end)
-    step('use', function() fs.write('used', text) end)`, undefined, header);
+    step('use', function() fs.write('used', text) end)`);
   await project.exits(null, 'run', 'r.lua');
   await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; touch online');
   return project;
@@ -181,12 +171,6 @@ test('a correction after a kill during a command stops the resume', async (t) =>
   assert.match(await project.exits(11, 'resume'), /conf has changed since "read" used it/);
   await project.follow(0, 'runbook rewind @last --to read --yes');
   assert.equal(project.read('used'), 'new');
-});
-
-test('without an edition, a correction after a kill only warns', async (t) => {
-  const project = await killedAfter(t, 'true', '');
-  project.write('conf', 'new');
-  assert.match(await project.exits(0, 'resume'), /warning: .*conf has changed since/);
 });
 
 test('no question: the killed command changed the file', async (t) => {

@@ -10,9 +10,9 @@ const STEPS = `step('order', function() process.sh 'echo x >>orders' end)
 local image = step('build', function() return 'app:' .. p.tag end)
 step('deploy', function() fs.write('live', image) end)`;
 
-async function failed(t, steps = STEPS, files = {}, edition = 3) {
+async function failed(t, steps = STEPS, files = {}) {
   const project = new InputProject(t, `${steps}\nstep('check', function() log(p.site) verify() end)`, files,
-    `edition = ${edition}, params = { tag = param.string { default = 'v1' }, site = param.string { default = 'a' } }`);
+    `params = { tag = param.string { default = 'v1' }, site = param.string { default = 'a' } }`);
   project.write('r.lua', `local p = ${project.read('r.lua')}`);
   return project.failAndCorrect({});
 }
@@ -102,8 +102,8 @@ test('a terminal does not ask about a typed value that no finished step has used
   assert.match(terminal.screen, /site/);
 });
 
-test('in edition 4, the first command lists the repetitions, and its complete command has the value', async (t) => {
-  const project = await failed(t, THROUGH_FILE, {}, 4);
+test('the first command lists the repetitions, and its complete command has the value', async (t) => {
+  const project = await failed(t, THROUGH_FILE);
   const [first] = commands(await project.exits(12, 'resume', '-p', 'tag=v2'));
   assert.match(first, /--from build$/);
   await project.follow(0, commands(await project.follow(2, first)).at(-1));

@@ -1,9 +1,9 @@
-// A project of edition 3 in a Git checkout, whose files are all committed.
+// A project in a Git checkout, whose files are all committed.
 import { InputProject } from './project.mjs';
 
 export const COMMIT = 'git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m change';
 
-export async function checkout(t, steps, files = { conf: 'old' }, header = 'edition = 3') {
+export async function checkout(t, steps, files = { conf: 'old' }, header = '') {
   const project = new InputProject(t, steps, { '.gitignore': 'online\nout\n*.log\n.env\nbin\ntmux*\n', ...files }, header);
   await project.sh(`git init -q; git add -A; ${COMMIT}`);
   return project;

@@ -4,7 +4,6 @@ import { describe, test } from 'node:test';
 
 import { runbook } from '../../../support/project.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
-import { status } from '../../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
 import { advice, InputProject } from './project.mjs';
 
@@ -52,7 +51,7 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
     'an unread file in a listed directory': { steps: LIST, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/ },
     'a file added to a listed directory': { steps: LIST, correction: 'touch site/c; git add site', finding: /site\/c is new since/ },
     'a directory added to a listed directory': { steps: LIST, correction: 'mkdir site/c; touch site/c/d; git add site', finding: /site\/c\/d is new since/ },
-    "on_replay = 'repeat'": { header: "edition = 3, on_replay = 'repeat'" },
+    "on_replay = 'repeat'": { header: "on_replay = 'repeat'" },
     "a declared input with on_replay = 'repeat'": {
       steps: "step('copy', { on_replay = 'repeat' }, function() fs.copy('conf', 'out') end)", finding: /conf has changed since "copy" used it/,
     },
@@ -89,7 +88,7 @@ describe('a resume asks nothing', { concurrency: 2 }, () => {
     'the file is a Terraform state': { files: { 'a.tfstate': '1' }, steps: reading('a.tfstate'), correction: 'echo 2 >a.tfstate', note: /state or credentials/ },
     'the file is a tracked log': { before: 'touch a.log; git add -f a.log', steps: reading('a.log'), correction: 'echo 2 >a.log', note: /holds a log/ },
     'the file is encrypted': { correction: "echo 'token: ENC[AES256_GCM,data:AA==]' >conf", note: /state or credentials/ },
-    "on_replay is 'reuse'": { header: "edition = 3, on_replay = 'reuse'", note: /on_replay/ },
+    "on_replay is 'reuse'": { header: "on_replay = 'reuse'", note: /on_replay/ },
     'a manual step was open': { steps: `${COPY} manual('edit', { text = 'Edit it' })`, code: 10, flags: ['--approve', 'edit'], note: /manual step edit/ },
   };
   for (const [name, { steps = COPY, files, before = ':', correction = 'printf new >conf', note, header, code, flags = [] }] of Object.entries(CASES)) {
@@ -126,21 +125,6 @@ test('--reuse holds for its own step, until the file changes again', async (t) =
   project.write('conf', 'newer');
   assert.match(await project.exits(11, 'resume'), /since "copy", "again" read it/);
 });
-
-for (const header of ['', 'edition = 2']) {
-  test(`an earlier edition warns at a terminal that cannot ask: { ${header} }`, async (t) => {
-    const project = await corrected(t, COPY, undefined, undefined, header);
-    const terminal = new TerminalRun(project, ['resume', '--no-input']);
-    await terminal.exits(0);
-    assert.match(terminal.screen, /warning: copy: conf has changed/);
-    assert.deepEqual((await status(project)).warnings.map(({ kind }) => kind), ['changed_command_input']);
-  });
-
-  test(`after another failure, it suggests the rerun: { ${header} }`, async (t) => {
-    const project = await corrected(t, `${COPY} step('test', function() process.sh { 'grep new out', reads = true } end)`, undefined, undefined, header);
-    await project.follow(0, advice(await project.exits(1, 'resume'))[0]);
-  });
-}
 
 test('an edit at a terminal gate is a correction', async (t) => {
   const project = await checkout(t, `${COPY} gate 'go' step('next', function() change 'cp out live' end)`);
@@ -211,7 +195,7 @@ test('a project in a subdirectory sees the rest of its checkout', async (t) => {
 
 test('without Git, only a terminal asks', async (t) => {
   const failed = async () => {
-    const project = await new InputProject(t, `${COPY} step('check', verify)`, undefined, 'edition = 3').failAndCorrect({});
+    const project = await new InputProject(t, `${COPY} step('check', verify)`).failAndCorrect({});
     await project.sh('sleep 0.02; printf new >conf');
     return project;
   };

@@ -126,18 +126,14 @@ test('setup reads back a secret that a step has written, without a note for the 
   assert.doesNotMatch(await project.exits(0, 'resume'), /add plain =/);
 });
 
-describe("the run's own commit gets no note", { concurrency: 2 }, () => {
-  for (const edition of [3, 4]) {
-    test(`edition ${edition}`, async (t) => {
-      const project = await corrected(t, `step('s', function() process.sh '${COMMIT}' end)`, ':', undefined, `edition = ${edition}`);
-      assert.doesNotMatch(await project.exits(0, 'resume'), /commit|warning/);
-    });
-  }
+test("the run's own commit gets no note", async (t) => {
+  const project = await corrected(t, `step('s', function() process.sh '${COMMIT}' end)`, ':');
+  assert.doesNotMatch(await project.exits(0, 'resume'), /commit|warning/);
 });
 
 test('a step that has only committed is not outdated by a later commit, and has no idempotency key', async (t) => {
   const project = await checkout(t, `step('bump', function() fs.write('version', '2') end)
-    step('commit', function() require('git').commit('release', { files = { 'version' } }) end) step('check', verify)`, undefined, 'edition = 4');
+    step('commit', function() require('git').commit('release', { files = { 'version' } }) end) step('check', verify)`);
   await project.sh('git config user.name a; git config user.email a@example.com');
   await project.failAndCorrect({});
   assert.doesNotMatch(await project.exits(2, 'resume', '--from', 'bump'), /idempotency/);

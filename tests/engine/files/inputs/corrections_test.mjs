@@ -1,6 +1,6 @@
 // Generates recipes, fails each, corrects a file, a value or a parameter, and runs every printed command.
 // Each must repeat exactly the steps that it names.
-// In edition 4, a first command that is not recommended must change nothing.
+// A first command that is not recommended must change nothing.
 // A recommended one must end like a first run with the correction, except for the steps that it keeps. CASES sets their number.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
@@ -96,7 +96,7 @@ function generate(random, edit) {
   const parts = blocks.map((block, index) => block.replaceAll('@', `s${index}`)).join('\n').split('?');
   parts[random.below(parts.length - 1)] += 'verify()';
   const steps = `${VALUES[edit]?.[0] ?? ''}\n${parts.join('')}`;
-  return { edit, steps, correction, edition: random.pick(3, 4), approvals: (steps.match(/gate s\d/g) ?? []).flatMap((gate) => ['--approve', gate]) };
+  return { edit, steps, correction, approvals: (steps.match(/gate s\d/g) ?? []).flatMap((gate) => ['--approve', gate]) };
 }
 
 function outputs(project, kept = []) {
@@ -106,8 +106,8 @@ function outputs(project, kept = []) {
 
 const eventsIn = ({ stdout }) => stdout.split('\n').filter(Boolean).map((line) => JSON.parse(line));
 
-async function create(t, { steps, edition }) {
-  const project = await checkout(t, steps, { ...FILES, ...LIBRARY }, `edition = ${edition}, params = { value = param.string { default = "old" } }`);
+async function create(t, { steps }) {
+  const project = await checkout(t, steps, { ...FILES, ...LIBRARY }, 'params = { value = param.string { default = "old" } }');
   await project.sh(`sed -i '1s/^/local p = /' r.lua; ${COMMIT} -a`);
   return project;
 }
@@ -120,7 +120,7 @@ async function correct(project, { edit, correction }) {
   return [];
 }
 
-/** Returns the answers as advice() does. Only a terminal asks about an edited value in every edition. */
+/** Returns the answers as advice() does. An edited value is answered at a terminal. */
 async function answersOfResume(project, { edit }, options) {
   if (!edit) return advice(await project.exits(11, 'resume'));
   if (edit === 'parameter') return advice(await project.exits(12, 'resume', ...options));
@@ -143,7 +143,7 @@ async function stopForCorrection(t, generated) {
 }
 
 /** Runs a printed command, and checks what it repeats. Returns false if the run has rightly stopped again. */
-async function follow({ project, work }, command, { correction, approvals, edition }) {
+async function follow({ project, work }, command, { correction, approvals }) {
   const confirmation = /--(from|restart).* {2}# /.test(command) && !command.includes('--yes') ? ' --yes' : '';
   const sessions = [await project.type(command.replace('  # ', `${confirmation} -o json  # `))];
   // A failed step whose backup precedes a kept nested step has a conflict of its own, also without a correction.
@@ -152,7 +152,7 @@ async function follow({ project, work }, command, { correction, approvals, editi
   if (sessions.at(-1).code === 10) sessions.push(await project.runbook('resume', '-o', 'json', ...approvals));
   const { code, output } = sessions.at(-1);
   // Only the rerun shows that a row has changed which was already paid. That is another decision.
-  if (code === 11 && edition === 4 && correction.list?.startsWith('a 2')) {
+  if (code === 11 && correction.list?.startsWith('a 2')) {
     assert.match(command, /--rerun 'read s\d'/);
     assert.match(output, /RB1227 .* changed since "s\d\/a"/);
     assert.doesNotMatch(/RB1227 .*/.exec(output)[0], /filter/);
@@ -171,31 +171,24 @@ async function follow({ project, work }, command, { correction, approvals, editi
 
 /** Returns the kind of the first command's outcome. */
 async function correctAndFollow(t, generated) {
-  const { edit, approvals } = generated;
+  const { approvals } = generated;
   const first = await stopForCorrection(t, generated);
   const { project, commands } = first;
   for (let index = 1; index < commands.length; index++) {
     const stop = await stopForCorrection(t, generated);
     await follow(stop, stop.commands[index], generated);
   }
-  const isRecommended = commands[0].includes('# recommended');
-  if (!isRecommended && commands[0].includes('# applies the change')) {
+  if (!commands[0].includes('# recommended')) {
+    assert.match(commands[0], /# applies the change/);
     assert.doesNotMatch(commands[0], /--yes/);
-    if (generated.edition === 4) {
-      const before = outputs(project);
-      await project.follow(2, commands[0]);
-      assert.deepEqual(outputs(project), before);
-    }
+    const before = outputs(project);
+    await project.follow(2, commands[0]);
+    assert.deepEqual(outputs(project), before);
     await follow(first, commands[0], generated);
     return 'needs a confirmation';
   }
   const hasFinished = await follow(first, commands[0], generated);
   for (const content of Object.values(outputs(project))) assert.doesNotMatch(content, /paid[^]*paid/);
-  if (!isRecommended) {
-    assert.equal(generated.edition, 3);
-    assert.match(commands.join(), edit === 'parameter' ? /remaining steps.*--rerun/ : /--reuse.*(--rerun|--from)/);
-    return 'no recommendation';
-  }
   if (!hasFinished) return 'stopped for a corrected list';
 
   const baseline = await create(t, generated);

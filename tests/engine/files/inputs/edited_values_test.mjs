@@ -139,12 +139,6 @@ test('a terminal does not show the password in an edited URL', async (t) => {
   assert.doesNotMatch(terminal.screen, /sesame/);
 });
 
-test('edition 2 only warns if it cannot ask', async (t) => {
-  const terminal = new TerminalRun(await corrected(t, PORT, EDIT, {}, 'edition = 2'), ['resume', '--no-input']);
-  await terminal.expect('warning: PORT has changed');
-  await terminal.exits(0);
-});
-
 test('the web UI asks', async (t) => {
   const project = await corrected(t, PORT, EDIT);
   const [server, { run }] = [await serve(project), await status(project)];

@@ -73,7 +73,7 @@ test('the warning ends if the new step has only checked something', async (t) =>
 
 test('a parameter can enable the step', async (t) => {
   const project = await checkout(t, `if p.on then ${NEW} end ${PACK} step('check', verify)`, {},
-    'edition = 3, params = { on = param.boolean { default = false } }');
+    'params = { on = param.boolean { default = false } }');
   await project.sh("sed -i '1s/^/local p = /' r.lua");
   await project.failAndCorrect({});
   assert.match(await project.exits(0, 'resume', '-p', 'on=true', '--may-change', 'on'), FINDING);

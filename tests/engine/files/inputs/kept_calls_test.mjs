@@ -40,13 +40,6 @@ test('--reuse holds until the file changes again', async (t) => {
   await project.exits(11, 'resume');
 });
 
-for (const header of ["on_replay = 'ask'", "edition = 2, on_replay = 'repeat'"]) {
-  test(`an unattended resume only reports the change: { ${header} }`, async (t) => {
-    const project = await corrected(t, LOAD, header);
-    assert.match(await project.exits(0, 'resume'), /conf has changed/);
-  });
-}
-
 test('no question about a call that the operator has made by hand', async (t) => {
   const project = await corrected(t, "process.sh { 'grep new', stdin_file = 'conf' }");
   await project.follow(0, 'runbook mark @last load call-done --reason loaded');

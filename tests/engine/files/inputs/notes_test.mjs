@@ -58,8 +58,7 @@ for (const [script, warnings] of [['tar -c . | wc', 1], ['tar -c --exclude .runb
   });
 }
 
-test('before edition 3, quiet output omits the warning about a copied store', async (t) => {
-  const project = await checkout(t, `step('search', function() change 'grep -r old .' end)`, undefined, 'edition = 2');
-  assert.equal(await project.exits(0, 'run', 'r.lua', '--output', 'quiet'), '');
-  assert.match(await project.exits(0, 'run', 'r.lua'), /a command has read \.runbook/);
+test('quiet output has the warning about a copied store', async (t) => {
+  const project = await checkout(t, "step('search', function() change 'grep -r old .' end)");
+  assert.match(await project.exits(0, 'run', 'r.lua', '--output', 'quiet'), /a command has read \.runbook/);
 });

@@ -1,4 +1,4 @@
-// The answers for outdated steps in edition 3, and edits of their code.
+// The answers for outdated steps, and edits of their code.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
@@ -15,17 +15,14 @@ const flags = (commands) => commands.map((line) => line.replace(/^runbook \S+ \S
 const PAYEES = `local names = step('list', function() return process.sh { 'cat payees', decode = 'lines', reads = true }.value end)
 each('pay', names, function(name) assert(name ~= 'typo', 'invalid address') process.sh('echo ' .. name .. ' >>paid') end)`;
 
-for (const [header, code] of [['edition = 3', 11], ['edition = 2', 1]]) {
-  test(`a corrected list is read again, and nobody is paid twice: { ${header} }`, async (t) => {
-    const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' }, header);
-    await project.failAndCorrect({ payees: 'ada\nbob\n' });
-    // Edition 2 would not stop for a corrected key, so there the rerun is not first.
-    const rerun = advice(await project.exits(code, 'resume'))[code === 11 ? 0 : 1];
-    assert.match(rerun, /--rerun list .*keeps "pay\/ada"/);
-    await project.follow(0, rerun);
-    assert.deepEqual(project.lines('paid'), ['ada', 'bob']);
-  });
-}
+test('a corrected list is read again, and nobody is paid twice', async (t) => {
+  const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' });
+  await project.failAndCorrect({ payees: 'ada\nbob\n' });
+  const [rerun] = advice(await project.exits(11, 'resume'));
+  assert.match(rerun, /--rerun list .*keeps "pay\/ada"/);
+  await project.follow(0, rerun);
+  assert.deepEqual(project.lines('paid'), ['ada', 'bob']);
+});
 
 test('a paid item whose key was corrected is not paid again unasked', async (t) => {
   const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' });
@@ -173,11 +170,6 @@ describe('edited code', { concurrency: 2 }, () => {
     assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/one"/);
   });
 
-  test('edition 2 warns', async (t) => {
-    const project = await corrected(t, LOOP, EDIT, undefined, 'edition = 2');
-    assert.match(await project.exits(0, 'resume'), /warning: write\/a: the code of/);
-  });
-
   const HARMLESS = {
     'an edit of the failed step': "step('s', function() log 'one' verify() end)",
     "a step with on_replay = 'reuse'": "step('s', { on_replay = 'reuse' }, function() log 'one' end)",
@@ -191,11 +183,10 @@ describe('edited code', { concurrency: 2 }, () => {
   }
 });
 
-test("on_replay = 'repeat' waives the question about a rollback only before edition 3", async (t) => {
+test("only on_replay = 'reuse' waives the question about a rollback", async (t) => {
   const steps = "on_fail(function() process.sh 'echo v1 >out' end) step('deploy', function() process.sh 'echo v2 >out' end)";
-  await (await corrected(t, steps, ':', undefined, "edition = 2, on_replay = 'repeat'")).exits(0, 'resume');
-  await (await corrected(t, steps, ':', undefined, "edition = 3, on_replay = 'reuse'")).exits(0, 'resume');
-  await (await corrected(t, steps, ':', undefined, "edition = 3, on_replay = 'repeat'")).exits(11, 'resume');
+  await (await corrected(t, steps, ':', undefined, "on_replay = 'reuse'")).exits(0, 'resume');
+  await (await corrected(t, steps, ':', undefined, "on_replay = 'repeat'")).exits(11, 'resume');
 });
 
 test('many committed inputs have quick fingerprints, and are still compared', async (t) => {

@@ -11,7 +11,7 @@ local function verify() assert(fs.exists 'online', 'offline') end`;
 export { advice } from '../../../support/advice.mjs';
 
 export class InputProject extends Project {
-  constructor(t, steps, files = { conf: 'old' }, header = 'edition = 2') {
+  constructor(t, steps, files = { conf: 'old' }, header = '') {
     super(t);
     this.install('runbook', `exec '${runbook}' "$@"`);
     this.write('r.lua', `recipe { ${header} }\n${PRELUDE}\n${steps}\n`);

@@ -11,10 +11,9 @@ const BUILD = "step('build', function() change 'cp conf out' end)";
 const PACK = "step('pack', function() change 'cp out live' end)";
 const PAY = "step('pay', function() process.sh 'echo paid $(cat out) >>paid' end)";
 const flags = (line) => line.replace(/^runbook \S+ \S+ *| *#.*/g, '');
-const edition4 = (t, steps, correction, files) => corrected(t, steps, correction, files, 'edition = 4');
 
 test('the first answer applies the change, in the report and in JSON', async (t) => {
-  const project = await edition4(t, `${BUILD} ${PACK}`);
+  const project = await corrected(t, `${BUILD} ${PACK}`);
   const report = await project.exits(11, 'resume');
   const answers = advice(report);
   assert.deepEqual(answers.map(flags), ['--from build', '--reuse build']);
@@ -23,12 +22,6 @@ test('the first answer applies the change, in the report and in JSON', async (t)
   assert.deepEqual((await status(project)).next.slice(0, 2).map(flags), ['--from build', '--reuse build']);
   assert.doesNotMatch(await project.follow(0, answers[0]), /warning/);
   assert.equal(project.read('live'), 'new');
-});
-
-test('edition 3 keeps its order unattended', async (t) => {
-  const project = await corrected(t, `${BUILD} ${PACK}`);
-  assert.deepEqual(advice(await project.exits(11, 'resume')).slice(0, 3).map(flags), ['--reuse build', '--rerun build', '--from build']);
-  assert.equal(flags((await status(project)).next[0]), '--reuse build');
 });
 
 describe('the first command only lists a repetition that is not harmless', { concurrency: 2 }, () => {
@@ -45,7 +38,7 @@ describe('the first command only lists a repetition that is not harmless', { con
   };
   for (const [name, [steps, reason]] of Object.entries(CASES)) {
     test(name, async (t) => {
-      const project = await edition4(t, `${BUILD} ${steps}`, undefined, { conf: 'old', db: 'original' });
+      const project = await corrected(t, `${BUILD} ${steps}`, undefined, { conf: 'old', db: 'original' });
       const report = await project.exits(11, 'resume');
       const [first] = advice(report);
       assert.equal(flags(first), '--from build');
@@ -61,7 +54,7 @@ describe('the first command only lists a repetition that is not harmless', { con
 });
 
 test('a marked step is kept, and does not prevent the recommendation', async (t) => {
-  const project = await checkout(t, `${BUILD} step('s', function() verify() change 'touch s' end) step('check', verify)`, undefined, 'edition = 4');
+  const project = await checkout(t, `${BUILD} step('s', function() verify() change 'touch s' end) step('check', verify)`);
   await project.exits(1, 'run', 'r.lua');
   await project.exits(0, 'mark', '@last', 's', 'done', '--reason', 'by hand');
   await project.exits(1, 'resume');
@@ -72,7 +65,7 @@ test('a marked step is kept, and does not prevent the recommendation', async (t)
 
 test('a rerun is first if --from would renew the idempotency key of the failed step', async (t) => {
   const project = await checkout(t, `${BUILD} ${PACK}
-    step('pay', function() process.sh('echo ' .. uuid() .. ' >>keys; test -e online') end)`, undefined, 'edition = 4');
+    step('pay', function() process.sh('echo ' .. uuid() .. ' >>keys; test -e online') end)`);
   await project.failAndCorrect();
   const [first] = advice(await project.exits(11, 'resume'));
   assert.match(first, /--rerun build --rerun pack +# recommended/);
@@ -84,7 +77,7 @@ test('a rerun is first if --from would renew the idempotency key of the failed s
 test('a rerun is first if it suffices for a corrected list', async (t) => {
   const project = await checkout(t, `local names = step('list', function() return process.sh { 'cat payees', decode = 'lines', reads = true }.value end)
     each('pay', names, function(name) assert(name ~= 'typo', 'invalid address') process.sh('echo ' .. name .. ' >>paid') end)`,
-  { payees: 'ada\ntypo\n' }, 'edition = 4');
+  { payees: 'ada\ntypo\n' });
   await project.failAndCorrect({ payees: 'ada\nbob\n' });
   await project.follow(0, advice(await project.exits(11, 'resume'))[0]);
   assert.deepEqual(project.lines('paid'), ['ada', 'bob']);
@@ -95,7 +88,7 @@ const PAYOUT = (between) => `local rows = step('list', function() return fs.rows
     assert(row[2] ~= 'typo', 'invalid address') change('echo ' .. row[1] .. ' ' .. uuid() .. ' >>paid')
   end)`;
 const payout = async (t, between) =>
-  (await checkout(t, PAYOUT(between), { list: 'ada 1\nbob 2\ncy typo\n' }, 'edition = 4')).failAndCorrect({ list: 'ada 1\nbob 2\ncy 3\n' });
+  (await checkout(t, PAYOUT(between), { list: 'ada 1\nbob 2\ncy typo\n' })).failAndCorrect({ list: 'ada 1\nbob 2\ncy 3\n' });
 
 test('only the list is read again, even if other steps precede its loop', async (t) => {
   const project = await payout(t, "step('open', function() process.sh 'echo >>batches' end)");
@@ -117,7 +110,7 @@ test('a step that has used the old list stops that rerun before the next item', 
 });
 
 test('the first answer about a finished call of the failed step does not ignore the change', async (t) => {
-  const project = await edition4(t, "step('s', function() process.sh { 'cat >>sent', stdin_file = 'conf' } verify() end)");
+  const project = await corrected(t, "step('s', function() process.sh { 'cat >>sent', stdin_file = 'conf' } verify() end)");
   const [first] = advice(await project.exits(11, 'resume'));
   assert.equal(flags(first), '--from s');
   await project.follow(2, first);
@@ -125,7 +118,7 @@ test('the first answer about a finished call of the failed step does not ignore 
 });
 
 test('an interrupted call is resolved before anything is repeated', async (t) => {
-  const project = await checkout(t, `${BUILD} ${PAY} step('s', function() process.sh 'kill -9 $PPID' end)`, undefined, 'edition = 4');
+  const project = await checkout(t, `${BUILD} ${PAY} step('s', function() process.sh 'kill -9 $PPID' end)`);
   await project.exits(null, 'run', 'r.lua');
   await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; printf new >conf');
   const [first] = advice(await project.exits(11, 'resume'));
@@ -136,7 +129,7 @@ test('an interrupted call is resolved before anything is repeated', async (t) =>
 
 test('--from starts at the steps that follow an edited step which was inserted', async (t) => {
   const project = await corrected(t, `if false then step('new', function() change 'cp conf out' end) end
-    step('pack', function() change 'touch out; cp out live' end) ${PAY}`, "sed -i 's/if false/if true/' r.lua; rm online", undefined, 'edition = 4');
+    step('pack', function() change 'touch out; cp out live' end) ${PAY}`, "sed -i 's/if false/if true/' r.lua; rm online");
   await project.exits(1, 'resume', '--reuse', 'pack', '--reuse', 'pay');
   project.writeAll({ conf: 'new', online: '' });
   const [first] = advice(await project.exits(11, 'resume'));
@@ -145,21 +138,19 @@ test('--from starts at the steps that follow an edited step which was inserted',
   assert.equal(project.read('live'), 'new');
 });
 
-for (const header of ['edition = 3', 'edition = 4']) {
-  test(`one key applies the change, and the question stays on the screen: { ${header} }`, async (t) => {
-    const project = await corrected(t, `${BUILD} ${PAY} ${PACK}`, undefined, undefined, header);
-    const terminal = new TerminalRun(project, ['resume'], null);
-    await terminal.shows(/\[f\]rom +applies[^]*re\[u\]se[^]*\[s\]elect[^]*your choice:/);
-    terminal.press('Enter');
-    await terminal.shows(/Enter is not a valid choice/);
-    terminal.press('f');
-    await terminal.shows(/exit 0\./);
-    assert.match(terminal.screen, /conf has changed since "build" read it[^]*\[f\]rom[^]*: f\n[^]*✓ build/);
-    assert.equal(terminal.screen.match(/· resumed/g).length, 1);
-    assert.doesNotMatch(terminal.screen, /rewound to|y\/N/);
-    assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\npaid new\n']);
-  });
-}
+test('one key applies the change, and the question stays on the screen', async (t) => {
+  const project = await corrected(t, `${BUILD} ${PAY} ${PACK}`);
+  const terminal = new TerminalRun(project, ['resume'], null);
+  await terminal.shows(/\[f\]rom +applies[^]*re\[u\]se[^]*\[s\]elect[^]*your choice:/);
+  terminal.press('Enter');
+  await terminal.shows(/Enter is not a valid choice/);
+  terminal.press('f');
+  await terminal.shows(/exit 0\./);
+  assert.match(terminal.screen, /conf has changed since "build" read it[^]*\[f\]rom[^]*: f\n[^]*✓ build/);
+  assert.equal(terminal.screen.match(/· resumed/g).length, 1);
+  assert.doesNotMatch(terminal.screen, /rewound to|y\/N/);
+  assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\npaid new\n']);
+});
 
 describe('the steps after a rerun stay in doubt', { concurrency: 2 }, () => {
   const KEPT = /"pack" finished before "build" ran again.*(runbook .*)/;
@@ -210,13 +201,13 @@ test('the rerun of a list includes the steps that derive values from it, but no 
 
 test('a rerun ends without a warning if only checks and other items follow', async (t) => {
   const project = await corrected(t, `each('copy', { 'a', 'b' }, function(key) change('cp ' .. key .. ' out') end)
-    step('look', function() process.sh { 'true', reads = true } end)`, 'printf new >a', { a: 'old', b: 'old' }, 'edition = 4');
+    step('look', function() process.sh { 'true', reads = true } end)`, 'printf new >a', { a: 'old', b: 'old' });
   assert.doesNotMatch(await project.exits(0, 'resume', '--rerun', 'copy/a'), /warning|uncommitted/);
 });
 
 test('every command that renews an idempotency key says so', async (t) => {
   const KEY = /Caution: "s" would get a new uuid or random value, and with a new idempotency key/;
-  const project = await edition4(t, `${BUILD} step('s', function() change('echo ' .. uuid()) end)`, 'rm online');
+  const project = await corrected(t, `${BUILD} step('s', function() change('echo ' .. uuid()) end)`, 'rm online');
   assert.match(await project.exits(2, 'resume', '--from', 'build'), KEY);
   assert.match((await project.runbook('rewind', '@last', '--to', 'build')).output, KEY);
   assert.match(await project.exits(1, 'resume', '--rerun', 's'), KEY);
@@ -224,7 +215,7 @@ test('every command that renews an idempotency key says so', async (t) => {
 });
 
 test('a step that the selection leaves out gets no warning', async (t) => {
-  const project = await edition4(t, `${BUILD} ${PAY} ${PACK}`);
+  const project = await corrected(t, `${BUILD} ${PAY} ${PACK}`);
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/\[s\]elect/, 's');
   await terminal.shows(/numbers of the steps/);

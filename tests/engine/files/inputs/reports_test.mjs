@@ -112,7 +112,7 @@ test('a failed script shows its failed line, but no part of a secret', async (t)
 });
 
 test('starting over keeps the parameters, the profile and the limit, and hides secrets', async (t) => {
-  const header = "edition = 3, params = { env = param.string {}, zone = param.string { default = 'a' }, key = param.secret {} }";
+  const header = "params = { env = param.string {}, zone = param.string { default = 'a' }, key = param.secret {} }";
   const files = { 'runbook.yaml': 'version: 1\nprofiles: { prod: {} }\n' };
   const project = await checkout(t, `${ORDER} each('host', { 'a', 'b' }, { limit = true }, verify)`, files, header);
   await project.exits(1, 'run', 'r.lua', '-p', 'env=eu west', '-p', 'key=hunter2hunter2', '--profile', 'prod', '--limit', 'a');
@@ -133,7 +133,7 @@ for (const [name, script, expected] of [
 ]) {
   test(`starting over does what the last session would have done: ${name}`, async (t) => {
     const project = await checkout(t, `${ORDER} step('check', verify) step('use', function() fs.write('out', p.v .. ' ' .. fs.read(p.f)) end)`,
-      { conf: 'old', 'sub/inner': 'inner' }, "edition = 3, params = { v = param.string { default = 'd', env = 'V' }, f = param.path { default = 'conf' } }");
+      { conf: 'old', 'sub/inner': 'inner' }, "params = { v = param.string { default = 'd', env = 'V' }, f = param.path { default = 'conf' } }");
     project.write('r.lua', `local p = ${project.read('r.lua')}`);
     project.env.V = 'env';
     const restart = (await project.follow(1, script)).match(/runbook run .*--restart.*/g).at(-1);
