@@ -1,12 +1,9 @@
-// Runs that CI jobs submit to a cluster, and released programs that read what today's program records about CI.
-// Needs `sh tests/real/setup.sh control_plane postgres released older_release`.
+// Runs that CI jobs submit to a cluster. Needs `sh tests/real/setup.sh control_plane postgres`.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { scheduledPrograms } from '../../support/released.mjs';
 import { COMMIT, GITHUB_JOB } from '../cli/checkouts.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
@@ -38,7 +35,7 @@ test('--on --continue warns about another commit, withholds its approval, and re
 
 test('a checkout at another commit moves a run to the cluster only with --accept-changes', async (t) => {
   const team = cluster.team(t);
-  const recipe = "recipe { edition = 3 } gate 'go' effect 'deploy'";
+  const recipe = "gate 'go' effect 'deploy'";
   const [ci, colleague] = [await team.checkout(recipe), await team.checkout(recipe)];
   await ci.sh(COMMIT);
   await colleague.sh(`${COMMIT}; ${COMMIT}`);
@@ -62,31 +59,3 @@ test('a run whose job has not started gets only the answers of its submission', 
     await expectExit(continueOnCluster(team, ci, '--approve', 'go'), code, /belongs to commit/);
   }
 });
-
-for (const [name, program] of Object.entries(scheduledPrograms)) {
-  test(`release ${name} reads and resumes a run with a CI job, answers, an expiry and another commit`, async (t) => {
-    const team = cluster.team(t);
-    const ci = await team.checkout("gate 'first' effect 'build' gate('go', { expires = '2s' }) effect 'deploy'", { env: GITHUB_JOB });
-    await ci.sh(COMMIT);
-    await expectExit(ci.runbook(...CONTINUE, '--approve', 'first'), 10);
-    await ci.sh(COMMIT);
-    await sleep(2100);
-    await expectExit(ci.runbook(...CONTINUE), 1, /RB1219/, /belongs to commit/);
-    for (const command of [['status'], ['status', '-o', 'json'], ['runs'], ['resume', '--approve', 'go']]) {
-      await expectExit(ci.start(program, ...command), 0);
-    }
-    assert.deepEqual(team.effects(), ['build', 'deploy']);
-  });
-
-  test(`an earlier run of the ${name} release gets an approval, unless it has stopped at that gate`, async (t) => {
-    const team = cluster.team(t);
-    const cron = await team.checkout("local p = recipe { params = { v = param.string {} } } effect('dump', 'test -e up') gate 'go' effect(p.v)");
-    const night = (v) => [...CONTINUE, '-p', `v=${v}`, '--approve', 'go'];
-    await expectExit(cron.start(program, ...night(1)), 1);
-    cron.write('up', '');
-    await expectExit(cron.runbook(...night(2)), 0);
-    await expectExit(cron.start(program, ...CONTINUE, '-p', 'v=3'), 10);
-    await expectExit(cron.runbook(...night(4)), 10);
-    assert.deepEqual(team.effects().filter((effect) => effect !== 'dump'), ['1', '2']);
-  });
-}

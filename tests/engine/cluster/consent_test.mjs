@@ -1,11 +1,11 @@
-// A failed command on a cluster, in edition 2. Needs `sh tests/real/setup.sh control_plane postgres`.
+// A failed command on a cluster. Needs `sh tests/real/setup.sh control_plane postgres`.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
 const cluster = await startManualCluster({ after });
-const RECIPE = "recipe { edition = 2 }\neffect('pay', 'test -e $HOME/online')";
+const RECIPE = "effect('pay', 'test -e $HOME/online')";
 
 function tick(team, day) {
   const [{ metadata, spec }] = JSON.parse(team.kubectl('get', 'cronjobs', '-o', 'json')).items;
@@ -31,7 +31,7 @@ test('a restarted job does not use the consent of its resume for a later failure
   const team = cluster.team(t);
   const evict = 'if rm $HOME/evict; then kill -TERM $PPID; sleep 600; fi';
   const handler = `on_fail({ reverts = false }, function() require('process').sh { '${evict}', idempotent = true } end)`;
-  const alice = await team.checkout(RECIPE.replace('\n', `\n${handler}\n`));
+  const alice = await team.checkout(`${handler}\n${RECIPE}`);
   const run = await alice.submit();
   await expectExit(team.job(run, 1)(), 1);
   await expectExit(alice.runbook('resume', run, '--detach'), 0);
@@ -39,18 +39,4 @@ test('a restarted job does not use the consent of its resume for a later failure
   await team.job(run, 2)().ended;
   await expectExit(team.job(run, 2)(), 12, /RB1234/);
   assert.deepEqual(team.effects(), ['pay', 'pay']);
-});
-
-test('a job takes the edition from the runbook.yaml that was sent with it', async (t) => {
-  const team = cluster.team(t);
-  const alice = await team.checkout(RECIPE.replace('edition = 2', ''));
-  const run = await alice.submit();
-  await expectExit(team.job(run, 1)(), 1);
-  alice.write('runbook.yaml', JSON.stringify({ ...JSON.parse(alice.read('runbook.yaml')), edition: 3 }));
-  for (const [submission, ...flags] of [[2], [3, '--update']]) {
-    await expectExit(alice.runbook('resume', run, '--detach', ...flags), 0);
-    await expectExit(team.job(run, submission)(), 1);
-  }
-  const events = (await alice.runbook('show', run, '-o', 'json')).stdout.trim().split('\n').map((line) => JSON.parse(line));
-  assert.deepEqual(events.filter(({ type }) => type === 'session.started').map(({ options }) => options.edition ?? 1), [1, 1, 3]);
 });

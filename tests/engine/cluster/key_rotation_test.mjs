@@ -1,13 +1,14 @@
-// Rotating the team key of a project that has schedules and cluster runs, also those of the released version.
-// Needs `sh tests/real/setup.sh control_plane postgres older_release`.
+// Rotating the team key of a project that has schedules and cluster runs, also those of the last release.
+// Needs `sh tests/real/setup.sh control_plane postgres last_release`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { STATE_KEY as OLD } from '../../support/postgres.mjs';
-import { isFormat2Release, olderProgram } from '../../support/released.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
+import { useReleasedSchema } from './released_schema.mjs';
 
 const NEW = 'c4'.repeat(32);
 const BOTH = `${NEW},${OLD}`;
@@ -86,68 +87,43 @@ test('key rotation on a cluster', async (t) => {
     await expectExit(alice.runbook('store', 'rekey'), 12, /still needed by:\s+run .*project files/);
   });
 
-  const skip = isFormat2Release && 'this release has no cluster jobs';
-  await t.test('the runs and schedules of the released program continue with that program', { skip }, async (t) => {
+  await t.test('the runs and schedules of the last release survive a rotation after the upgrade', async (t) => {
     const team = cluster.team(t);
-    const files = {
-      'first.lua': KEEPS, 'second.lua': KEEPS, 'remote.lua': KEEPS,
-      'waits.lua': "wait_until('signed', { suspend = true }, function() return false end)",
-    };
+    const files = { 'local.lua': KEEPS, 'remote.lua': KEEPS };
     const alice = await team.checkout("effect 'tick'", { files, env: { TOKEN: 'kept-4Bn7-value' } });
-    const released = (...args) => alice.start(olderProgram, ...args);
-    const init = ['store', 'init', '--state', cluster.db.url('postgres')];
+    const released = (...args) => alice.start(releasedProgram, ...args);
     const useKeys = (keys) => (alice.env.RUNBOOK_STATE_KEY = team.secrets['state-key'] = keys);
     let ticks = 0;
-    const ticksOnce = async () => {
-      await expectExit(tick(team, 'runbook-r-prod', olderProgram), 0);
+    const ticksOnce = async (program) => {
+      await expectExit(tick(team, 'runbook-r-prod', program), 0);
       assert.equal(team.effects().filter((effect) => effect === 'tick').length, ++ticks);
     };
-    await cluster.db.sql('DROP SCHEMA runbook CASCADE');
-    await expectExit(released(...init), 0);
+    const migrate = await useReleasedSchema(cluster.db, alice);
     await expectExit(released('run', 'r.lua', ...NIGHTLY, '--timeout', '1h'), 0);
-    await ticksOnce();
-    const local = [];
-    for (const recipe of ['first.lua', 'second.lua']) {
-      await expectExit(released('run', recipe), 10);
-      local.push(await cluster.db.sql(`SELECT id FROM runbook.run WHERE recipe = '${recipe}'`));
-    }
+    await ticksOnce(releasedProgram);
+    await expectExit(released('run', 'local.lua'), 10);
     const remote = (await expectExit(released('run', 'remote.lua', '--on', 'prod', '--detach', '--timeout', '1h'), 0)).stdout.trim();
     await expectExit(team.job(remote, 1)(), 10);
 
     useKeys(BOTH);
-    await expectExit(alice.runbook('doctor'), 0, new RegExp(`needed by .*run ${remote}.*schedule runbook-r-prod`));
     await expectExit(alice.runbook('store', 'rekey'), 50, /RB5008[^]*runbook store init/);
-    await expectExit(alice.runbook(...init), 0);
-
-    // Records that the released program does not know.
-    await expectExit(alice.runbook('run', 'r.lua', ...NIGHTLY, '--schedule-name', 'again'), 0);
-    await expectExit(tick(team, 'again'), 0);
-    await expectExit(alice.runbook('run', 'r.lua'), 0);
-    ticks += 2;
-    await expectExit(alice.runbook('run', 'waits.lua', ...NIGHTLY, '--schedule-name', 'signing'), 0);
-    await expectExit(tick(team, 'signing'), 10);
-    await tick(team, 'signing').ended;
-    assert.equal((await lastTick(alice, 'signing')).state, 'skipped');
-
+    await migrate();
+    await expectExit(alice.runbook('doctor'), 0, new RegExp(`needed by .*run ${remote}.*schedule runbook-r-prod`));
     const needs = `by:\\n  run ${remote} of remote.lua \\(job options, project files\\)\\n  schedule runbook-r-prod.*\\nKeep`;
     await expectExit(alice.runbook('store', 'rekey'), 12, /Re-encrypted [1-9]/, new RegExp(needs));
     await ticksOnce();
     team.secrets['state-key'] = OLD; // a cluster whose secret has not been updated
     await ticksOnce();
     useKeys(BOTH);
-    await expectExit(released('resume', remote, '--approve', 'go', '--detach'), 0);
+    await expectExit(alice.runbook('resume', remote, '--approve', 'go', '--detach'), 0);
     await expectExit(team.job(remote, 2)(), 0);
-    await expectExit(released('run', 'r.lua', ...NIGHTLY), 0);
+    await expectExit(alice.runbook('run', 'r.lua', ...NIGHTLY), 0);
     await expectExit(alice.runbook('store', 'rekey'), 0, /is retired/);
 
-    useKeys(OLD);
-    await expectExit(released('run', 'r.lua'), 50, /has retired key[^]*list it first/);
     useKeys(NEW);
     await ticksOnce();
     await alice.sh('rm -r .runbook');
-    await expectExit(released('resume', local[0], '--approve', 'go'), 0);
-    await expectExit(alice.runbook('resume', local[1], '--approve', 'go'), 0);
-    await expectExit(released('runs'), 0, /waiting/);
-    assert.deepEqual(team.effects().filter((effect) => effect !== 'tick'), ['before', 'before', 'before', 'after', 'after', 'after']);
+    await expectExit(alice.runbook('resume', 'local.lua', '--approve', 'go'), 0);
+    assert.deepEqual(team.effects().filter((effect) => effect !== 'tick'), ['before', 'before', 'after', 'after']);
   });
 });

@@ -5,11 +5,12 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { STATE_KEY } from '../../support/postgres.mjs';
-import { isFormat2Release, scheduledPrograms } from '../../support/released.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { expectExit } from './manual_cluster.mjs';
-import { api, CLUSTER_WAIT, HOST, putVariable, taskPatch } from './nomad.mjs';
+import { api, CLUSTER_WAIT, HOST, putVariable } from './nomad.mjs';
 import { SECRETS, Site } from './nomad_site.mjs';
+import { useReleasedSchema } from './released_schema.mjs';
 import { runIn } from './run_id.mjs';
 import { startWebhook } from './webhook.mjs';
 
@@ -180,28 +181,25 @@ test('after a restore, a finished job stops the resume that would repeat it', as
   assert.deepEqual(bob.lines('done'), ['pay 0', 'early 0']);
 });
 
-for (const [commit, program] of Object.entries(scheduledPrograms)) {
-  test(`a stopped schedule of ${commit} can be managed, and ticks with its own program`, { skip: isFormat2Release && 'this release has no schedules' }, async (t) => {
-    const recipe = `old-${commit}.lua`;
-    const settings = { patch: taskPatch({ Config: { command: program } }) };
-    const { alice } = await Site.create(t, { settings, files: { [recipe]: 'output { a = 1 }' } });
-    await expectExit(alice.runbook('run', recipe), 0);
-    await expectExit(alice.start(program, 'run', recipe, '--on', 'prod', '--schedule', DISTANT, '--cancel-on-failure'), 0);
-    const listed = async () => (await json(alice, 'list')).schedules[0];
-    const { job } = await listed();
-    const { TaskGroups } = await api('GET', `job/${job}`);
-    assert.equal(TaskGroups[0].Tasks[0].Config.command, program);
-    await api('DELETE', `job/${job}`);
-    assert.equal((await listed()).state, 'paused');
-    await json(alice, 'pause', recipe);
-    await api('PUT', 'system/gc');
-    await json(alice, 'resume', recipe);
-    assert.deepEqual((await api('GET', `job/${job}`)).TaskGroups, TaskGroups);
-    await json(alice, 'trigger', recipe);
-    await idle();
-    const [{ last, command }] = (await json(alice, 'list', job)).schedules;
-    assert.deepEqual([last.state, command], ['ok', `runbook run ${recipe} --on prod --schedule '${DISTANT}' --cancel-on-failure`]);
-    await json(alice, 'remove', recipe);
-    assert.equal(await listed(), undefined);
-  });
-}
+test('a stopped schedule of the last release can be managed, and ticks on upgraded clients', async (t) => {
+  const recipe = 'old.lua';
+  const { alice, database } = await Site.create(t, { files: { [recipe]: 'output { a = 1 }' } });
+  const migrate = await useReleasedSchema(database, alice);
+  await expectExit(alice.start(releasedProgram, 'run', recipe, '--on', 'prod', '--schedule', DISTANT, '--cancel-on-failure'), 0);
+  await migrate();
+  const listed = async () => (await json(alice, 'list')).schedules[0];
+  const { job } = await listed();
+  const { TaskGroups } = await api('GET', `job/${job}`);
+  await api('DELETE', `job/${job}`);
+  assert.equal((await listed()).state, 'paused');
+  await json(alice, 'pause', recipe);
+  await api('PUT', 'system/gc');
+  await json(alice, 'resume', recipe);
+  assert.deepEqual((await api('GET', `job/${job}`)).TaskGroups, TaskGroups);
+  await json(alice, 'trigger', recipe);
+  await idle();
+  const [{ last, command }] = (await json(alice, 'list', job)).schedules;
+  assert.deepEqual([last.state, command], ['ok', `runbook run ${recipe} --on prod --schedule '${DISTANT}' --cancel-on-failure`]);
+  await json(alice, 'remove', recipe);
+  assert.equal(await listed(), undefined);
+});

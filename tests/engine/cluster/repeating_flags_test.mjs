@@ -13,9 +13,9 @@ const RESTART = ['run', 'r.lua', '--restart', '--yes'];
 const REPEATED = ['order', 'pay', 'pay', 'clean'];
 
 /** The last step fails once. Afterwards, it waits while the node has the file `hold`. */
-async function failed(t, { isLocal = false, edition = 3 } = {}) {
+async function failed(t, { isLocal = false } = {}) {
   const team = cluster.team(t);
-  const project = await team.checkout(`recipe { edition = ${edition}, params = { site = param.string { default = 'a' } } }
+  const project = await team.checkout(`recipe { params = { site = param.string { default = 'a' } } }
     finally(function() effect 'clean' end)
     effect 'order'
     effect 'pay'
@@ -54,7 +54,7 @@ test('with --on, --from moves a local run to the cluster', async (t) => {
 });
 
 test('each row of the table of options that has --on prints it', async (t) => {
-  const { team, project, run } = await failed(t, { edition: 4 });
+  const { team, project, run } = await failed(t);
   const onCluster = ['--on', 'prod', '--detach'];
   const situations = {
     replace: [['status', run], /runbook run r\.lua --on prod --restart/],
@@ -118,7 +118,7 @@ test('a restart says why it keeps a run whose lock only the job can compute', as
 
 test('after a committed fix, a job names the step that holds the old commit', async (t) => {
   const team = cluster.team(t);
-  const project = await team.checkout(`recipe { edition = 3 }
+  const project = await team.checkout(`recipe {}
     step('commit', function() return require('process').sh { 'cat ${team.node.path('head')}', reads = true }.text end)
     gate 'go'`);
   const commit = () => project.sh(`git -c user.name=a -c user.email=a@b commit -qm x --allow-empty; git rev-parse HEAD >${team.node.path('head')}`);
@@ -181,7 +181,7 @@ for (const [name, args, code, pattern, added, effects] of [
 ]) {
   test(`the printed command that ${name} stays on the cluster`, async (t) => {
     const team = cluster.team(t);
-    const project = await team.checkout(`local p = recipe { edition = 3, params = { site = param.string {} } }
+    const project = await team.checkout(`local p = recipe { params = { site = param.string {} } }
       step('deploy', function() require('process').sh('echo ' .. p.site .. ' >>${team.node.path('effects')}') end)
       step('check', function() assert(fs.exists '${team.node.path('online')}') end)`);
     await expectExit(team.job(await project.submit('-p', 'site=a'), 1)(), 1);
@@ -195,7 +195,7 @@ for (const [name, args, code, pattern, added, effects] of [
 
 test('a job compares an edited constant with the sources in PostgreSQL, and its command repairs the run', async (t) => {
   const team = cluster.team(t);
-  const project = await team.checkout(`recipe { edition = 3 }
+  const project = await team.checkout(`recipe {}
     local PORT = 'port-a'
     step('deploy', function() fs.write('${team.node.path('live')}', PORT) end)
     gate 'go'`);
@@ -213,7 +213,7 @@ test('a job compares an edited constant with the sources in PostgreSQL, and its 
 
 test("printed restarts are confirmed, and name no path of a job's workspace", async (t) => {
   const team = cluster.team(t);
-  const project = await team.checkout(`recipe { edition = 3, params = { file = param.path {}, site = param.string {} } }
+  const project = await team.checkout(`recipe { params = { file = param.path {}, site = param.string {} } }
     effect 'pay' effect('check', 'false')`, { files: { conf: '' } });
   await expectExit(team.job(await project.submit('-p', 'file=conf', '-p', 'site=a'), 1)(), 1, /runbook run r.lua -p file=conf /);
   await expectExit(project.runbook('resume', '-p', 'site=b', '--detach'), 12, /site=b --restart --yes --on prod/);

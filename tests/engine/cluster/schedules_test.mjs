@@ -1,5 +1,5 @@
 // `runbook schedule` and ticks, with a real Kubernetes API server and its controllers. The tests execute the pods.
-// Needs `sh tests/real/setup.sh control_plane postgres older_release released`.
+// Needs `sh tests/real/setup.sh control_plane postgres last_release`.
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,8 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { cache, runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { isFormat2Release, scheduledPrograms } from '../../support/released.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
+import { useReleasedSchema } from './released_schema.mjs';
 import { startWebhook } from './webhook.mjs';
 
 const NEVER = '0 0 30 2 *';
@@ -328,27 +329,27 @@ test('schedules on Kubernetes', async (t) => {
     assert.equal(team.names('cronjobs').length, 1);
   });
 
-  for (const [commit, program] of Object.entries(scheduledPrograms)) {
-    await t.test(`a schedule of ${commit} keeps ticking, and can be managed`, { skip: isFormat2Release && 'this release has no schedules' }, async (t) => {
-      const team = cluster.team(t);
-      const alice = await team.checkout(RECIPE, { files: { 'other.lua': 'output { a = 1 }' } });
-      await expectExit(alice.start(program, ...creation(NEVER, '-p', 'db=old', '--timeout', '10m')), 0);
-      await expectExit(alice.runbook('run', 'other.lua', ...creation(NEVER, '--schedule-name', 'today').slice(2)), 0);
-      await expectExit(tick(team, 'today', 1), 0);
-      team.program = program;
-      for (const action of ['pause', 'resume']) {
-        await expectExit(alice.runbook('schedule', action, 'r.lua'), 0);
-        assert.equal(items(team, 'cronjobs')[0].spec.suspend, action === 'pause');
-        if (action === 'resume') await expectExit(tick(team, 'r-prod', 1), 0);
-      }
-      for (let i = 0; i < 2; i++) await execute(team, (await json(alice, 'schedule', 'trigger', 'r')).triggered);
-      const [{ params, ticks, command }] = await listed(alice, 'r.lua');
-      assert.deepEqual([params, ticks.map(({ state }) => state)], [{ db: 'old' }, ['ok', 'ok', 'ok']]);
-      assert.equal(command, `runbook run r.lua --on prod --schedule '${NEVER}' -p db=old --timeout 10m`);
-      await expectExit(alice.runbook('schedule', 'list', 'r.lua'), 0, /command +runbook run r.lua/);
-      await completeJobs(team);
-      for (const name of ['r.lua', 'today']) await expectExit(alice.runbook('schedule', 'remove', name), 0);
-      await waitUntil(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0, { every: 1 });
-    });
-  }
+  // This replaces the database's schema, so it comes last.
+  await t.test('a schedule of the last release ticks with the new image, and can be managed', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout(RECIPE, { files: { 'other.lua': 'output { a = 1 }' } });
+    const migrate = await useReleasedSchema(cluster.db, alice);
+    await expectExit(alice.start(releasedProgram, ...creation(NEVER, '-p', 'db=old', '--timeout', '10m')), 0);
+    await migrate();
+    await expectExit(alice.runbook('run', 'other.lua', ...creation(NEVER, '--schedule-name', 'today').slice(2)), 0);
+    await expectExit(tick(team, 'today', 1), 0);
+    for (const action of ['pause', 'resume']) {
+      await expectExit(alice.runbook('schedule', action, 'r.lua'), 0);
+      assert.equal(items(team, 'cronjobs')[0].spec.suspend, action === 'pause');
+      if (action === 'resume') await expectExit(tick(team, 'r-prod', 1), 0);
+    }
+    for (let i = 0; i < 2; i++) await execute(team, (await json(alice, 'schedule', 'trigger', 'r')).triggered);
+    const [{ params, ticks, command }] = await listed(alice, 'r.lua');
+    assert.deepEqual([params, ticks.map(({ state }) => state)], [{ db: 'old' }, ['ok', 'ok', 'ok']]);
+    assert.equal(command, `runbook run r.lua --on prod --schedule '${NEVER}' -p db=old --timeout 10m`);
+    await expectExit(alice.runbook('schedule', 'list', 'r.lua'), 0, /command +runbook run r.lua/);
+    await completeJobs(team);
+    for (const name of ['r.lua', 'today']) await expectExit(alice.runbook('schedule', 'remove', name), 0);
+    await waitUntil(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0, { every: 1 });
+  });
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { cache, Project, runbook, top } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
-import { olderProgram } from '../../support/released.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 import { expectExit } from './manual_cluster.mjs';
 
 const HOST = '10.99.0.1';
@@ -141,8 +141,11 @@ export class Guide {
         await problems({ state }, /^database: .*is not yours.* -> correct clusters.prod.state/)(t);
       },
       'doctor reports an image with the released version': async (t) => {
-        const image = await this.image(t, 'old', 'COPY runbook /usr/bin/', `strip -o runbook '${olderProgram}'`);
-        await problems({ image }, /^image: the job has .*, but you have .* -> build an image/)(t);
+        const image = await this.image(t, 'old', 'COPY runbook /usr/bin/', `strip -o runbook '${releasedProgram}'`);
+        // The current build has the version of the last release until that is raised.
+        const [released, current] = await Promise.all([releasedProgram, runbook].map((program) => this.user.sh(`'${program}' version | head -n 1`)));
+        const ofImage = released === current ? [] : [/^image: the job has .*, but you have .* -> build an image/];
+        await problems({ image }, ...ofImage, /^schema: .*has format 2, but this version of runbook uses format 1/)(t);
       },
       'doctor reports an image without runbook': async (t) => {
         await problems({ image: await this.image(t, 'empty', 'RUN rm /usr/bin/runbook') }, /^image: .* -> install runbook/)(t);

@@ -1,13 +1,14 @@
-// Jobs and schedules when the submitter and the image have different versions, as docs/upgrading.md describes them.
-// Needs `sh tests/real/setup.sh control_plane postgres older_release released`.
+// The runs and schedules of the last release, while a team upgrades as docs/upgrading.md describes.
+// Needs `sh tests/real/setup.sh control_plane postgres last_release`.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 
 import { runbook } from '../../support/project.mjs';
-import { waitUntil } from '../../support/wait.mjs';
-import { isBeforeV03, isFormat2Release, olderCommit, olderProgram, scheduledPrograms } from '../../support/released.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
+import { useReleasedSchema } from './released_schema.mjs';
 
+const cluster = await startManualCluster({ after });
 const RUN = ['run', 'r.lua', '--on', 'prod'];
 const SCHEDULE = [...RUN, '--schedule', '30 2 * * *'];
 
@@ -16,68 +17,44 @@ function tick(team, day) {
   return team.startPod(spec.jobTemplate.spec.template.spec, `${metadata.name}-${Date.UTC(2030, 0, day, 2, 30) / 60000}`);
 }
 
-async function versionOf(project, program) {
-  const { stdout } = await expectExit(project.start(program, '--version'), 0);
-  return /\d+\.\d+\.\d+/.exec(stdout)[0];
-}
+test('a run and its pending job continue after the migration, but only with the new image', async (t) => {
+  const team = cluster.team(t);
+  const alice = await team.checkout("effect 'a' gate 'first' effect 'b' gate 'second' effect 'c'", { settings: { workspace: 'ephemeral' } });
+  const migrate = await useReleasedSchema(cluster.db, alice);
+  const run = (await expectExit(alice.start(releasedProgram, ...RUN, '--detach'), 0)).stdout.trim();
+  team.program = releasedProgram;
+  await expectExit(team.job(run, 1)(), 10);
+  await expectExit(alice.start(releasedProgram, 'resume', run, '--approve', 'first', '--detach'), 0);
+  await expectExit(alice.runbook('status', run), 50, /RB5008[^]*runbook store init/);
 
-test('a cluster during an upgrade', { skip: isFormat2Release && 'this release has no cluster jobs' }, async (t) => {
-  const cluster = await startManualCluster(t);
+  await migrate();
+  await expectExit(alice.start(releasedProgram, 'resume', run, '--detach'), 50, /RB5003/);
+  await expectExit(team.job(run, 2)(), 50, /RB5003/);
+  assert.deepEqual(team.effects(), ['a']);
+  team.program = runbook;
+  await expectExit(team.job(run, 2)(), 10);
+  await expectExit(alice.runbook('resume', run, '--approve', 'second', '--detach'), 0);
+  await expectExit(team.job(run, 3)(), 0);
+  assert.deepEqual([team.effects(), (await alice.status(run)).state], [['a', 'b', 'c'], 'ok']);
+});
 
-  const skip = !olderCommit.startsWith('7fbe7c6') && 'this release has runbook stop';
-  await t.test('a released job ignores a stop, and the released program resumes a stopped run', { skip }, async (t) => {
-    const team = cluster.team(t);
-    const alice = await team.checkout(`effect('a', 'until test -e ${team.node.path('go')}; do sleep 0.05; done') effect 'b'`);
-    const run = (await expectExit(alice.start(olderProgram, ...RUN, '--detach'), 0)).stdout.trim();
-    await expectExit(alice.runbook('stop', run), 0);
-    await expectExit(alice.start(olderProgram, 'resume', run, '--detach'), 0);
-    team.program = olderProgram;
-    const pod = team.job(run, 2)();
-    await waitUntil(() => team.effects().length > 0, { process: pod });
-    await expectExit(alice.runbook('stop', run, '--now'), 20, /older version/);
-    team.node.write('go', '');
-    await expectExit(pod, 0);
-    assert.deepEqual(team.effects(), ['a', 'b']);
-  });
+test('after the migration, a schedule ticks only with the new image, and can be replaced', async (t) => {
+  const team = cluster.team(t);
+  const alice = await team.checkout("effect 'a'");
+  const migrate = await useReleasedSchema(cluster.db, alice);
+  await expectExit(alice.start(releasedProgram, ...SCHEDULE, '--timeout', '1h'), 0);
+  team.program = releasedProgram;
+  await expectExit(tick(team, 1), 0);
 
-  for (const [commit, program] of Object.entries(scheduledPrograms)) {
-    await t.test(`a run of ${commit} continues with the old image, and then with the new one`, async (t) => {
-      const team = cluster.team(t);
-      const alice = await team.checkout("effect 'a' gate 'first' effect 'b' gate 'second' effect 'c'", { settings: { workspace: 'ephemeral' } });
-      const run = (await expectExit(alice.start(program, ...RUN, '--detach'), 0)).stdout.trim();
-      team.program = program;
-      await expectExit(team.job(run, 1)(), 10);
-      await expectExit(alice.runbook('resume', run, '--approve', 'first', '--detach'), 0);
-      await expectExit(team.job(run, 2)(), 10);
-      assert.deepEqual(team.effects(), ['a', 'b']);
-      await expectExit(alice.start(program, 'resume', run, '--approve', 'second', '--detach'), 0);
-      team.program = runbook;
-      const { output } = await expectExit(team.job(run, 3)(), 0);
-      // Since 0.3.0, a session saves its edits of tracked files.
-      assert.equal(/warning: an older version of runbook executed the previous session/.test(output), isBeforeV03(commit), output);
-      assert.deepEqual([team.effects(), (await alice.status(run)).state], [['a', 'b', 'c'], 'ok']);
-    });
+  await migrate();
+  await expectExit(tick(team, 2), 50, /RB5003/);
+  team.program = runbook;
+  await expectExit(tick(team, 1), 0, /Nothing to do/);
+  assert.deepEqual(team.effects(), ['a']);
+  await expectExit(tick(team, 2), 0);
 
-    await t.test(`a schedule of ${commit} fires with either image, and a new one needs an image of its version`, async (t) => {
-      const team = cluster.team(t);
-      const alice = await team.checkout("effect 'a'");
-      await expectExit(alice.start(program, ...SCHEDULE, '--timeout', '1h'), 0);
-      await expectExit(tick(team, 1), 0);
-      team.program = program;
-      await expectExit(tick(team, 1), 0, /Nothing to do/);
-      await expectExit(tick(team, 2), 0);
-      await expectExit(alice.runbook('schedule', 'list', 'r.lua'), 0, /command +runbook run r.lua --on prod --schedule '30 2 \* \* \*' --timeout 1h\n/);
-
-      await expectExit(alice.runbook(...SCHEDULE), 0, /Replaced/, /--timeout was 1h and is now not set/);
-      // The current build has the version of the newest release until that is raised.
-      const isSameVersion = await versionOf(alice, program) === await versionOf(alice, runbook);
-      if (isSameVersion) await expectExit(tick(team, 3), 0);
-      else await expectExit(tick(team, 3), 1, /RB5003/);
-      const effects = isSameVersion ? ['a', 'a', 'a'] : ['a', 'a'];
-      assert.deepEqual(team.effects(), effects);
-      team.program = runbook;
-      await expectExit(tick(team, 4), 0);
-      assert.deepEqual(team.effects(), [...effects, 'a']);
-    });
-  }
+  await expectExit(alice.runbook('schedule', 'list', 'r.lua'), 0, /command +runbook run r.lua --on prod --schedule '30 2 \* \* \*' --timeout 1h\n/);
+  await expectExit(alice.runbook(...SCHEDULE), 0, /Replaced/, /--timeout was 1h and is now not set/);
+  await expectExit(tick(team, 3), 0);
+  assert.deepEqual(team.effects(), ['a', 'a', 'a']);
 });

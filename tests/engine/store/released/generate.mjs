@@ -1,11 +1,12 @@
 // Records a store with a released program: node generate.mjs PROGRAM sqlite|postgresql RELEASE
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 
 import { waitUntil } from '../../../support/wait.mjs';
-import { StoredProject } from './stored_project.mjs';
+import { StoredProject, toLines } from './stored_project.mjs';
 
 const RUNS = {
   finished: { exit: 0, flags: ['--approve', 'publish'] },
@@ -28,14 +29,7 @@ async function record(project, name, { exit, flags = [], failAt = '', killAt = '
     engine.child.kill('SIGKILL');
   }
   assert.equal((await engine.ended).code, exit, engine.output);
-  // The reaper outlives the engine: it stops the command, and then releases its lock and the lease.
-  await project.sh(`find . -name children.lock | xargs -rn1 python3 -c 'import fcntl, sys; fcntl.lockf(open(sys.argv[1], "a"), fcntl.LOCK_EX)'`);
-  if (project.db) await waitUntil(async () => !(await project.db.sql('SELECT 1 FROM runbook.run_lease WHERE owner IS NOT NULL')));
-}
-
-/** Formats an object as JSON with one member on each line. */
-function toLines(object) {
-  return `{\n${Object.entries(object).map((pair) => pair.map((part) => JSON.stringify(part)).join(': ')).join(',\n')}\n}\n`;
+  await project.waitForReaper();
 }
 
 test(`record a ${backend} store of ${release}`, async (t) => {
@@ -47,9 +41,7 @@ test(`record a ${backend} store of ${release}`, async (t) => {
   printed['state finished --history'] = await project.json('state', 'finished', '--history');
   for (const { run } of printed.runs) printed[`status ${run}`] = await project.json('status', run);
 
-  const directory = new URL(`stores/${backend}-${await project.format()}-${release}/`, import.meta.url);
-  fs.mkdirSync(directory); // fails rather than replace a recorded store
-  fs.writeFileSync(new URL('store.sql', directory), await project.dump());
-  fs.writeFileSync(new URL('files.json', directory), toLines(project.files()));
-  fs.writeFileSync(new URL('printed.json', directory), toLines(printed));
+  const directory = fileURLToPath(new URL(`stores/${backend}-${await project.format()}-${release}`, import.meta.url));
+  await project.save(directory);
+  fs.writeFileSync(join(directory, 'printed.json'), toLines(printed));
 });

@@ -1,10 +1,9 @@
-// A released version stores a checkout's run and named deployment in the home directory, and this version continues them.
+// Up to version 0.5.0, a checkout's runs and named deployments could be stored in the home directory. This version continues them.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { Chain, deploy } from '../../../modules/eth/deployments.mjs';
 import { Project, runbook } from '../../../support/project.mjs';
-import { releasedProgram } from '../../../support/released.mjs';
 
 test('the run resumes in the home directory, and the contract is not deployed again', async (t) => {
   const home = new Project(t);
@@ -14,12 +13,13 @@ test('the run resumes in the home directory, and the contract is not deployed ag
     assert.equal(code, expected, output);
     return output;
   };
-  await home.sh(`${releasedProgram} new hello.lua; git init -q shop`);
+  await home.exits(0, 'new', 'hello.lua');
   home.write('shop/deploy.lua', `${home.read(chain.recipe(deploy()))}
     step('before', function() require('process').sh 'pwd >>ledger' end)
     gate 'go'
     step('after', function() require('process').sh 'pwd >>ledger' end)`);
-  await inShop(10, releasedProgram, 'run', 'deploy.lua');
+  await inShop(10, runbook, 'run', 'deploy.lua');
+  await home.sh('git init -q shop'); // only now, so that the run is in the home directory
   const contracts = await chain.contracts();
   assert.equal(contracts.length, 1);
 

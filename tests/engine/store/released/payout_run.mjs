@@ -1,7 +1,7 @@
 // A run with commands and one payment on its own chain, which a released version starts.
 import assert from 'node:assert/strict';
 
-import { fundAccount, rpc, start } from '../../../conformance/systems/eth.mjs';
+import { rpc, start } from '../../../conformance/systems/eth.mjs';
 import { runbook } from '../../../support/project.mjs';
 import { releasedProgram } from '../../../support/released.mjs';
 import { listen } from '../../../support/traps.mjs';
@@ -11,6 +11,8 @@ import { waitUntil } from '../../../support/wait.mjs';
 export const PAYMENT = 'payout/alice';
 
 const RECIPIENT = '0x00000000000000000000000000000000000a11ce';
+// The first of anvil's funded accounts.
+const KEY = '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80';
 const AMOUNT = 1000;
 
 // A block is mined only after this many reads of the nonce. A program that does not wait therefore meets a pending transaction.
@@ -44,7 +46,7 @@ export class PayoutRun {
     const run = new PayoutRun();
     run.#project = project;
     run.#node = (await start(project, '--no-mining')).url;
-    await fundAccount(project, run.#node);
+    project.env.KEY = KEY;
     project.write('payout.lua', recipe(await run.#startProxy(), edition));
     if (state === 'finished') {
       run.#isMining = true;

@@ -1,11 +1,12 @@
-// Version 0.6.0 interrupts a payment and records an operator's repair. This version then resumes or undoes the run.
-// Needs `sh tests/real/setup.sh postgres released`.
+// The last release interrupts a payment and records an operator's repair. This version then resumes or undoes the run.
+// Needs `sh tests/real/setup.sh postgres last_release`.
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 
 import { startPostgres } from '../../../support/postgres.mjs';
-import { Project } from '../../../support/project.mjs';
+import { Project, runbook } from '../../../support/project.mjs';
 import { seed } from '../../../support/random.mjs';
+import { releasedProgram } from '../../../support/released.mjs';
 import { sampled } from '../../../support/share.mjs';
 import { PAYMENT, PayoutRun } from './payout_run.mjs';
 
@@ -71,8 +72,10 @@ async function checkUndo(run, flags) {
 function declareTests({ name, command, state, permitted, exit = 0, undoFlags = [] }, index, newProject) {
   const edition = (index + seed) % 2 === 0 ? 1 : 3;
   async function repairedRun(t) {
-    const run = await PayoutRun.leftByRelease(newProject(t), state, edition);
+    const project = await newProject(t);
+    const run = await PayoutRun.leftByRelease(project, state, edition);
     await run.released(0, ...command.args);
+    await project.migrate?.();
     if (state === 'late') await run.mine();
     return run;
   }
@@ -96,11 +99,21 @@ describe('SQLite', { concurrency: 2 }, () => {
   for (const [index, one] of sampled(CASES).entries()) declareTests(one, index, (t) => new Project(t));
 });
 
-const db = await startPostgres({ after });
-let projects = 0;
+const server = await startPostgres({ after }, { init: false });
+await server.sql('CREATE ROLE runbook ROLE alice');
+let databases = 0;
+
+/** Returns a checkout whose database the last release has set up. */
+async function sharedProject(t) {
+  const db = await server.database(`d${++databases}`);
+  const project = db.checkout(t);
+  const init = (program) => project.sh(`'${program}' store init --state ${db.url('postgres')}`);
+  await init(releasedProgram);
+  return Object.assign(project, { migrate: () => init(runbook) });
+}
 
 describe('PostgreSQL', { concurrency: 2 }, () => {
   for (const [index, wanted] of sampled(SHARED_CASES).entries()) {
-    declareTests(CASES.find(({ name }) => name === wanted), index, (t) => db.checkout(t, 'alice', { RUNBOOK_PROJECT: `p${++projects}` }));
+    declareTests(CASES.find(({ name }) => name === wanted), index, sharedProject);
   }
 });

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 
 import { Project } from '../../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 
 const UNSHARE = ['unshare', ...(process.getuid() === 0 ? [] : ['--map-root-user']), '--mount', '--uts'];
 const ENTER = `hostname example
@@ -24,11 +25,20 @@ for name in 'page_size', 'auto_vacuum', 'journal_mode', 'application_id', 'user_
     print(f'PRAGMA {name} =', str(database.execute(f'PRAGMA {name}').fetchone()[0]) + ';')
 print(*database.iterdump(), sep='\\n')`;
 
+/** Formats an object as JSON with one member on each line. */
+export function toLines(object) {
+  return `{\n${Object.entries(object).map((pair) => pair.map((part) => JSON.stringify(part)).join(': ')).join(',\n')}\n}\n`;
+}
+
 export class StoredProject extends Project {
+  /** Both output streams of the last command that `exits` ran. */
+  output = '';
+
   /** Returns an empty project that runs `program`. `backend` is sqlite or postgresql. */
   static async create(t, program, backend) {
     const project = new StoredProject(t, { HOME: '/srv', TOKEN: 'given-token' });
     project.program = program;
+    project.env.PATH = project.env.PATH.replace(project.root, '/srv');
     project.write('runbook', '');
     project.write('boot_id', `${randomUUID()}\n`);
     fs.mkdirSync(project.path('project'));
@@ -49,7 +59,21 @@ export class StoredProject extends Project {
   async exits(expected, ...args) {
     const { code, stdout, output } = await this.launch(args).ended;
     assert.equal(code, expected, `runbook ${args.join(' ')}\n${output}`);
+    this.output = output;
     return stdout;
+  }
+
+  /** Runs the first command that the last output suggests and that matches `pattern`. */
+  follow(expected, pattern) {
+    const command = this.output.match(/(?<=^ +|: )runbook .*/gm)?.find((line) => line.match(pattern));
+    assert.ok(command, `no suggestion matches ${pattern}:\n${this.output}`);
+    return this.exits(expected, ...command.match(/'[^']*'|\S+/g).slice(1).map((word) => word.replaceAll("'", '')));
+  }
+
+  /** Waits for the reaper, which outlives the engine: it stops the command, and then releases its lock and the lease. */
+  async waitForReaper() {
+    await this.sh(`find . -name children.lock | xargs -rn1 python3 -c 'import fcntl, sys; fcntl.lockf(open(sys.argv[1], "a"), fcntl.LOCK_EX)'`);
+    if (this.db) await waitUntil(async () => !(await this.db.sql('SELECT 1 FROM runbook.run_lease WHERE owner IS NOT NULL')));
   }
 
   async json(...args) {
@@ -80,20 +104,28 @@ export class StoredProject extends Project {
     return Number(this.db ? await this.db.sql('SELECT max(format) FROM runbook.version') : /user_version = (\d+)/.exec(await this.dump())[1]);
   }
 
-  /** Returns the content of each file by path, and null for a directory. A shared store must work without local copies. */
-  files() {
+  /** Returns the content of each file by path: null for a directory, and `{ link }` for a link. A shared store must work without local copies. */
+  #files() {
     const omitted = this.db ? '.runbook' : '.runbook/state.db';
     const names = fs.readdirSync(this.path('project'), { recursive: true }).filter((name) => !name.startsWith(omitted));
     return Object.fromEntries(names.sort().map((name) => {
       const path = this.path(`project/${name}`);
+      if (fs.lstatSync(path).isSymbolicLink()) return [name, { link: fs.readlinkSync(path) }];
       return [name, fs.statSync(path).isDirectory() ? null : fs.readFileSync(path, 'latin1')];
     }));
   }
 
-  /** Restores the results of files() and dump() from a directory. */
+  /** Saves the files and the database in a new directory. Fails rather than replace a recorded store. */
+  async save(directory) {
+    fs.mkdirSync(directory);
+    fs.writeFileSync(join(directory, 'store.sql'), await this.dump());
+    fs.writeFileSync(join(directory, 'files.json'), toLines(this.#files()));
+  }
+
   async restore(directory) {
     for (const [name, content] of Object.entries(JSON.parse(fs.readFileSync(join(directory, 'files.json'), 'utf8')))) {
       if (content === null) fs.mkdirSync(this.path(`project/${name}`), { mode: 0o700 });
+      else if (typeof content === 'object') fs.symlinkSync(content.link, this.path(`project/${name}`));
       else this.write(`project/${name}`, Buffer.from(content, 'latin1'), 0o600);
     }
     const sql = fs.readFileSync(join(directory, 'store.sql'), 'utf8');

@@ -1,0 +1,74 @@
+PRAGMA page_size = 4096;
+PRAGMA auto_vacuum = 0;
+PRAGMA journal_mode = wal;
+PRAGMA application_id = 1919836779;
+PRAGMA user_version = 3;
+BEGIN TRANSACTION;
+CREATE TABLE blob (hash TEXT NOT NULL UNIQUE, content BLOB NOT NULL);
+INSERT INTO "blob" VALUES('224a77e8f2efab81ec8b7c63e3527d6b57f9e2e8fee5f2807a3472830a9a767c',X'6C6F63616C2070726F6D707473203D2072657175697265202770726F6D707473270A6C6F63616C2070203D20726563697065207B2065646974696F6E203D2034207D0A6C6F63616C20646174612C2066732C2070726F63657373203D2072657175697265202764617461272C207265717569726520276673272C2072657175697265202770726F63657373270A6C6F63616C2066756E6374696F6E20656666656374286E616D65290A20206C6F63616C20736372697074203D20275B2021202D65202262726F6B656E2D243022205D202626206563686F2022243022203E3E6C6564676572202626207768696C65205B202D65202268616E672D243022205D3B20646F20736C65657020313B20646F6E65270A202070726F636573732E72756E207B20277368272C20272D63272C207363726970742C206E616D65207D0A202072657475726E206E616D650A656E640A6C6F63616C2066756E6374696F6E20616374286E616D65292072657475726E2073746570286E616D652C2066756E6374696F6E28292072657475726E20656666656374286E616D652920656E642920656E640A66696E616C6C792866756E6374696F6E2829206566666563742027756E6C6F636B2720656E64290A7374657028276E6574776F726B272C207B20756E646F203D2066756E6374696F6E282920656666656374202764656C657465206E6574776F726B2720656E64207D2C2066756E6374696F6E28292065666665637420276E6574776F726B2720656E64290A6163742027706C616E270A66696E616C6C792866756E6374696F6E2829206566666563742027636C6F73652074756E6E656C2720656E64290A737465702827766D272C207B20756E646F203D2066756E6374696F6E282920656666656374202764656C65746520766D2720656E64207D2C2066756E6374696F6E2829206566666563742027766D2720656E64290A61637420276465706C6F79270A');
+INSERT INTO "blob" VALUES('68b8b2803c2b2f376e9e9149aa0ad06d638c56497102ff0413005454080ad776',X'6C6F63616C205F2C2068616E646C6573203D202E2E2E0A72657475726E207B206465706C6F79203D2068616E646C65732E7265776F726465642027476F206F6E3F27207D0A');
+CREATE TABLE event (
+  id INTEGER PRIMARY KEY, time INTEGER NOT NULL, type INTEGER NOT NULL, state INTEGER NOT NULL,
+  kind INTEGER NOT NULL, attempt INTEGER NOT NULL, body INTEGER NOT NULL, link INTEGER NOT NULL,
+  step TEXT NOT NULL, payload TEXT NOT NULL);
+INSERT INTO "event" VALUES(1099511627777,1799184040439,1,0,0,0,0,-2713063878275685194,'','{"recipe":"r.lua","name":"r","root":"/srv/project","parameters":{},"sources":{},"secrets":{},"user":"root","host":"example"}');
+INSERT INTO "event" VALUES(1099511627778,1799184040443,2,0,0,0,0,-793386118695499513,'','{"pid":24792,"user":"root","host":"example","boot":"154b29ab-ec1d-40cb-8a9d-7d0082bfe741","options":{"accept_new":false,"answers":{},"boot_directory":"bdb2aff53691d27515d7f26851e822e0","cancel_on_failure":false,"context":{"git":{"commit":null},"options":{},"parameters":{},"variables":{}},"defaults_edition":4,"defaults_revision":2,"directory":"54bc783be424cfdff7026233fc89fe66","directory_seed":"87e368606b80a0a9","edition":4,"rerun":[],"start":"r.lua"}}');
+INSERT INTO "event" VALUES(1099511627779,1799184040443,15,0,0,0,0,2082498194459516522,'','{"function":"language","key":"null fields","value":"read as nil"}');
+INSERT INTO "event" VALUES(1099511627780,1799184040462,15,0,0,0,0,-1841945233480588789,'','{"function":"source","key":"r.lua","value":"224a77e8f2efab81ec8b7c63e3527d6b57f9e2e8fee5f2807a3472830a9a767c"}');
+INSERT INTO "event" VALUES(1099511627781,1799184040463,15,0,0,0,0,4172335069005797766,'','{"function":"source","key":"lib/prompts.lua","value":"68b8b2803c2b2f376e9e9149aa0ad06d638c56497102ff0413005454080ad776"}');
+INSERT INTO "event" VALUES(1099511627782,1799184040464,6,0,1,1,0,2010337740020780901,'network','{"site":"r.lua:11","has_undo":true}');
+INSERT INTO "event" VALUES(1099511627783,1799184040464,12,0,0,1,0,9131987947580686367,'network','{"primitive":"process.run","fingerprint":"5b3628f6bde29cd4f3059be7f9d2e2f8","arguments":{"argv":["sh","-c","[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done","network"],"check":true},"intent":{},"description":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' network"}');
+INSERT INTO "event" VALUES(1099511627784,1799184040472,14,0,0,1,0,1075698656671687259,'network','{"call":7,"result":{"code":0,"ms":1,"stderr":"","stdout":"","value":null}}');
+INSERT INTO "event" VALUES(1099511627785,1799184040473,15,0,0,0,0,1503381485132493218,'','{"function":"later sources","key":"usage 9","value":{"effect":true,"inputs":{},"keeps":false,"several":false}}');
+INSERT INTO "event" VALUES(1099511627786,1799184040473,7,2,0,1,0,7351918438997536667,'network','null');
+INSERT INTO "event" VALUES(1099511627787,1799184040473,6,0,1,1,0,-1784820847609313816,'plan','{"site":"r.lua:9"}');
+INSERT INTO "event" VALUES(1099511627788,1799184040473,12,0,0,1,0,-3980908413118344631,'plan','{"primitive":"process.run","fingerprint":"800f81e1162e211ddf4c1752d24e3c18","arguments":{"argv":["sh","-c","[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done","plan"],"check":true},"intent":{},"description":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' plan"}');
+INSERT INTO "event" VALUES(1099511627789,1799184040475,14,0,0,1,0,5259372803016471235,'plan','{"call":12,"result":{"code":0,"ms":0,"stderr":"","stdout":"","value":null}}');
+INSERT INTO "event" VALUES(1099511627790,1799184040475,7,2,0,1,0,-5733219258008268890,'plan','"plan"');
+INSERT INTO "event" VALUES(1099511627791,1799184040475,6,0,1,1,0,-7363746856800816328,'vm','{"site":"r.lua:14","has_undo":true}');
+INSERT INTO "event" VALUES(1099511627792,1799184040475,12,0,0,1,0,5522628812909125336,'vm','{"primitive":"process.run","fingerprint":"c225acb348d9c9ca506facf71fb6c3a3","arguments":{"argv":["sh","-c","[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done","vm"],"check":true},"intent":{},"description":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' vm"}');
+INSERT INTO "event" VALUES(1099511627793,1799184040477,14,0,0,1,0,3630992490156490550,'vm','{"call":16,"result":{"code":0,"ms":0,"stderr":"","stdout":"","value":null}}');
+INSERT INTO "event" VALUES(1099511627794,1799184040477,7,2,0,1,0,4978549399092618221,'vm','null');
+INSERT INTO "event" VALUES(1099511627795,1799184040477,6,0,1,1,0,4378667542061653454,'deploy','{"site":"r.lua:9"}');
+INSERT INTO "event" VALUES(1099511627796,1799184040477,12,0,0,1,0,-7959580359139891097,'deploy','{"primitive":"process.run","fingerprint":"5c33dbc5383d69162740f7878697bfdf","arguments":{"argv":["sh","-c","[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done","deploy"],"check":true},"intent":{},"description":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' deploy"}');
+INSERT INTO "event" VALUES(1099511627797,1799184040480,14,0,0,1,0,5702507679631940743,'deploy','{"call":20,"error":{"code":"RB0612","detail":{"command":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' deploy","exit":1,"lines":[]},"hint":"look up the exit status in the program''s documentation","message":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' deploy exited with status 1; it printed nothing","path":null,"transient":false}}');
+INSERT INTO "event" VALUES(1099511627798,1799184040480,15,0,0,0,0,-5635575444224818378,'','{"function":"later sources","key":"usage 22","value":{"effect":true,"inputs":{},"keeps":false,"several":false}}');
+INSERT INTO "event" VALUES(1099511627799,1799184040480,7,3,0,1,0,-7442625037626321363,'deploy','{"code":"RB0612","detail":{"command":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' deploy","exit":1,"file":"r.lua","line":6,"lines":[]},"hint":"look up the exit status in the program''s documentation","message":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' deploy exited with status 1; it printed nothing","path":"deploy","transient":false}');
+INSERT INTO "event" VALUES(1099511627800,1799184040481,3,4,0,0,0,8243123742780868162,'','{"exit":1,"error":{"code":"RB0612","detail":{"command":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' deploy","exit":1,"file":"r.lua","line":6,"lines":[]},"hint":"look up the exit status in the program''s documentation","message":"sh -c ''[ ! -e \"broken-$0\" ] && echo \"$0\" >>ledger && while [ -e \"hang-$0\" ]; do sleep 1; done'' deploy exited with status 1; it printed nothing","path":"deploy","transient":false}}');
+CREATE TABLE intent (
+  run TEXT NOT NULL, call INTEGER NOT NULL, step TEXT NOT NULL, primitive TEXT NOT NULL,
+  resource TEXT NOT NULL, intent TEXT NOT NULL, PRIMARY KEY (run, call)) WITHOUT ROWID;
+CREATE TABLE lease (
+  name TEXT PRIMARY KEY, holder TEXT NOT NULL, token INTEGER NOT NULL,
+  expires INTEGER NOT NULL) WITHOUT ROWID;
+CREATE TABLE message (
+  id INTEGER PRIMARY KEY AUTOINCREMENT, run TEXT NOT NULL, payload TEXT NOT NULL);
+CREATE TABLE nonce (
+  id INTEGER PRIMARY KEY, account TEXT NOT NULL, nonce INTEGER NOT NULL, run TEXT NOT NULL,
+  call INTEGER NOT NULL, state INTEGER NOT NULL, step TEXT NOT NULL, intent TEXT NOT NULL);
+CREATE TABLE pruned (
+  number INTEGER PRIMARY KEY, id TEXT NOT NULL, recipe TEXT NOT NULL, created INTEGER NOT NULL,
+  updated INTEGER NOT NULL, state INTEGER NOT NULL, exit INTEGER NOT NULL, once_for TEXT NOT NULL,
+  origin TEXT NOT NULL, time INTEGER NOT NULL, stage INTEGER NOT NULL);
+CREATE TABLE run (
+  number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, recipe TEXT NOT NULL, name TEXT NOT NULL,
+  created INTEGER NOT NULL, updated INTEGER NOT NULL, state INTEGER NOT NULL,
+  exit INTEGER NOT NULL, head INTEGER NOT NULL, head_hash BLOB NOT NULL, lock TEXT NOT NULL, child_locks TEXT NOT NULL DEFAULT '[]', once_for TEXT NOT NULL DEFAULT '');
+INSERT INTO "run" VALUES(1,'c6e5-hardy-robin','r.lua','r',1799184040434,1799184040481,4,1,24,X'42C60AC05E756572C69605F7741A594EE82ACA287CB43AA7BDB1CE085D4C8113','','[]','');
+CREATE TABLE state (
+  id INTEGER PRIMARY KEY, key TEXT NOT NULL, value TEXT NOT NULL, run TEXT NOT NULL,
+  step TEXT NOT NULL, time INTEGER NOT NULL);
+CREATE INDEX state_by_key ON state (key, id);
+CREATE VIEW journal AS
+  SELECT run.id AS run, event.id & 0xffffffffff AS sequence, time, type, event.state AS state, kind,
+         attempt, body, link, step, payload
+  FROM event JOIN run ON run.number = event.id >> 40;
+CREATE UNIQUE INDEX nonce_by_account ON nonce (account, nonce, run, call);
+CREATE INDEX pruned_by_id ON pruned (id);
+CREATE INDEX run_by_time ON run (created);
+CREATE INDEX run_by_state ON run (state, created);
+CREATE INDEX run_by_file ON run (substr(recipe, length(rtrim(recipe, replace(recipe, '/', ''))) + 1), created);
+CREATE INDEX run_by_file_and_state ON run (substr(recipe, length(rtrim(recipe, replace(recipe, '/', ''))) + 1) || '', state, created);
+CREATE INDEX run_by_once_for ON run (once_for) WHERE once_for <> '';
+DELETE FROM "sqlite_sequence";
+COMMIT;
