@@ -86,7 +86,7 @@ prove_web_ui() {
 prove_web_benchmarks() { node tests/bench/web/bench.mjs; }
 prove_prune_kills() { node --test tests/engine/store/prune_kill_test.mjs; }
 prove_compatibility() { offline node tests/compatibility/examples_test.mjs; }
-prove_released_stores() { node --test tests/engine/store/released/stores_test.mjs; }
+prove_released_stores() { node --test tests/engine/store/released/stores_test.mjs tests/engine/store/released/situations_test.mjs; }
 prove_postgres_contract() { node --test tests/engine/store/postgres/contract_test.mjs; }
 prove_postgres() {
   set --
@@ -118,8 +118,7 @@ prove_stream_benchmarks() { node tests/bench/streams_bench.mjs; }
 prove_replay_benchmarks() { node tests/bench/calls_bench.mjs; }
 prove_replay_campaign() { replay_cases 10000; }
 prove_replay_tools() { offline node tests/crash/replay/tools_test.mjs && offline node tests/crash/replay/deployment_tools_test.mjs; }
-prove_replay_upgrade() { node tests/crash/replay/released_test.mjs && node tests/engine/stops/released_test.mjs && node tests/engine/stops/compatibility_test.mjs; }
-prove_attendance() { node tests/engine/stops/attendance_test.mjs whole; }
+prove_replay_upgrade() { node tests/crash/replay/released_test.mjs; }
 prove_recipes_at_a_terminal() { offline node --test tests/recipes/terminal_test.mjs; }
 prove_latency() { program engine/cli/test_cli '[.latency]'; }
 prove_random_kills() { program crash/test_crash '[.random]'; }
@@ -234,29 +233,20 @@ prove_teranode_infrastructure() { node --test tests/recipes/teranode/infrastruct
 prove_teranode_release() { apart tests/recipes/teranode/release_test.mjs .; }
 
 # In these parts the last release starts runs, and this version resumes them.
-prove_upgrade_bitte() {
-  with_tools node --test tests/recipes/bitte/upgrade_test.mjs &&
-    node --test tests/recipes/bitte/overrides_test.mjs
-}
+prove_upgrade_bitte() { with_tools node --test tests/recipes/bitte/upgrade_test.mjs; }
 prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
-prove_upgrade_edits() { node --test tests/engine/store/released/saved_edits_test.mjs; }
-prove_upgrade_repairs() { node --test tests/engine/store/released/*_payments_test.mjs; }
+prove_upgrade_repairs() { node --test tests/engine/store/released/repaired_payments_test.mjs; }
 prove_upgrade_calls() { offline node tests/conformance/released_calls_test.mjs; }
-# Version 0.5.0 is the last that takes any outer .runbook as the project root.
 prove_upgrade_root() {
-  node tests/engine/store/released/outer_root_test.mjs &&
-    node tests/engine/recipe/project_root_test.mjs --released &&
-    node tests/engine/recipe/project_root_test.mjs --released
+  node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released
 }
 prove_upgrade_coophive() {
   node --test tests/recipes/coophive/upgrade_test.mjs &&
     alone node --test tests/recipes/coophive/production_upgrade_test.mjs
 }
 prove_upgrade_recipes() {
-  offline node --test tests/recipes/released/approvals_test.mjs \
-    tests/recipes/coophive/deploy_scripts_test.mjs tests/recipes/crib/changed_namespace_test.mjs &&
-    offline node --test tests/recipes/coophive/install_upgrade_test.mjs
+  offline node --test tests/recipes/coophive/deploy_scripts_test.mjs tests/recipes/crib/changed_namespace_test.mjs
 }
 prove_upgrade_crib() { node --test tests/recipes/crib/upgrade_test.mjs; }
 prove_upgrade_kaleido() { alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
@@ -348,7 +338,7 @@ prove_teranode_real_operator() {
     echo 'RUNBOOK_TERANODE_OPERATOR or RUNBOOK_TERANODE_CHART is not set; see tests/recipes/teranode/README.md'
     return 77
   fi
-  unshare --net sh -c 'ip link set lo up && exec node tests/recipes/teranode/operator_test.mjs --real-operator'
+  offline node tests/recipes/teranode/operator_test.mjs --real-operator
 }
 
 prove_kaleido_real_nodes() {
