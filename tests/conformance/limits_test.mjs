@@ -27,7 +27,7 @@ const CASES = {
   'recipe file': (project) => hugeFile(project, 'recipe.lua'),
   'nesting of Lua source': `local a = ${'{'.repeat(100_000)}${'}'.repeat(100_000)}`,
   'Lua memory': inStep(`local t = {} for i = 1, 1e4 do t[i] = ('a'):rep(2^20) .. i end`),
-  'data of one call while it is parsed': `recipe { edition = 4 } ${decode('json', `'[' .. ('"",'):rep(1e7) .. '1]'`)}`,
+  'data of one call while it is parsed': decode('json', `'[' .. ('"",'):rep(1e7) .. '1]'`),
   'Lua time without waiting': `recipe { limits = { lua_time = '100ms' } } ${inStep('while true do end')}`,
   'nesting of steps and groups': `local function again() step('a', again) end again()`,
   'step name': `step(('a'):rep(201), function() end)`,

@@ -9,9 +9,9 @@ const header = (columns) => `${Array.from({ length: columns }, (_, i) => `c${i}`
 const list = () => `[${'1,'.repeat(COUNT - 1)}1]`;
 const lines = (options) => `#process.run { 'cat', 'input.json', decode = 'lines', quiet = true, ${options} }.value`;
 
-/** The input, Lua that reads it, and the result. Edition 4 rejects those with `rejected` under the default limit. */
+/** The input, Lua that reads it, the result, and a Lua memory limit if the default is too low. */
 const READERS = {
-  'fs.csv of 10 columns': { input: () => header(10) + `${'1,'.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.csv 'input.json'`, result: COUNT / 10, rejected: true },
+  'fs.csv of 10 columns': { input: () => header(10) + `${'1,'.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.csv 'input.json'`, result: COUNT / 10, memory: '400MB' },
   'fs.csv of short rows': { input: () => header(50) + '1\n'.repeat(20_000), lua: `#fs.csv 'input.json'`, result: 20_000 },
   'fs.rows': { input: () => `${'1 '.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.rows 'input.json'`, result: COUNT / 10 },
   'yaml.decode': { input: list, lua: `#yaml.decode(fs.read 'input.json')` },
@@ -23,8 +23,8 @@ const READERS = {
   'json.decode': { input: list, lua: `#json.decode(fs.read 'input.json')` },
 };
 
-function writeRecipe(project, edition, lua, memory = '256MB') {
-  project.write('r.lua', `local p = recipe { edition = ${edition}, limits = { lua_time = '60s', memory = '${memory}' },
+function writeRecipe(project, lua, memory = '256MB') {
+  project.write('r.lua', `local p = recipe { limits = { lua_time = '60s', memory = '${memory}' },
   params = { data = param.json { required = false } } }
 local fs, json, process, toml, yaml = require 'fs', require 'json', require 'process', require 'toml', require 'yaml'
 step('read', function() local result = ${lua} fs.write('result', tostring(result)) end)`);
@@ -34,10 +34,10 @@ function capped(project, ...args) {
   return project.start('sh', '-c', 'ulimit -d 500000; exec "$@"', '-', runbook, ...args, '--output', 'quiet').ended;
 }
 
-function readerProject(t, edition, input, lua, memory) {
+function readerProject(t, input, lua, memory) {
   const project = new Project(t);
   project.write('input.json', input);
-  writeRecipe(project, edition, lua, memory);
+  writeRecipe(project, lua, memory);
   return project;
 }
 
@@ -47,25 +47,25 @@ async function assertRejected(project, ...args) {
   assert.match(output, /RB0305.*the parsed data needs more than \d+ MB/s);
 }
 
-for (const [name, { input, lua, result = COUNT, args = [], rejected }] of Object.entries(READERS)) {
+for (const [name, { input, lua, result = COUNT, args = [], memory }] of Object.entries(READERS)) {
   test(`${name} succeeds within 512 MB`, async (t) => {
-    const project = readerProject(t, rejected ? 3 : 4, input(), lua);
+    const project = readerProject(t, input(), lua, memory);
     const { code, output } = await capped(project, 'run', 'r.lua', ...args);
     assert.equal(code, 0, output);
     assert.equal(project.read('result'), String(result));
   });
 }
 
-test('edition 4 rejects what exceeds the default limit before it uses 512 MB', async (t) => {
+test('data that exceeds the default limit is rejected before it uses 512 MB', async (t) => {
   const { input, lua } = READERS['fs.csv of 10 columns'];
-  await assertRejected(readerProject(t, 4, input().repeat(4), lua), 'run', 'r.lua');
-  await assertRejected(readerProject(t, 4, `- ${list()}`, READERS['yaml.decode'].lua), 'run', 'r.lua');
-  const { code, output } = await capped(readerProject(t, 4, `{"data":[${list()},${list()}]}`, '0'), 'run', 'r.lua', '-P', 'input.json');
+  await assertRejected(readerProject(t, input().repeat(4), lua), 'run', 'r.lua');
+  await assertRejected(readerProject(t, `- ${list()}`, READERS['yaml.decode'].lua), 'run', 'r.lua');
+  const { code, output } = await capped(readerProject(t, `{"data":[${list()},${list()}]}`, '0'), 'run', 'r.lua', '-P', 'input.json');
   assert.equal(code, 2, output);
   assert.match(output, /RB0103.*has too many values.*param.path/s);
 });
 
-test('each parser observes the memory limit in edition 4, and not in edition 3', async (t) => {
+test('each parser observes the memory limit', async (t) => {
   const items = `[${'"a",'.repeat(150_000)}"a"]`;
   for (const [input, lua] of [
     ['a,b,c,d,e,f,g,h\n'.repeat(8000), `#fs.csv 'input.json'`],
@@ -75,22 +75,22 @@ test('each parser observes the memory limit in edition 4, and not in edition 3',
     [`a = ${items}`, `#toml.decode(fs.read 'input.json').a`],
     ['a\n'.repeat(150_000), lines('reads = true')],
   ]) {
-    await assertRejected(readerProject(t, 4, input, lua, '8MB'), 'run', 'r.lua');
-    await readerProject(t, 3, input, lua, '8MB').exits(0, 'run', 'r.lua');
+    await assertRejected(readerProject(t, input, lua, '8MB'), 'run', 'r.lua');
+    await readerProject(t, input, lua).exits(0, 'run', 'r.lua');
   }
 });
 
 test('a resume with a higher limit decodes the output without repeating the command', async (t) => {
   const lua = `#process.sh { 'echo >>calls; cat input.json', decode = 'lines', quiet = true }.value`;
-  const project = readerProject(t, 4, 'a\n'.repeat(150_000), lua, '8MB');
+  const project = readerProject(t, 'a\n'.repeat(150_000), lua, '8MB');
   await assertRejected(project, 'run', 'r.lua');
-  writeRecipe(project, 4, lua);
+  writeRecipe(project, lua);
   await project.exits(0, 'resume', '@last');
   assert.deepEqual([project.read('result'), project.read('calls')], ['150000', '\n']);
 });
 
 test('an error in a large YAML text in brackets has its true column', async (t) => {
-  const project = readerProject(t, 3, `{a: 1, a: [${'1,'.repeat(40_000)}1]}`, READERS['yaml.decode'].lua);
+  const project = readerProject(t, `{a: 1, a: [${'1,'.repeat(40_000)}1]}`, READERS['yaml.decode'].lua);
   assert.match(await project.exits(1, 'run', 'r.lua'), /text:1:8: the key "a" appears twice/);
 });
 
@@ -98,7 +98,7 @@ for (const [name, declaration] of [['a large read', ''], ['a large read with a s
   test(`a resume compares ${name} by its digest`, async (t) => {
     const project = new Project(t, { TOKEN: 'not-a-real-token' });
     const content = `not-a-real-token\n${'h\n'.repeat(150_000)}`;
-    project.write('r.lua', `recipe { edition = 3 } local fs, process = require 'fs', require 'process'
+    project.write('r.lua', `local fs, process = require 'fs', require 'process'
 step('a', function()
   assert(#process.run { 'cat', 'input', decode = 'lines', reads = true, quiet = true }.value == 150001) ${declaration}
   process.sh 'echo >>calls'

@@ -23,7 +23,7 @@ for (const [primitive, recipe] of Object.entries(RECIPES)) {
     test(`${primitive} happens once after the release ${isKilled ? 'was killed in it' : 'recorded its approval'}`, async (t) => {
       const project = new Project(t, { PATH: `${cache}/bin:${process.env.PATH}` });
       const { setup, count } = await system.rows[primitive](project, await system.start?.(project));
-      project.write('r.lua', `recipe { edition = 3 }\nlocal ${module} = require '${module}'\n${setup}\n${recipe}`);
+      project.write('r.lua', `local ${module} = require '${module}'\n${setup}\n${recipe}`);
       await project.sh(`${releasedProgram} run r.lua || ${releasedProgram} approve @last`);
       assert.equal(await count(), 0);
       if (isKilled) {

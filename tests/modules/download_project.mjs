@@ -41,8 +41,7 @@ export class DownloadProject extends Project {
   }
 
   recipe(body) {
-    const header = body.startsWith('recipe') ? '' : 'recipe { edition = 3 }';
-    this.write('r.lua', `${header} local fs, http = require 'fs', require 'http'\n${body}`);
+    this.write('r.lua', `local fs, http = require 'fs', require 'http'\n${body}`);
   }
 
   /** Writes a recipe that downloads from a new server to `file`. */

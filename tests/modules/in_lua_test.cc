@@ -256,9 +256,8 @@ TEST_CASE("A library wins over a module that came after the first release", "[in
 TEST_CASE("What a module says of an error decides whether it is tried again", "[in_lua]") {
   const Folder folder;
   folder.write("r.lua",
-               "local fs = require 'fs'\n"
                "step('ask', { retry = 3 }, function()\n"
-               "  fs.write('tries', (fs.exists 'tries' and fs.read 'tries' or '') .. 'x')\n"
+               "  require('process').sh { 'printf x >>tries', reads = true }\n"
                "  fail { 'busy', transient = param_of }\n"
                "end)\n");
   for (const auto& [transient, tries] : {std::pair("true", "xxx"), std::pair("false", "x")}) {

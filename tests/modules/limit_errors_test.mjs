@@ -6,8 +6,7 @@ import { Project } from '../support/project.mjs';
 
 function run(t, exit, code) {
   const project = new Project(t);
-  project.write('r.lua', `recipe { edition = 3 }
-local process, template, toml = require 'process', require 'template', require 'toml'
+  project.write('r.lua', `local process, template, toml = require 'process', require 'template', require 'toml'
 step('a', function() ${code} end)`);
   return project.exits(exit, 'run', 'r.lua');
 }

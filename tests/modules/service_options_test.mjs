@@ -9,11 +9,10 @@ import { Project } from '../support/project.mjs';
 // After SIGINT, it needs a second to shut down.
 const SERVER = 'trap "sleep 1; exit 0" INT; echo "${MODE-unset}" >>seen; echo ready; while :; do sleep 0.1; done';
 
-function create(t, header, options, later) {
+function create(t, options, later) {
   const project = new Project(t, { MODE: 'inherited' });
   project.install('server', SERVER);
-  project.write('r.lua', `recipe { ${header} }
-    local fs, service = require 'fs', require 'service'
+  project.write('r.lua', `local fs, service = require 'fs', require 'service'
     step('start', function() service.start { 'server', name = 'db', ready = { log = 'ready' }, ${options} } end)
     ${later}`);
   project.defer(() => project.runbook('cancel', '@last'));
@@ -21,18 +20,12 @@ function create(t, header, options, later) {
 }
 
 test('stop uses the grace of start', async (t) => {
-  const project = create(t, 'edition = 2', `grace = '10ms'`, `step('stop', function() assert(service.stop('db').signal) end)`);
+  const project = create(t, `grace = '10ms'`, `step('stop', function() assert(service.stop('db').signal) end)`);
   await project.exits(0, 'run', 'r.lua');
 });
 
-test('without an edition, a short grace is extended, and false is text', async (t) => {
-  const project = create(t, '', `grace = '10ms', env = { MODE = false }`, `step('stop', function() assert(service.stop('db').exit == 0) end)`);
-  assert.match(await project.exits(0, 'run', 'r.lua'), /sets MODE to "false"/);
-  assert.deepEqual(project.lines('seen'), ['false']);
-});
-
 test('false unsets a variable, also when a resume restarts the service', async (t) => {
-  const project = create(t, 'edition = 2', `grace = '10ms', env = { MODE = false }, restart = 'on-resume'`, `
+  const project = create(t, `grace = '10ms', env = { MODE = false }, restart = 'on-resume'`, `
     step('kill', function() require('process').sh('kill -9 -' .. service.status('db').pid) end)
     wait_until('gone', { every = '50ms' }, function() return not service.status('db').supervised end)
     gate 'go'
@@ -46,8 +39,7 @@ test('false unsets a variable, also when a resume restarts the service', async (
 for (const [options, first] of [['', 'cancel'], [`port = 'auto'`, 'resume'], [`ready = { log = 'up' }`, 'resume']]) {
   test(`the advice for a lost service with { ${options} } starts with ${first}`, async (t) => {
     const project = new Project(t);
-    project.write('r.lua', `recipe { edition = 3 }
-      step('start', function() require('service').start { 'sh', '-c', 'echo up; exec sleep 600', name = 'job', ${options} } end)
+    project.write('r.lua', `step('start', function() require('service').start { 'sh', '-c', 'echo up; exec sleep 600', name = 'job', ${options} } end)
       gate 'continue'`);
     project.defer(() => project.runbook('cancel', '@last'));
     await project.exits(10, 'run', 'r.lua');
@@ -58,24 +50,23 @@ for (const [options, first] of [['', 'cancel'], [`port = 'auto'`, 'resume'], [`r
   });
 }
 
-test('another program on the port does not count as the service in edition 4', async (t) => {
+test('another program on the port does not count as the service', async (t) => {
   const other = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(other, 'listening');
   t.after(() => other.close());
   const project = new Project(t);
   project.install('server', SERVER);
-  const run = (exit, edition, ready) => {
-    project.write('r.lua', `recipe { edition = ${edition} } local service = require 'service'
+  const run = (exit, ready) => {
+    project.write('r.lua', `local service = require 'service'
       step('start', function() service.start { 'server', name = 'db', port = ${other.address().port}, ready = { ${ready} } } end)
       step('stop', function() service.stop 'db' end)`);
     return project.exits(exit, 'run', 'r.lua', '--fresh');
   };
-  assert.match(await run(0, 3, 'port = true'), /warning: .*port \d+ is already in use/);
-  assert.doesNotMatch(await run(0, 4, `port = true, log = 'ready'`), /in use/);
+  assert.doesNotMatch(await run(0, `port = true, log = 'ready'`), /in use/);
   for (const ready of ['port = true', `http = 'http://127.0.0.1:{port}/'`]) {
-    assert.match(await run(1, 4, ready), /RB0901.*already\s+in\s+use/s);
+    assert.match(await run(1, ready), /RB0901.*already\s+in\s+use/s);
   }
   for (const ready of [`port = 1, timeout = '100ms'`, `http = 'http://127.0.0.1:1/', timeout = '100ms'`]) {
-    assert.doesNotMatch(await run(1, 4, ready), /in\s+use/);
+    assert.doesNotMatch(await run(1, ready), /in\s+use/);
   }
 });

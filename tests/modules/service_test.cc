@@ -157,8 +157,7 @@ TEST_CASE_METHOD(ServiceCalls, "Ready may be a port or an HTTP status", "[module
     return "http://127.0.0.1:" + std::to_string(of.port()) + "/";
   };
   SECTION("port") {
-    run_once("start",
-             shell("exec sleep 300", {{"port", server.port()}, {"ready", {{"port", true}}}}));
+    run_once("start", shell("exec sleep 300", {{"ready", {{"port", server.port()}}}}));
   }
   SECTION("any good status") {
     run_once("start", shell("exec sleep 300", {{"ready", {{"http", url(server)}}}}));

@@ -4,24 +4,11 @@ import { test } from 'node:test';
 
 import { Project } from '../support/project.mjs';
 
-/** The template, the partial `p`, the result in edition 3, and the earlier result if it differs. */
-const CASES = [
-  ['run \\\n  {{>p}}\n  last\n', '-a \\\n-b \\\n', 'run \\\n  -a \\\n  -b \\\n  last\n', 'run \\\n  -a \\\n  -b \\\n\n  last\n'],
-  ['a\r\n{{>p}} \r\nc', 'b', 'a\r\nbc', 'a\r\nb \r\nc'],
-  ['a\n  {{>p}}\nc', '', 'a\nc', 'a\n  \nc'],
-  ['{{#list}}\n {{>p}}\n{{/list}}\n', '{{.}}\n', ' 1\n 2\n', ' 1\n\n 2\n\n'],
-  [' {{>p}}\n', '{{#list}}\n{{.}}\n{{/list}}\n', ' 1\n 2\n', ' \n 1\n 2\n\n'],
-  [' {{>p}}\n', ' {{>inner}}\n', '  x\n  y\n', '  x\n  y\n\n\n'],
-  ['a\n {{>p}}', 'b\nc\n', 'a\n b\n c\n'],
-  ['a {{>p}}\n{{>p}} c\n', 'b', 'a b\nb c\n'],
-  ['{{#list}}{{>p}}{{/list}}\n', '{{.}}', '12\n'],
-];
-
-async function render(t, edition, cases) {
+/** Each case has the template, the partial `p` and the result. */
+async function assertRendered(t, cases) {
   const project = new Project(t);
   project.write('cases.json', JSON.stringify(cases));
-  project.write('r.lua', `recipe { edition = ${edition} }
-    local fs, json, template = require 'fs', require 'json', require 'template'
+  project.write('r.lua', `local fs, json, template = require 'fs', require 'json', require 'template'
     step('render', function()
       local results = {}
       for index, case in ipairs(json.decode(fs.read 'cases.json')) do
@@ -29,20 +16,28 @@ async function render(t, edition, cases) {
       end
       fs.write('results.json', json.encode(results))
     end)`);
-  return { output: await project.exits(0, 'run', 'r.lua'), results: JSON.parse(project.read('results.json')) };
+  assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
+  assert.deepEqual(JSON.parse(project.read('results.json')), cases.map((row) => row[2]));
 }
 
-test('from edition 3, the partial replaces the whole line', async (t) => {
-  const { output, results } = await render(t, 3, CASES);
-  assert.deepEqual(results, CASES.map((row) => row[2]));
-  assert.doesNotMatch(output, /warning/);
-});
+test('the partial replaces the whole line', (t) => assertRendered(t, [
+  ['run \\\n  {{>p}}\n  last\n', '-a \\\n-b \\\n', 'run \\\n  -a \\\n  -b \\\n  last\n'],
+  ['a\n  {{>p}}\nc', '', 'a\nc'],
+  ['{{>p}}\nc', '', 'c'],
+  ['{{#list}}\n {{>p}}\n{{/list}}\n', '{{.}}\n', ' 1\n 2\n'],
+  [' {{>p}}\n', '{{#list}}\n{{.}}\n{{/list}}\n', ' 1\n 2\n'],
+  [' {{>p}}\n', ' {{>inner}}\n', '  x\n  y\n'],
+  ['a\n {{>p}}', 'b\nc\n', 'a\n b\n c\n'],
+]));
 
-test('earlier editions keep the newline', async (t) => {
-  assert.deepEqual((await render(t, 2, CASES)).results, CASES.map((row) => row.at(-1)));
-});
+test('a partial without a final newline keeps the line break', (t) => assertRendered(t, [
+  ['{{>p}}\nport 443\n', 'ssl on', 'ssl on\nport 443\n'],
+  ['a\r\n{{>p}} \r\nc', 'b', 'a\r\nb\r\nc'],
+  ['{{#list}}\n {{>p}}\n{{/list}}\n', '{{.}}', ' 1\n 2\n'],
+  ['a\n {{>p}}', 'b', 'a\n b'],
+]));
 
-test('earlier editions warn only of an empty line', async (t) => {
-  assert.match((await render(t, 2, [CASES[0]])).output, /warning: render: the partial "p" leaves an empty line/);
-  assert.doesNotMatch((await render(t, 2, [CASES[1], ...CASES.filter((row) => row.length === 3)])).output, /warning/);
-});
+test('a partial that shares its line gets no line break', (t) => assertRendered(t, [
+  ['a {{>p}}\n{{>p}} c\n', 'b', 'a b\nb c\n'],
+  ['{{#list}}{{>p}}{{/list}}\n', '{{.}}', '12\n'],
+]));

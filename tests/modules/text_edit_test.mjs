@@ -9,11 +9,10 @@ import { Document } from './text_edit_documents.mjs';
 const VALUES = ['v2', 'no', '', `it's: "a" # b\n`, 7, 1.5, false, [], ['a', { b: [1] }], { a: { 'b c': 'é' }, d: true }];
 
 /** Applies each edit. Returns its `text` and the values `before` and `after` it, or its `error`. */
-async function applyEdits(t, format, edits, edition = 3) {
+async function applyEdits(t, format, edits) {
   const project = new Project(t);
   project.write('edits.json', JSON.stringify(edits));
-  project.write('r.lua', `recipe { edition = ${edition} }
-    local fs, json, format = require 'fs', require 'json', require '${format}'
+  project.write('r.lua', `local fs, json, format = require 'fs', require 'json', require '${format}'
     local function apply(edit)
       local text = format.set(edit.text, edit.path, edit.value, { document = edit.document })
       if edit.is_text_only then return { text = text } end
@@ -95,16 +94,6 @@ test(`yaml.set keeps a block scalar (seed ${seed})`, async (t) => {
   }
 });
 
-test('before edition 3, yaml.set returns the text that unfinished runs have recorded', async (t) => {
-  const edits = [
-    { text: 'a: | # why\n  x\n', path: 'a', value: 'y\n', expected: 'a: "y\\n"\n' },
-    { text: 'a: # why\n  b: 1 # old\n', path: 'a', value: { c: 2 }, expected: 'a:\n  c: 2 # old\n' },
-    { text: 'a: [\n  1 # one\n ]\n', path: 'a.2', value: 2, expected: 'a: [\n  1,\n  2 # one\n ]\n' },
-  ];
-  const results = await applyEdits(t, 'yaml', edits, 2);
-  assert.deepEqual(results.map(({ text }) => text), edits.map(({ expected }) => expected));
-});
-
 test(`other values' tags and a final --- do not affect yaml.set (seed ${seed})`, async (t) => {
   const random = new Random(seed, 'tags');
   const decorate = (text) => `${text.replaceAll('!!str', '!vault')}---\n`;
@@ -183,8 +172,7 @@ test('a secret is escaped, and survives another edit', async (t) => {
 test('a secret keeps its whitespace in place of a block scalar', async (t) => {
   for (const [WORD, written] of [['one: "line"', '|-\n  one: "line"'], [' first\nsecond\n', '" first\\nsecond\\n"']]) {
     const project = new Project(t, { WORD });
-    project.write('r.lua', `recipe { edition = 3 }
-      local fs, yaml, word = require 'fs', require 'yaml', secret('word', { env = 'WORD' })
+    project.write('r.lua', `local fs, yaml, word = require 'fs', require 'yaml', secret('word', { env = 'WORD' })
       step('write', function() fs.write('out', yaml.set('a: |\\n  x\\n', 'a', word)) end)`);
     await project.exits(0, 'run', 'r.lua');
     assert.equal(project.read('out'), `a: ${written}\n`);

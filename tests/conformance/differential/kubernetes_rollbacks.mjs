@@ -75,15 +75,15 @@ const deletionOfGood = ({ kubectl }) =>
   `delete $(${kubectl} get replicasets -o jsonpath='{range .items[*]}rs/{.metadata.name} {..image}{"\\n"}{end}' | sed -n 's/ good//p')`;
 
 async function failsWithoutTarget(subject, removal, code) {
-  writeRecipe(subject, [changeStep('bad'), shellStep('prune', `${subject.kubectl} ${removal}`), ROLLBACK_STEP], 3);
+  writeRecipe(subject, [changeStep('bad'), shellStep('prune', `${subject.kubectl} ${removal}`), ROLLBACK_STEP]);
   assert.match(await subject.project.exits(1, 'run', 'recipe.lua'), new RegExp(`${code}.*no longer has revision 2`, 's'));
   assert.equal(await subject.live(), 'bad');
 }
 
 /** Undoes a step that keeps the pod template, after a change without an undo function if `release` is new. */
-const keepsRelease = (release, operation, edition) => async (subject) => {
+const keepsRelease = (release, operation) => async (subject) => {
   const before = release === 'good' ? [] : [`step('release', function() deploy '${release}' end)`];
-  writeRecipe(subject, [...before, `step('other', { undo = function() back() end }, function() ${operation} end)`], edition);
+  writeRecipe(subject, [...before, `step('other', { undo = function() back() end }, function() ${operation} end)`]);
   await subject.project.exits(0, 'run', 'recipe.lua');
   await subject.project.exits(0, 'undo', '@last', '--yes');
   assert.equal(await subject.live(), release);
@@ -97,9 +97,9 @@ export const ROLLBACK_TOOLS = {
       'an interrupted apply': interrupted('kubectl', 'apply'),
       'an interrupted JSON patch': interrupted('kubectl', '--type=json', JSON_PATCH),
       'an interrupted rollback': interrupted('kubectl', 'undo'),
-      'the undo of a restart keeps the release of another step': keepsRelease('new', 'restart()', 3),
-      'the undo of scaling keeps the release': keepsRelease('good', `k:scale { 'deployment/web', replicas = 2 }`, 4),
-      'the undo of a patch of replicas keeps the release': keepsRelease('good', `k:patch('deployment/web', { spec = { replicas = 2 } })`, 4),
+      'the undo of a restart keeps the release of another step': keepsRelease('new', 'restart()'),
+      'the undo of scaling keeps the release': keepsRelease('good', `k:scale { 'deployment/web', replicas = 2 }`),
+      'the undo of a patch of replicas keeps the release': keepsRelease('good', `k:patch('deployment/web', { spec = { replicas = 2 } })`),
       async 'scaling warns if the workload cannot be read'(subject) {
         writeRecipe(subject, [`step('scale', function() k:scale { 'deployment/web', replicas = 2 } end)`]);
         subject.project.install('kubectl', `case " $* " in *' get '*) echo 'error: unexpected EOF' >&2; exit 1 ;; esac
@@ -107,11 +107,11 @@ export const ROLLBACK_TOOLS = {
         assert.match(await subject.project.exits(0, 'run', 'recipe.lua'), /warning: .*may\s+go\s+back\s+one\s+revision/s);
       },
       'a pruned revision': (subject) => failsWithoutTarget(subject, deletionOfGood(subject), 'RB3104'),
-      async 'before edition 4, a pruned revision does not fail after a change with kubectl.run'(subject) {
+      async 'a change with kubectl.run is not replaced, even if the target is pruned'(subject) {
         const other = `step('other', function() k:run { 'set', 'image', 'deployment/web', 'web=other' } settle() end)`;
-        writeRecipe(subject, [changeStep('first'), other, shellStep('prune', `${subject.kubectl} ${deletionOfGood(subject)}`), ROLLBACK_STEP], 3);
-        await subject.project.exits(0, 'run', 'recipe.lua');
-        assert.equal(await subject.live(), 'first');
+        writeRecipe(subject, [changeStep('first'), other, shellStep('prune', `${subject.kubectl} ${deletionOfGood(subject)}`), ROLLBACK_STEP]);
+        assert.match(await subject.project.exits(1, 'run', 'recipe.lua'), /RB3107.*not\s+recorded\s+as\s+its\s+own/s);
+        assert.equal(await subject.live(), 'other');
       },
       async 'a revision whose rollout has failed is passed over'(subject) {
         const wait = `pcall(step, 'wait', function() k:rollout_status { 'deployment/web', timeout = '1s' } end)`;

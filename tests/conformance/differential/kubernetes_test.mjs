@@ -67,8 +67,7 @@ for (const [name, { tool, input, command, diff, deploy }] of Object.entries(SUBJ
       },
       direct: `${command} --namespace ${plain.id}`,
       // A diff that the server rejects is followed by the deployment, which may apply the other objects.
-      recipe: `recipe { edition = 3 }
-        local cluster = require('${tool}').cluster { namespace = '${module.id}' }
+      recipe: `local cluster = require('${tool}').cluster { namespace = '${module.id}' }
         output { changed = step('deploy', function()
           local is_valid, diff = pcall(function() return cluster:${diff} end)
           local changed = not is_valid or diff.changed

@@ -47,8 +47,8 @@ export const changeStep = (release, options = '') =>
 export const ROLLBACK_STEP = `step('back', function() back() end)`;
 
 /** Writes a recipe with the subject's `deploy(release)`, `restart()` and `back()`. */
-export function writeRecipe({ project, prelude }, steps, edition = 4) {
-  project.write('recipe.lua', `recipe { edition = ${edition} }\n${prelude}\n${steps.join('\n')}\n`);
+export function writeRecipe({ project, prelude }, steps) {
+  project.write('recipe.lua', `${prelude}\n${steps.join('\n')}\n`);
 }
 
 async function checkSequence(subject, sequence) {
@@ -81,11 +81,6 @@ export async function compareRollbacks(t, kinds, newSubject) {
 
 /** Cases that every tool shares, by name. Each takes a new subject. */
 export const SHARED_CASES = {
-  async 'edition 3 replaces a hotfix as the tool does, and warns'(subject) {
-    writeRecipe(subject, [changeStep('bad'), shellStep('hotfix', subject.commands.hotfix('hotfix')), ROLLBACK_STEP], 3);
-    assert.match(await subject.project.exits(0, 'run', 'recipe.lua'), /warning: .*not\s+recorded\s+as\s+its\s+own/s);
-    assert.equal(await subject.live(), 'bad');
-  },
   async 'the command in the error lets the run continue'(subject) {
     writeRecipe(subject, [changeStep('bad'), shellStep('hotfix', subject.commands.hotfix('hotfix')), ROLLBACK_STEP]);
     const output = await subject.project.exits(1, 'run', 'recipe.lua', '--output', 'quiet');
@@ -107,7 +102,7 @@ export const SHARED_CASES = {
   },
   async 'an undo reverts all changes of its step, and names the others'(subject) {
     const both = `step('both', { undo = function() back() end }, function() deploy 'second' deploy 'third' end)`;
-    writeRecipe(subject, [`step('first', function() deploy 'first' end)`, both], 3);
+    writeRecipe(subject, [`step('first', function() deploy 'first' end)`, both]);
     await subject.project.exits(0, 'run', 'recipe.lua');
     assert.match(await subject.project.exits(0, 'undo', '@last', '--yes'), /keeps the run's earlier changes of .*, from "first"/);
     assert.equal(await subject.live(), 'first');

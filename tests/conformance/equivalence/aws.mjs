@@ -21,7 +21,7 @@ async function request(project, service, action, input, region = 'eu-central-1')
 }
 
 /** Deletes a parameter that exists in two regions. `code` receives the arguments as Lua, and returns the step's code. */
-function deletion(flags, { account = '', code = (args) => `shop:call { ${args} }`, edition, ...expected } = {}) {
+function deletion(flags, { account = '', code = (args) => `shop:call { ${args} }`, ...expected } = {}) {
   return async (project) => {
     const inRegions = (action, input) =>
       Promise.all(['eu-central-1', 'us-east-1'].map((region) => request(project, 'ssm', action, { Name: project.id, ...input }, region)));
@@ -31,7 +31,7 @@ function deletion(flags, { account = '', code = (args) => `shop:call { ${args} }
     const args = ['ssm', 'delete-parameter', '--name', project.id, ...flags];
     return {
       direct: `aws ${args.join(' ')}`,
-      recipe: recipeOf('aws', code(`'${args.join("', '")}'`), { edition, setup: `local shop = aws.account { ${account} }` }),
+      recipe: recipeOf('aws', code(`'${args.join("', '")}'`), { setup: `local shop = aws.account { ${account} }` }),
       state: async () => (await inRegions('GetParameter')).map((found) => found.Parameter?.Value),
       ...expected,
     };
@@ -56,14 +56,11 @@ async function keyPolicy(project) {
 
 export const aws = {
   'aws: --region': deletion(['--region', 'us-east-1']),
-  'aws: --profile conflicts with the handle': deletion(['--profile=other'], { account: `profile = 'shop'`, edition: 2, fails: /--profile conflicts/ }),
-  'aws: --profile and --region, without an edition':
-    deletion(['--profile=other', '--region=us-east-1'], { account: `profile = 'shop'`, tolerates: /--profile conflicts/ }),
-  'aws: --output text': deletion(['--output', 'text'], { edition: 2, fails: /--output text has no effect/ }),
+  'aws: --profile conflicts with the handle': deletion(['--profile=other'], { account: `profile = 'shop'`, fails: /--profile conflicts/ }),
+  'aws: --output text': deletion(['--output', 'text'], { fails: /--output text has no effect/ }),
   'aws: the env of a handle has its endpoint': deletion([], {
     account: `endpoint = env 'AWS_ENDPOINT_URL'`,
     code: (args) => `assert(shop.env.AWS_ENDPOINT_URL) require('process').run { 'aws', ${args}, env = shop.env }`,
-    edition: 2,
   }),
   'aws: a key policy keeps its other principals': keyPolicy,
 };

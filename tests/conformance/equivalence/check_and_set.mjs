@@ -13,15 +13,14 @@ export const systems = {
 };
 
 function rowsOf(module, commandsFor) {
-  const takenLock = (options) => async (project) => {
+  const takenLock = async (project) => {
     const { direct, call, read } = commandsFor(project.id);
     await project.sh(direct);
-    return rejected(project, { module, direct, call, state: () => project.sh(read), ...options });
+    return rejected(project, { module, direct, call, state: () => project.sh(read) });
   };
   const ownLock = (project) => {
     const { direct, call, read } = commandsFor(project.id);
-    const recipe = `recipe { edition = 2 }
-      local ${module}, attempts = require '${module}', 0
+    const recipe = `local ${module}, attempts = require '${module}', 0
       step('lock', { retry = { attempts = 2, initial = '1ms' } }, function()
         ${call}
         attempts = attempts + 1
@@ -30,8 +29,7 @@ function rowsOf(module, commandsFor) {
     return { direct, recipe, state: () => project.sh(`${read} || :`) };
   };
   return {
-    [`${module}: a lock of another client`]: takenLock({ edition: 2 }),
-    [`${module}: a lock of another client, without an edition`]: takenLock({ warns: /already has this/ }),
+    [`${module}: a lock of another client`]: takenLock,
     [`${module}: a lock of an earlier attempt`]: ownLock,
   };
 }

@@ -15,7 +15,7 @@ const SERVICE = { image: 'box:1', command: 'sleep 600', stop_signal: 'KILL', net
 const DATABASE = { ...SERVICE, volumes: ['db:/db', '.:/project'], pre_stop: [{ command: 'touch /project/stopped' }] };
 
 /** Starts a project with a volume, and runs `down --volumes` after the shell command `change`. */
-function down({ change, services, before = '', call = 'down { volumes = true }', edition, ...expected }) {
+function down({ change, services, before = '', call = 'down { volumes = true }', ...expected }) {
   return async (project) => {
     const { id } = project;
     const external = { volumes: { db: { external: true, name: `${id}_db` } } };
@@ -29,7 +29,7 @@ function down({ change, services, before = '', call = 'down { volumes = true }',
     const list = `docker ps --all --filter name=${id} --format '{{.Names}}' | sort; docker volume ls --quiet --filter name=${id}`;
     return {
       direct: `${before} docker compose down --volumes`,
-      recipe: recipeOf('compose', `shop:${call}`, { edition, setup: `local shop = compose.project '${id}'` }),
+      recipe: recipeOf('compose', `shop:${call}`, { setup: `local shop = compose.project '${id}'` }),
       state: async () => [await project.sh(list), project.exists('stopped')],
       ...expected,
     };
@@ -71,8 +71,6 @@ const inheritedVariable = (flags, replace, expected) => async (project) => {
 
 const PROTECT = 'mv external.yaml compose.yaml';
 const REQUIRE_VARIABLE = "echo 'services: {db: {hostname: \"${HOST:?}\"}}' >compose.override.yaml";
-const ORPHAN = { change: PROTECT, services: { old: SERVICE } };
-const FOREIGN_VOLUME = "echo 'volumes: {shared: {external: true}}' >>compose.override.yaml";
 const WITHOUT_HOOK = { services: { db: { ...SERVICE, volumes: ['db:/db'] } } };
 /** The project was started with another file than the one that Compose finds now. */
 const otherFile = (content) => ({ ...WITHOUT_HOOK, change: `mv compose.yaml used.yaml; echo '${content}' >compose.yaml`, before: 'COMPOSE_FILE=used.yaml' });
@@ -82,18 +80,14 @@ export const docker = {
   'compose: down with an override file': down({ change: 'mv override.yaml compose.override.yaml' }),
   'compose: down with COMPOSE_FILE in .env': down({ change: 'echo COMPOSE_FILE=external.yaml >.env' }),
   'compose: down with a missing env_file': down({ change: `${PROTECT}; echo 'services: {db: {env_file: gone}}' >compose.override.yaml` }),
-  'compose: down keeps orphans': down({ ...ORPHAN, edition: 2 }),
-  'compose: down with orphans, without an edition': down({ ...ORPHAN, warns: /also removes \S+-old-1/ }),
+  'compose: down keeps orphans': down({ change: PROTECT, services: { old: SERVICE } }),
   'compose: down removes all profiles': down({ change: ':', services: { debug: { ...SERVICE, profiles: ['debug'] } }, before: 'COMPOSE_PROFILES=debug' }),
   'compose: down without a file': down({ change: 'rm compose.yaml', before: 'COMPOSE_PROJECT_NAME=$(basename $PWD | tr A-Z a-z)' }),
-  'compose: down lacks a variable': down({ change: REQUIRE_VARIABLE, before: 'HOST=db', warns: /ignores the Compose files/ }),
-  'compose: down lacks a variable, with an external volume': down({ change: `${PROTECT}; ${REQUIRE_VARIABLE}`, before: 'HOST=db', fails: /has no value/ }),
-  'compose: down lacks a variable, with a foreign volume':
-    down({ change: `${REQUIRE_VARIABLE}; ${FOREIGN_VOLUME}`, before: 'HOST=db', warns: /ignores the Compose files/ }),
+  'compose: down lacks a variable': down({ change: REQUIRE_VARIABLE, before: 'HOST=db', fails: /has no value/ }),
   'compose: down beside another file': down(otherFile('services: {db: {image: box}}')),
-  'compose: down beside an invalid file': down({ ...otherFile('services: ['), tolerates: /ignores the Compose files/ }),
+  'compose: down beside an invalid file': down({ ...otherFile('services: ['), fails: /RB0612/ }),
   'compose: down keeps an external volume without hooks': down({ ...WITHOUT_HOOK, change: 'mv override.yaml compose.override.yaml' }),
-  'compose: run with down': down({ change: PROTECT, call: `run { 'down', '-v' }`, edition: 2, fails: /call compose.down/ }),
+  'compose: run with down': down({ change: PROTECT, call: `run { 'down', '-v' }`, fails: /call compose.down/ }),
   'docker: an inherited variable changes': inheritedVariable('--env=TAG', true),
   'docker: an inherited variable of an env file changes, without replace':
     inheritedVariable('--env-file=names.env', false, { warns: /keeps its earlier value of TAG;/ }),

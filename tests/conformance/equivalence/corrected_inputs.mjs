@@ -34,7 +34,7 @@ function linkedSubchart(project, value) {
   project.write('base/templates/map.yaml', configMap(value));
   symlinkSync('../../base', project.path('app/charts/base'));
   const call = `upgrade { 'app', './app' }`;
-  return onCluster(project, 'helm', { edition: 3, source: 'base/templates/map.yaml', call, command: 'helm install app ./app' });
+  return onCluster(project, 'helm', { source: 'base/templates/map.yaml', call, command: 'helm install app ./app' });
 }
 
 function manifests(project, value) {
@@ -71,7 +71,7 @@ job "${project.id}" {
   };
 }
 
-const recipeOf = ({ handle, call, edition = 2 }) => `recipe { edition = ${edition} } local tool = ${handle} step('deploy', function() tool:${call} end)`;
+const recipeOf = ({ handle, call }) => `local tool = ${handle} step('deploy', function() tool:${call} end)`;
 
 function corrected(write) {
   return (project) => {

@@ -16,8 +16,8 @@ const JOB_CONTROLLER = `setpriv --pdeathsig KILL kube-controller-manager --kubec
   --leader-elect=false --controllers job,garbagecollector >controller.log 2>&1 &`;
 
 /** `session` is a script in which "$@" starts the run, and "$1" is runbook. `before` precedes it, and `direct` too. */
-function row(project, { header = '', body, before = '', direct, session = '"$@"', state, ...expectations }) {
-  const recipe = `recipe { ${header} } local where = { context = 'admin', namespace = '${project.id}' }
+function row(project, { body, before = '', direct, session = '"$@"', state, ...expectations }) {
+  const recipe = `local where = { context = 'admin', namespace = '${project.id}' }
 local k, h = require('kubectl').cluster(where), require('helm').cluster(where)
 step('s', function() ${body} end)`;
   const launcher = ['sh', '-ec', `${FUNCTIONS}${before}\nif [ "$1" = sh ]; then eval "$3"; exit; fi\n${session}`, '-'];
@@ -54,13 +54,11 @@ function interruptedInstall({ token, hooks = '', recovery = '' }) {
   };
 }
 
-function upgradeWithoutValues(header, warns) {
-  return async (project) => {
-    chart(project, manifest('ConfigMap', { name: 'app' }, { data: { size: '{{ .Values.size }}', revision: '{{ .Release.Revision }}' } }));
-    await project.sh('helm install app ./chart --set size=large');
-    const state = 'kubectl get configmap/app -o jsonpath={.data}';
-    return row(project, { header, body: `h:upgrade { 'app', './chart' }`, direct: 'helm upgrade app ./chart', state, warns });
-  };
+async function upgradeWithoutValues(project) {
+  chart(project, manifest('ConfigMap', { name: 'app' }, { data: { size: '{{ .Values.size }}', revision: '{{ .Release.Revision }}' } }));
+  await project.sh('helm install app ./chart --set size=large');
+  const state = 'kubectl get configmap/app -o jsonpath={.data}';
+  return row(project, { body: `h:upgrade { 'app', './chart' }`, direct: 'helm upgrade app ./chart', state });
 }
 
 /** Kills runbook when helm has finished, and rolls the release back. */
@@ -70,7 +68,6 @@ async function rolledBackUpgrade(project) {
   project.install('helm', `${await project.sh('command -v helm')} "$@" || exit
     case "$*" in *' upgrade '*) touch upgraded; until [ -e killed ]; do sleep 0.1; done ;; esac`);
   return row(project, {
-    header: 'edition = 2',
     body: `h:upgrade { 'app', './chart', values = { size = 'large' } }`,
     direct: 'helm upgrade app ./chart --set size=large',
     session: `"$@" & await test -e upgraded; kill -9 $!; wait $! || :; touch killed; helm rollback app
@@ -80,13 +77,11 @@ async function rolledBackUpgrade(project) {
   });
 }
 
-function deleteWithKind(options) {
-  return async (project) => {
-    project.write('map.yaml', manifest('ConfigMap', { name: 'app' }));
-    await project.sh('kubectl create -f map.yaml');
-    const body = `k:delete { file = 'map.yaml', kind = 'configmap' }`;
-    return row(project, { body, direct: 'kubectl delete -f map.yaml', state: 'kubectl get configmaps -o name', ...options });
-  };
+async function deleteWithKind(project) {
+  project.write('map.yaml', manifest('ConfigMap', { name: 'app' }));
+  await project.sh('kubectl create -f map.yaml');
+  const body = `k:delete { file = 'map.yaml', kind = 'configmap' }`;
+  return row(project, { body, direct: 'kubectl delete -f map.yaml', state: 'kubectl get configmaps -o name', fails: /cannot be combined/ });
 }
 
 function writeJob(project, version, pod, spec) {
@@ -170,8 +165,7 @@ export const kubernetes = {
     token: '"constant"', hooks: MIGRATE + manifest('ConfigMap', hook('last', 'post-install')),
     recovery: `exits 11 "$1" resume; printed '${OFFERS_REPEAT}'; ${MIGRATE_AGAIN}`,
   }),
-  'values: an upgrade without values keeps them': upgradeWithoutValues('edition = 2'),
-  'values: without an edition, it warns': upgradeWithoutValues('', /discards the values/),
+  'values: an upgrade without values keeps them': upgradeWithoutValues,
   'upgrade: rolled back after an interruption': rolledBackUpgrade,
   'jobs: a drained pod finishes': drainedJob,
   'jobs: a corrected volume': missingVolume,
@@ -179,8 +173,7 @@ export const kubernetes = {
   'delete: objects of a deleted kind': customObjects('v1', 'kubectl delete -f crd.yaml',
     (finalize) => `exits 1 "$@"; printed RB3109; ${finalize}; "$1" resume`),
   'delete: objects in an unknown version': customObjects('v2', ':', (finalize) => `exits 1 "$@"; printed RB3112; ${finalize}`),
-  'delete: manifests with a kind warn': deleteWithKind({ session: `exits 0 "$@" >/dev/null; printed 'ignores object and kind'` }),
-  'delete: manifests with a kind fail in edition 2': deleteWithKind({ header: 'edition = 2', fails: /cannot be combined/ }),
+  'delete: manifests with a kind fail': deleteWithKind,
   'delete: manifests with a selector': async (project) => {
     project.write('maps.yaml', ['old', 'new'].map((name) => manifest('ConfigMap', { name, labels: { name } })).join(''));
     await project.sh('kubectl create -f maps.yaml');
@@ -189,7 +182,7 @@ export const kubernetes = {
   },
 };
 
-function includedFile(files, header, { conf = 'file("app.conf")', ...expectations } = {}) {
+function includedFile(files, { conf = 'file("app.conf")', ...expectations } = {}) {
   return (project) => {
     for (const [name, content] of Object.entries(files)) project.write(name, content);
     project.write('jobs/web.hcl', `job "${project.id}" {
@@ -203,7 +196,7 @@ function includedFile(files, header, { conf = 'file("app.conf")', ...expectation
 }`);
     return {
       direct: 'nomad job run jobs/web.hcl',
-      recipe: `recipe { ${header} } step('s', function() require('nomad').run_job { 'jobs/web.hcl', address = '${project.env.NOMAD_ADDR}' } end)`,
+      recipe: `step('s', function() require('nomad').run_job { 'jobs/web.hcl', address = '${project.env.NOMAD_ADDR}' } end)`,
       state: () => project.sh(`nomad job inspect -t '{{.Meta.conf}}' ${project.id} || :`),
       ...expectations,
     };
@@ -214,10 +207,9 @@ const AMBIGUOUS = { 'app.conf': 'root', 'jobs/app.conf': 'beside' };
 const TRY = { conf: 'try(file("app.conf"), "none")' };
 
 export const nomad = {
-  'file(): in the project root': includedFile({ 'app.conf': 'root' }, ''),
-  'file(): in try()': includedFile({ 'app.conf': 'root' }, 'edition = 2', TRY),
-  'file(): a missing file in try()': includedFile({}, 'edition = 2', TRY),
-  'file(): two equal files': includedFile({ 'app.conf': 'same', 'jobs/app.conf': 'same' }, 'edition = 2'),
-  'file(): an ambiguous path fails': includedFile(AMBIGUOUS, 'edition = 2', { fails: /different\s+contents/ }),
-  'file(): without an edition, it warns': includedFile(AMBIGUOUS, '', { warns: /different\s+contents/ }),
+  'file(): in the project root': includedFile({ 'app.conf': 'root' }),
+  'file(): in try()': includedFile({ 'app.conf': 'root' }, TRY),
+  'file(): a missing file in try()': includedFile({}, TRY),
+  'file(): two equal files': includedFile({ 'app.conf': 'same', 'jobs/app.conf': 'same' }),
+  'file(): an ambiguous path fails': includedFile(AMBIGUOUS, { fails: /different\s+contents/ }),
 };

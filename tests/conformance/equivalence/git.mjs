@@ -9,7 +9,7 @@ export const systems = {
     git remote add origin ../origin.git; git push -q origin main v1 v2`),
 };
 
-function push(refspec, { before = ':', ...options } = {}) {
+function push(refspec, { before = ':' } = {}) {
   return async (project) => {
     await project.sh(`cd work; ${before}`);
     return rejected(project, {
@@ -17,18 +17,17 @@ function push(refspec, { before = ':', ...options } = {}) {
       direct: `git -C work push origin '${refspec}'`,
       call: `git.push { '${refspec}', folder = 'work' }`,
       state: () => project.sh(`for remote in *.git; do git -C $remote for-each-ref --format="$remote %(refname) %(subject)"; done`),
-      ...options,
     });
   };
 }
 
 /** The second call updates the clone of the first. */
-function cloneTwice(flags, { fails, edition, options = '' } = {}) {
+function cloneTwice(flags, { fails, options = '' } = {}) {
   const call = `git.clone('origin.git', 'copy', { flags = { '${flags.join("', '")}' }, ${options} })`;
   const forgetRun = `git.run { 'config', 'runbook.run', 'earlier', folder = 'copy' }`;
   return (project) => ({
     direct: `git clone ${flags.join(' ')} origin.git copy`,
-    recipe: recipeOf('git', `${call} ${forgetRun} ${call}`, { edition }),
+    recipe: recipeOf('git', `${call} ${forgetRun} ${call}`),
     state: async () => project.exists('copy') && [project.read('copy/version'), await project.sh('git -C copy tag')],
     fails,
   });
@@ -41,16 +40,14 @@ const CREATED_BY_PUSH = `git remote set-url origin ../new.git
   git config remote.origin.receivepack 'git init -q --bare ../new.git; git-receive-pack'`;
 
 export const git = {
-  'git: a push of an older commit': push('v1^{}:main', { edition: 2 }),
-  'git: a push of an older commit, without an edition': push('v1^{}:main', { warns: /main was rejected/ }),
-  'git: a forced push of an older commit': push('+v1^{}:main', { edition: 2 }),
+  'git: a push of an older commit': push('v1^{}:main'),
+  'git: a forced push of an older commit': push('+v1^{}:main'),
   'git: a second push URL declines': push('main', { before: SECOND_URL }),
-  'git: another tag of the same commit': push('v2', { before: 'git tag -fam corrected v2', edition: 2 }),
-  'git: a pre-push hook declines': push('main', { before: DECLINING_HOOK, edition: 2 }),
-  'git: a pre-push hook declines, without an edition': push('main', { before: DECLINING_HOOK, warns: /origin already has main/ }),
-  'git: a push creates the repository': push('main', { before: CREATED_BY_PUSH, edition: 2 }),
+  'git: another tag of the same commit': push('v2', { before: 'git tag -fam corrected v2' }),
+  'git: a pre-push hook declines': push('main', { before: DECLINING_HOOK }),
+  'git: a push creates the repository': push('main', { before: CREATED_BY_PUSH }),
   'git: clone --branch': cloneTwice(['--branch', 'v1']),
   'git: clone --no-tags': cloneTwice(['--no-tags']),
-  'git: clone --branch with another ref': cloneTwice(['-b', 'v1'], { options: `ref = 'main'`, edition: 2, fails: /overrides --branch v1/ }),
-  'git: clone --no-checkout': cloneTwice(['--no-checkout'], { edition: 2, fails: /--no-checkout/ }),
+  'git: clone --branch with another ref': cloneTwice(['-b', 'v1'], { options: `ref = 'main'`, fails: /overrides --branch v1/ }),
+  'git: clone --no-checkout': cloneTwice(['--no-checkout'], { fails: /--no-checkout/ }),
 };

@@ -13,10 +13,8 @@ export const systems = {
 const SSH = 'ssh -F config server';
 const SCP = 'scp -q -F config';
 
-function recipe(body, edition = 2) {
-  const header = edition === 1 ? '' : `recipe { edition = ${edition} }`;
-  return `${header}
-local fs, process, systemd = require 'fs', require 'process', require 'systemd'
+function recipe(body) {
+  return `local fs, process, systemd = require 'fs', require 'process', require 'systemd'
 local host = require('ssh').host { 'server', config = 'config' }
 step('change', function() ${body} end)`;
 }
@@ -34,14 +32,14 @@ for path in sorted(pathlib.Path("home/d").rglob("*")):
     print(path, oct(status.st_mode), status.st_uid, status.st_gid, [os.getxattr(path, name) for name in names], content)`;
 
 /** A row whose state is all of home/d, which is ~/d on the host. `setup` runs there. */
-function row(setup, direct, body, { edition = 1, ...more } = {}) {
+function row(setup, direct, body, more = {}) {
   return async (project) => {
     project.install('acl', `exec python3 -Sc '${ACL}' "$@"`);
     project.write('new', 'new\n');
     project.write('tree/file', 'new\n');
     project.write('tree/sub/added', 'new\n');
     await project.sh(`mkdir -p home/d; cd home/d; echo old >file; ${setup}`);
-    return { direct, recipe: recipe(body, edition), state: () => project.sh(`python3 -Sc '${DESCRIBE}'`), ...more };
+    return { direct, recipe: recipe(body), state: () => project.sh(`python3 -Sc '${DESCRIBE}'`), ...more };
   };
 }
 
@@ -72,8 +70,7 @@ export const fs = {
   },
   'fs.copy keeps an ACL': row(WITH_ACL, OVERWRITE, `fs.copy('new', 'home/d/file')`),
   'stdout_file keeps an ACL': row(WITH_ACL, OVERWRITE, `process.run { 'cat', 'new', stdout_file = 'home/d/file' }`),
-  'fs.copy backs up and restores a link': row(LINK, ...BACKUP, { edition: 2 }),
-  'fs.copy warns about a link without an edition': row(LINK, ...BACKUP, { warns: /did not follow the symbolic link/ }),
+  'fs.copy backs up and restores a link': row(LINK, ...BACKUP),
   'fs.write in place reaches a mount of the file':
     row('touch mounted', OVERWRITE, `fs.write('home/d/file', 'new\\n', { in_place = true })`, MOUNTED),
   'fs.write overwrites a mount point':
@@ -81,8 +78,7 @@ export const fs = {
   'fs.write and fs.copy keep a device': row(DEVICE, `cp new home/d/null; ${OVERWRITE}`,
     `fs.write('home/d/null', 'x'); fs.copy('new', 'home/d/null'); fs.copy('new', 'home/d/file')`),
   'an expected status replaces stdout_file': row(':', SELECT, select('process.run', 'expect = { 0, 1 }')),
-  'a stale stdout_file is rejected': row(':', SELECT, select('process.run', 'check = false'), { edition: 2, fails: STALE }),
-  'a stale stdout_file warns without an edition': row(':', SELECT, select('process.run', 'check = false'), { warns: STALE }),
+  'a stale stdout_file is rejected': row(':', SELECT, select('process.run', 'check = false'), { fails: STALE }),
 };
 
 const ZIP = `import sys, zipfile
@@ -107,23 +103,18 @@ export const ssh = {
   'ssh.sh keeps the output before /dev/stderr, and waits for no daemon': row(':', `${SSH} '${REOPEN}' >home/d/file 2>home/d/errors`,
     `local result = host:sh '${REOPEN}; sleep 600 & echo $! >daemon'
      host:sh 'kill $(cat daemon)'; fs.write('home/d/file', result.stdout); fs.write('home/d/errors', result.stderr)`),
-  'ssh.sh with stdout_file does not wait for a daemon without an edition': row(':', `${SSH} echo started >home/d/file`,
-    `host:sh('echo started; sleep 25 & echo $! >daemon', { stdout_file = 'home/d/file' }); host:sh 'grep -q sleep /proc/$(cat daemon)/cmdline; kill $(cat daemon)'`,
-    { tolerates: /a background process still has stdout open/ }),
-  'ssh.write replaces a broken link without an edition':
-    row('ln -s gone/file link', 'cp --remove-destination new home/d/link', `host:write('d/link', 'new\\n')`),
+  'ssh.write rejects a broken link':
+    row('ln -s gone/file link', 'cp --remove-destination new home/d/link', `host:write('d/link', 'new\\n')`, { fails: /is a broken link/ }),
   'ssh reaches the host that the configuration selects now': behindAnotherProxy,
   'ssh.run streams an archive': row(`echo '${ZIP}' >../zip.py`, `${SSH} python3 zip.py >home/d/file`,
     `host:run { 'python3', 'zip.py', stdout_file = 'home/d/file' }`),
   'ssh.run replaces stdout_file after an expected status': row(':', SELECT, select('host:run', 'expect = { 0, 1 }')),
-  'ssh.run leaves no stale stdout_file unnoticed': row(':', SELECT, select('host:run', 'check = false'), { warns: STALE }),
+  'ssh.run leaves no stale stdout_file unnoticed': row(':', SELECT, select('host:run', 'check = false'), { fails: STALE }),
   'ssh.write keeps an ACL': row(WITH_ACL, `${SCP} new server:d/file`, `host:write('d/file', 'new\\n')`),
   'ssh.copy_to keeps an ACL': row(WITH_ACL, `${SCP} new server:d/file`, `host:copy_to('new', 'd/file')`),
-  'ssh.copy_to follows a link': row(LINK, `${SCP} new server:d/link`, `host:copy_to('new', 'd/link')`, { edition: 2 }),
-  'ssh.copy_to warns about a link without an edition':
-    row(LINK, `${SCP} new server:d/link`, `host:copy_to('new', 'd/link')`, { warns: /did not follow the symbolic link/ }),
+  'ssh.copy_to follows a link': row(LINK, `${SCP} new server:d/link`, `host:copy_to('new', 'd/link')`),
   'ssh.copy_from follows a link':
-    row(LINK, `${SCP} server:d/link home/d/backup`, `host:copy_from('d/link', 'home/d/backup')`, { edition: 2 }),
+    row(LINK, `${SCP} server:d/link home/d/backup`, `host:copy_from('d/link', 'home/d/backup')`),
   'ssh.copy_to honours setgid': row(SETGID, `${SCP} -p new server:d/added`, `host:copy_to('new', 'd/added')`),
   'ssh.copy_to of a tree keeps ACLs and honours setgid': row(`${WITH_ACL}; ${SETGID}; acl default .`,
     `${SSH} cp -r ../tree/. d`, `host:copy_to('tree', 'd')`),
@@ -134,7 +125,7 @@ export const ssh = {
 };
 
 /** A row for the units in the project, on a machine with a running systemd. */
-function unitRow(setup, direct, body, { edition, warns }) {
+function unitRow(setup, direct, body) {
   return async (project) => {
     project.write('job.service', `[Service]\nType=oneshot\nExecStart=/bin/sh -c "echo ran >>${project.path('ledger')}"\n`);
     project.write('job.timer', '[Timer]\nOnActiveSec=30d\n');
@@ -144,7 +135,7 @@ function unitRow(setup, direct, body, { edition, warns }) {
     const sh = async (command) => (await project.start(...launcher, 'sh', '-c', command).ended).output;
     await sh(setup);
     const state = () => sh(`cat ledger; systemctl is-active job.timer; stat -c '%a %s' /etc/systemd/system/job.*`);
-    return { launcher, direct, recipe: recipe(body, edition), state, warns };
+    return { launcher, direct, recipe: recipe(body), state };
   };
 }
 
@@ -153,8 +144,7 @@ const INSTALL_JOB = ['cp job.* /etc/systemd/system; echo Nice=5 >>/etc/systemd/s
    systemd.unit('job', fs.read 'job.service' .. 'Nice=5\\n')`];
 
 export const systemd = {
-  'systemd.unit leaves a job to its timer': unitRow(':', ...INSTALL_JOB, { edition: 2 }),
-  'systemd.unit warns about a started job without an edition': unitRow(':', ...INSTALL_JOB, { edition: 1, warns: /has also run it/ }),
+  'systemd.unit leaves a job to its timer': unitRow(':', ...INSTALL_JOB),
   'systemd.unit keeps a private unit private': unitRow('umask 077; echo >/etc/systemd/system/job.service',
-    'cp job.service /etc/systemd/system', `systemd.unit('job', fs.read 'job.service', { start = false })`, { edition: 1 }),
+    'cp job.service /etc/systemd/system', `systemd.unit('job', fs.read 'job.service', { start = false })`),
 };

@@ -26,7 +26,7 @@ const TWO_KEYS = `age: '$PROD,$CI_KEY'`;
 const GROUPS = 'encrypted_regex: ^pass, shamir_threshold: 2, key_groups: [{age: [$PROD]}, {age: [$CI_KEY]}, {age: [$DEV]}]';
 
 /** Changes one value of a file that was created with the rule `created`. .sops.yaml now has `rule`. */
-function edit({ type = 'yaml', text = PLAINTEXT[type], created = TWO_KEYS, rule = 'age: $DEV', options = '', then = ':', edition, ...expected }) {
+function edit({ type = 'yaml', text = PLAINTEXT[type], created = TWO_KEYS, rule = 'age: $DEV', options = '', then = ':', ...expected }) {
   const file = `app.${type}`;
   const path = type === 'ini' ? '["db"]["password"]' : '["password"]';
   return async (project) => {
@@ -36,7 +36,7 @@ function edit({ type = 'yaml', text = PLAINTEXT[type], created = TWO_KEYS, rule 
       direct: `sops set ${file} '${path}' '"new-password"'; ${then}`,
       recipe: recipeOf('sops', `local values = sops.decrypt '${file}'
         values${path} = 'new-password'
-        sops.encrypt('${file}', values, { ${options} })`, { edition }),
+        sops.encrypt('${file}', values, { ${options} })`),
       state: () => stateOf(project, file),
       ...expected,
     };
@@ -44,13 +44,13 @@ function edit({ type = 'yaml', text = PLAINTEXT[type], created = TWO_KEYS, rule 
 }
 
 /** Creates a dotenv file for the key $PROD. */
-function create({ before = ':', flags = '', edition }) {
+function create({ before = ':', flags = '' }) {
   return async (project) => {
     project.write('plain.env', PLAINTEXT.env);
     await project.sh(before);
     return {
       direct: `sops ${flags} encrypt --age $PROD plain.env >app.env`,
-      recipe: recipeOf('sops', `sops.encrypt('app.env', { max = 10485760, password = 'old-password' }, { age = env 'PROD' })`, { edition }),
+      recipe: recipeOf('sops', `sops.encrypt('app.env', { max = 10485760, password = 'old-password' }, { age = env 'PROD' })`),
       state: () => project.read('app.env').includes('sops_') && stateOf(project, 'app.env'),
     };
   };
@@ -71,19 +71,17 @@ export const sops = {
     edit({ rule: TWO_KEYS, type: 'json', text: '{"id": 1234567890123456789, "note": "a \\"b\\"\\n", "password": "old-password"}' }),
   'sops: a string replaces a timestamp': edit({ rule: TWO_KEYS, text: 'password: 2020-01-02', tolerates: /as strings: password/ }),
   'sops: the rule encrypts more than the file':
-    edit({ ...PARTIAL, rule: `${TWO_KEYS}, encrypted_regex: ^p`, edition: 2, tolerates: /may stay unencrypted/ }),
+    edit({ ...PARTIAL, rule: `${TWO_KEYS}, encrypted_regex: ^p`, tolerates: /may stay unencrypted/ }),
   'sops: an edit keeps integers and strings': edit({ rule: TWO_KEYS }),
   'sops: an integer in a new dotenv file': create({}),
   'sops: a binary file is overwritten': create({ before: String.raw`printf '\377\376\375' >app.env` }),
-  'sops: the rule has other recipients': edit({ edition: 2, fails: /changes the recipients/ }),
-  'sops: the rule has other recipients, without an edition': edit({ warns: /changes the recipients/ }),
+  'sops: the rule has other recipients': edit({ fails: /changes the recipients/ }),
   'sops: the recipients of the rule': edit({ options: `recipients = 'rule'`, then: 'sops updatekeys -y app.yaml' }),
   'sops: the recipients of a YAML file': edit({ options: KEEP.options }),
   'sops: the key groups of a JSON file': edit({ ...KEEP, type: 'json' }),
   'sops: the key groups of a dotenv file': edit({ ...KEEP, type: 'env' }),
   'sops: the key groups of an INI file': edit({ ...KEEP, type: 'ini' }),
-  'sops: the settings of a file': edit({ ...PARTIAL, edition: 2 }),
-  'sops: the settings of a file, without an edition': edit({ ...PARTIAL, warns: /changes the settings/ }),
-  'sops: the age option keeps the settings of the rule': create({ before: writeRule('age: $DEV, encrypted_regex: ^pass'), edition: 2 }),
-  'sops: the age option needs no matching rule': create({ before: writeRule('path_regex: other'), flags: '--config /dev/null', edition: 2 }),
+  'sops: the settings of a file': edit(PARTIAL),
+  'sops: the age option keeps the settings of the rule': create({ before: writeRule('age: $DEV, encrypted_regex: ^pass') }),
+  'sops: the age option needs no matching rule': create({ before: writeRule('path_regex: other'), flags: '--config /dev/null' }),
 };

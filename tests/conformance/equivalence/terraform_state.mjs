@@ -51,7 +51,7 @@ function otherAddress(first, steps) {
         grep -q 'lineage b' session
         exits 0 resume --approve go`),
       direct: 'terraform init; terraform apply -auto-approve',
-      recipe: `recipe { edition = 2 } ${HEAD} local infra = terraform.workspace { create = true }
+      recipe: `${HEAD} local infra = terraform.workspace { create = true }
         ${steps} gate 'go'
         step('apply', function() infra:apply() end)`,
     };
@@ -99,11 +99,11 @@ export const terraform = {
     const { url, state } = await serveStates(project);
     return {
       state,
-      launcher: sessions('exits 0 run recipe.lua >/dev/null; grep -q "warning:.*did not move the state" session'),
       direct: `terraform init -force-copy -backend-config=address=${url}/c; terraform apply -auto-approve`,
       recipe: `${HEAD} terraform.workspace { backend = { address = '${url}/a' } }
         local second = terraform.workspace { backend = { address = '${url}/c' }, create = true }
         step('apply', function() second:run { 'init', '-force-copy' }; second:apply() end)`,
+      fails: /did not move the state[^]*separate\s+states/,
     };
   },
 
@@ -148,7 +148,7 @@ export const terraform = {
     return {
       state,
       direct: 'export TF_DATA_DIR=data; terraform init; terraform apply -auto-approve',
-      recipe: `recipe { edition = 2 } ${HEAD} local infra = terraform.workspace { env = { TF_DATA_DIR = 'data' } }
+      recipe: `${HEAD} local infra = terraform.workspace { env = { TF_DATA_DIR = 'data' } }
         step('apply', function() assert(infra:connect().backend:find '^http'); infra:apply() end)`,
     };
   },

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, statSync } from 'node:fs';
 import { test } from 'node:test';
 
-import { Project, runbook } from '../../support/project.mjs';
+import { Project } from '../../support/project.mjs';
 
-const HEADER = 'local p = recipe { edition = 3, params = { keep_data = param.boolean { default = true } } }\n';
+const HEADER = 'local p = recipe { params = { keep_data = param.boolean { default = true } } }\n';
 const WARNING = 'r.lua:2: the recipe has no parameter "keepdata"; did you mean keep_data?';
 
 function create(t, body) {
@@ -85,19 +85,6 @@ test('a run shows three findings, and counts the others', async (t) => {
   const project = create(t, 'log(1, 2)\n'.repeat(5));
   await project.exits(0, 'run', 'r.lua');
   assert.deepEqual((await warnings(project)).slice(3), ['and 2 more. To list them: runbook check r.lua']);
-});
-
-test('only a new run at a terminal notes a missing edition', async (t) => {
-  const project = new Project(t, { TERM: 'xterm' });
-  const atTerminal = (command) => project.sh(`script -qec '"${runbook}" ${command}' /dev/null`);
-  for (const header of ['', 'recipe {}']) {
-    project.write('a.lua', `${header} step('a', function() end) step('b', function() end)`);
-    assert.match(await atTerminal('run a.lua --until a'), /a.lua has no edition/);
-    assert.doesNotMatch(await atTerminal('resume'), /edition/);
-    assert.doesNotMatch(await project.exits(0, 'run', 'a.lua'), /edition/);
-  }
-  project.write('runbook.yaml', 'version: 1\nedition: 2\n');
-  assert.doesNotMatch(await atTerminal('run a.lua'), /edition/);
 });
 
 test('a check that exceeds its limits warns once, and the run continues', async (t) => {

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Project, runbook } from '../../support/project.mjs';
+import { Project } from '../../support/project.mjs';
 
-const PRELUDE = `local p = recipe { edition = 3, params = {
+const PRELUDE = `local p = recipe { params = {
   db = param.secret { env = 'DB' }, stage = param.enum { 'dev', 'prod' }, name = param.string {}, wei = param.bigint {} } }
 local fs, process = require 'fs', require 'process'`;
 
@@ -124,30 +124,16 @@ test('a command line with shell syntax is not split into arguments', async (t) =
   assert.match(await project.exits(3, 'check', 'r.lua'), /did you mean process\.sh\?\n.*did you mean \{ "ls", "-l" \}/);
 });
 
-test('recipes without an edition get one note, unless the project has an edition', async (t) => {
-  const project = new Project(t);
-  for (const name of ['a.lua', 'b.lua']) project.write(name, "step('a', function() end)");
-  assert.equal((await project.exits(0, 'check')).match(/has no edition/g)?.length, 1);
-  assert.equal(await project.exits(0, 'check', '--output', 'json'), '[]\n');
-  project.write('a.lua', "recipe {} step('a', function() end)");
-  assert.match(await project.exits(0, 'check', 'a.lua'), /^note: a\.lua has no edition.*edition = 4/m);
-  project.write('.usr/share/runbook/recipes/shop/boot.lua', "gate 'go'");
-  const shipped = await project.sh(`mkdir .usr/bin; cp '${runbook}' .usr/bin/runbook; .usr/bin/runbook check shop/boot 2>&1`);
-  assert.match(shipped, /has no edition.*edition: 4 in runbook\.yaml/);
-  project.write('a.lua', "recipe { edition = 1 } step('a', function() end)");
-  assert.doesNotMatch(await project.exits(0, 'check', 'a.lua'), /note/);
-  project.write('runbook.yaml', 'version: 1\nedition: 3\n');
-  assert.doesNotMatch(await project.exits(0, 'check'), /note/);
-});
-
 test('the analysis ends if a callback may be the function that calls it', async (t) => {
   const project = new Project(t);
   project.write('r.lua', "local f = string.gsub f = function(x) f = x end string.gsub('a', 'b', f)");
   await project.exits(0, 'check', 'r.lua');
 });
 
-test('the obsolete step option inputs is still accepted', async (t) => {
+test('the step option inputs is rejected with its line and the available options', async (t) => {
   const project = new Project(t);
-  project.write('r.lua', "step('a', { inputs = 'v1' }, function() end)");
-  await project.exits(0, 'check', 'r.lua');
+  project.write('r.lua', "step('a', { inputs = 'v1' }, function() require('fs').write('done', '') end)");
+  assert.match(await project.exits(3, 'check', 'r.lua'), /r\.lua:1:13: RB0307 step has no option "inputs"; available: .*on_replay/);
+  assert.match(await project.exits(3, 'run', 'r.lua'), /RB0307.*a step has no option "inputs"; available: /s);
+  assert.ok(!project.exists('done'));
 });

@@ -9,9 +9,9 @@ using namespace runbook::test;
 
 TEST_CASE("The check names what it has looked at", "[check]") {
   const Folder folder;
-  folder.write("recipes/a.lua", "recipe { edition = 4 }\nstep('a', function() end)\n");
-  folder.write("recipes/b.lua", "recipe { edition = 4 }\nstep('b', function() end)\n");
-  folder.write("c.lua", "recipe { edition = 4 }\nstep('c', function() logg 'x' end)\n");
+  folder.write("recipes/a.lua", "recipe {}\nstep('a', function() end)\n");
+  folder.write("recipes/b.lua", "recipe {}\nstep('b', function() end)\n");
+  folder.write("c.lua", "recipe {}\nstep('c', function() logg 'x' end)\n");
   const Ran one = run_runbook({"check", "a"}, folder.path());
   CHECK(one.exit == 0);
   CHECK(one.err == "1 recipe checked: no problems found\n");

@@ -207,15 +207,9 @@ test('a warning is an annotation for GitHub, and is not in the JSON list of erro
   assert.equal((await project.runbook('check', 'a.lua', '-o', 'json')).stdout, '[]\n');
 });
 
-test("from edition 3, only 'reuse' turns off the warning about a rollback", async (t) => {
+test("only 'reuse' turns off the warning about a rollback", async (t) => {
   const project = new Project(t);
-  for (const [projectEdition, header, warns] of [
-    [1, "on_replay = 'repeat', edition = 3", true],
-    [3, "on_replay = 'repeat'", true],
-    [3, "on_replay = 'repeat', edition = 2", false],
-    [3, "on_replay = 'reuse'", false],
-  ]) {
-    project.write('runbook.yaml', `version: 1\nedition: ${projectEdition}\n`);
+  for (const [header, warns] of [["on_replay = 'repeat'", true], ["on_replay = 'reuse'", false]]) {
     project.write('a.lua', `recipe { ${header} }\n${PRELUDE}step('deploy', function()
       process.sh 'upgrade'
       if not pcall(verify) then process.sh 'roll back' error 'unhealthy' end

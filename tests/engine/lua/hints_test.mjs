@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
 
 const HEADER = `local process, fs, ssh, eth = require 'process', require 'fs', require 'ssh', require 'eth'
-recipe { edition = 3 }`;
+recipe {}`;
 const SHELF = `local M = {}
 --- Counts books.
 --- Effect: pure

@@ -17,7 +17,7 @@ function create(t, script, fields, use) {
       return require('fs').exists 'made' and outcome.done { code = 0, stderr = '', ${fields} } or outcome.not_done()
     end
     return M`);
-  project.write('r.lua', `recipe { edition = 3 }\nlocal orders = require 'orders'
+  project.write('r.lua', `local orders = require 'orders'
     output { id = step('order', function() local value = orders.create() return ${use} end) }`);
   return project;
 }

@@ -6,7 +6,7 @@ import { Project } from '../../support/project.mjs';
 
 test('tables are shown in order, with masks and size limits', async (t) => {
   const project = new Project(t, { DB: 'correct-horse' });
-  project.write('r.lua', `local p = recipe { edition = 3, params = { db = param.secret { env = 'DB' } } }
+  project.write('r.lua', `local p = recipe { params = { db = param.secret { env = 'DB' } } }
     local cycle, long = { 'a', 2, [5] = true, ['a b'] = bigint '7', f = print }, {}
     cycle.self = cycle
     for index = 1, 5000 do long[index] = index end

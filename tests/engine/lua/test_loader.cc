@@ -22,9 +22,11 @@ struct Project {
        .functions = {{.name = "kind"}},
        .lua = "local raw = ... return { inner = raw.kind, kind = 'sugar' }"}};
   ScriptDriver driver;
+  bool is_old_run = false;
 
   LoaderHost host() {
     LoaderHost host;
+    host.shows_mentioned_null = is_old_run;
     host.modules = modules;
     host.push_primitive = [](lua_State* L, const Module&, const Function&) {
       lua_pushstring(L, "raw");
@@ -147,25 +149,29 @@ TEST_CASE("lib is looked for beside the recipe, then in each folder above it", "
   CHECK(project.run().value == "near far recipes");
 }
 
-TEST_CASE("A null field reads as nil, unless the recipe or a library compares with null", "[lua]") {
+TEST_CASE("Only in an old run does a mention of data.null change how null fields read", "[lua]") {
+  const bool is_old_run = GENERATE(false, true);
+  const Json mentioned = is_old_run ? "null" : "nil";
   const std::string reads = "return tostring(await('x').next)";
-  const auto run = [](std::map<std::string, std::string> files) {
+  const auto run = [&](std::map<std::string, std::string> files) {
     Project project;
+    project.is_old_run = is_old_run;
     project.files = std::move(files);
     project.driver.answer = {{"next", nullptr}};
     return project.run().value;
   };
   CHECK(run({{"recipes/main.lua", reads}}) == "nil");
   CHECK(run({{"recipes/main.lua", "-- data.null\n" + reads}}) == "nil");
-  CHECK(run({{"recipes/main.lua", "local null = require('data').null " + reads}}) == "null");
-  CHECK(run({{"recipes/main.lua", "local null = require('data')['null'] " + reads}}) == "null");
+  CHECK(run({{"recipes/main.lua", "local null = require('data').null " + reads}}) == mentioned);
+  CHECK(run({{"recipes/main.lua", "local null = require('data')['null'] " + reads}}) == mentioned);
   CHECK(run({{"recipes/main.lua", "local function late() return require 'a' end " + reads},
              {"recipes/lib/a.lua", "return require 'b'"},
-             {"lib/b.lua", "return function(data, v) return v == data.null end"}}) == "null");
+             {"lib/b.lua", "return function(data, v) return v == data.null end"}}) == mentioned);
 }
 
-TEST_CASE("Where a recipe compares with null, the modules of runbook still read nil", "[lua]") {
+TEST_CASE("Where an old run compares with null, the modules of runbook still read nil", "[lua]") {
   Project project;
+  project.is_old_run = true;
   project.modules.push_back(
       {.name = "rows", .lua = "return { is_last = function(row) return row.next == nil end }"});
   project.driver.answer = {{"next", nullptr}};

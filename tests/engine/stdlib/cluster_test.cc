@@ -65,7 +65,7 @@ std::vector<Recorded> recorded() {
       {{"apply-no-file"}, "apply", {{"file", "manifests/none.yaml"}}},
       {{"apply-broken"}, "apply", {{"file", "manifests/broken.yaml"}}, false},
       {{"apply-elsewhere"}, "apply", {{"file", "manifests/elsewhere.yaml"}}},
-      {{"apply-where-they-say"},
+      {{"apply-where-they-say", "config-view", "get-where-they-say"},
        "apply",
        {{"file", "manifests/elsewhere.yaml"}, {"all_namespaces", true}}},
       {{"apply-unknown-kind"},

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
 
-const ASK = "recipe { on_replay = 'ask' }\n";
 const APPEND = "fs.write('v', fs.read 'v' .. '2')";
 
 /** Runs a test of `recipe`. `options` are those of test.run, and `rest` continues the test. */
@@ -35,7 +34,7 @@ test('a different result of the interrupted step is printed', async (t) => {
 
 for (const [answer, body] of Object.entries({ reuse: APPEND, repeat: "if not fs.exists 'a' then fs.write('a', '') end" })) {
   test(`the simulated operator finds that --${answer} is the answer`, async (t) => {
-    const recipe = `${ASK}step('s', function() ${body} end)`;
+    const recipe = `step('s', function() ${body} end)`;
     const { code, stdout, output } = await runTest(t, { recipe }, '--crash', '--cut', '1', '-o', 'json');
     assert.equal(code, 0, output);
     const found = JSON.parse(stdout).result.conflicts.map((one) => [one.kind, one.step, one.cut, one.answer]);
@@ -57,10 +56,10 @@ output { counts = step('s', function() return { pay(), pay() } end) }`;
 for (const [answer, content] of Object.entries({ reuse: '12', repeat: '122' })) {
   test(`a test sees a conflict and resumes with ${answer}`, async (t) => {
     const { code, output } = await runTest(t, {
-      recipe: `${ASK}step('s', function() ${APPEND} process.sh { 'test -e online', reads = true } end)`,
+      recipe: `step('s', function() ${APPEND} process.sh { 'test -e online', reads = true } end)`,
       rest: `test.equal(run.conflicts, {})
   run:resume { files = { online = '' } }
-  test.equal({ run.exit, #run.conflicts, run.conflicts[1].call, run.conflicts[1].asked }, { 11, 1, 'fs.read at r.lua:3', true })
+  test.equal({ run.exit, #run.conflicts, run.conflicts[1].call, run.conflicts[1].asked }, { 11, 1, 'fs.read at r.lua:2', true })
   run:resume { ['${answer}'] = 's' }
   test.equal({ run.status, require('fs').read(run.folder .. '/v') }, { 'ok', '${content}' })`,
     });

@@ -11,37 +11,34 @@ const COPY = `step('copy', function() sh { 'cp a b', idempotent = true } end)`;
 const GATES = `gate('first', { by = '@ops', self_approval = false }) manual 'second' gate 'third'`;
 const MODES = [[], ['--crash', '--cuts', '1'], ['--plan']];
 
-function tested(t, edition, steps, exit, flags = []) {
+function tested(t, steps, exit, flags = []) {
   const project = new Project(t);
-  project.write('r.lua', `recipe { edition = ${edition} } local sh = require('process').sh\n${steps}`);
+  project.write('r.lua', `local sh = require('process').sh\n${steps}`);
   return project.exits(exit, 'test', ...flags, 'r.lua');
 }
 
 for (const flags of MODES) {
-  test(`an early end fails in edition 4, and is a note before: test ${flags.join(' ')}`, async (t) => {
-    for (const [edition, exit] of [[3, 0], [4, 1]]) {
-      const output = await tested(t, edition, PREFLIGHT + COPY, exit, flags);
-      assert.match(output, /ended early \(failed\) in step "preflight"/);
-      assert.match(output, /RB1212 this is a standby/);
-      assert.match(output, /\['process\.sh'\] = .*echo primary/);
-    }
+  test(`an early end fails the test: test ${flags.join(' ')}`, async (t) => {
+    const output = await tested(t, PREFLIGHT + COPY, 1, flags);
+    assert.match(output, /ended early \(failed\) in step "preflight"/);
+    assert.match(output, /RB1212 this is a standby/);
+    assert.match(output, /\['process\.sh'\] = .*echo primary/);
   });
 
-  test(`edition 4 continues after gates: test ${flags.join(' ')}`, async (t) => {
-    assert.doesNotMatch(await tested(t, 4, GATES + COPY, 0, flags), /ended early/);
+  test(`the run continues after gates: test ${flags.join(' ')}`, async (t) => {
+    assert.doesNotMatch(await tested(t, GATES + COPY, 0, flags), /ended early/);
   });
 }
 
 test('a failure after a gate is found', async (t) => {
-  assert.match(await tested(t, 4, GATES + PREFLIGHT, 1), /in step "preflight"/);
+  assert.match(await tested(t, GATES + PREFLIGHT, 1), /in step "preflight"/);
 });
 
 test('a question that is not answered is named', async (t) => {
-  assert.match(await tested(t, 3, GATES + COPY, 0), /note: the run ended early[^]*answers = { \["first"\] = true }/);
-  assert.match(await tested(t, 4, `ask('size', { count = param.integer {} })`, 1), /answers = { \["size"\] = { FIELD = VALUE } }/);
-  assert.match(await tested(t, 4, `manual('order', { ask = { id = param.string {} } })`, 1), /answers = { \["order"\] = { FIELD = VALUE } }/);
+  assert.match(await tested(t, `ask('size', { count = param.integer {} })`, 1), /answers = { \["size"\] = { FIELD = VALUE } }/);
+  assert.match(await tested(t, `manual('order', { ask = { id = param.string {} } })`, 1), /answers = { \["order"\] = { FIELD = VALUE } }/);
 });
 
-test('a run that reaches the end has no note', async (t) => {
-  assert.match(await tested(t, 3, COPY, 0), /^ok +r\.lua: all calls succeed \(.*\)\n1 passed/);
+test('a run that reaches the end passes', async (t) => {
+  assert.match(await tested(t, COPY, 0), /^ok +r\.lua: all calls succeed \(.*\)\n1 passed/);
 });

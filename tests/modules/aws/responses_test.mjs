@@ -9,8 +9,7 @@ const KEY = 'an0api0key0of0the0gateway';
 function projectWith(t, script, call) {
   const project = new Project(t);
   project.install('aws', script);
-  project.write('r.lua', `recipe { edition = 3 }
-    output { found = step('call', function() return require('aws').call({ ${call} }).value end) }`);
+  project.write('r.lua', `output { found = step('call', function() return require('aws').call({ ${call} }).value end) }`);
   return project;
 }
 

@@ -19,18 +19,17 @@ function mockProject(t, deploy = '') {
   return project;
 }
 
-function writeRecipe(project, { header = '', options = '', after = '' }) {
-  project.write('recipe.lua', `recipe { name = 'shop', ${header} }
+function writeRecipe(project, { options = '' } = {}) {
+  project.write('recipe.lua', `recipe { name = 'shop' }
     local env = { URL = 'https://' .. secret('token', { env = 'TOKEN' }) }
     step('deploy', function()
       require('devspace').deploy { context = 'stage', namespace = 'shop', cwd = '.', env = env, ${options} }
-      ${after}
     end)`);
 }
 
-test('edition 2 puts a kubeconfig without credentials first', async (t) => {
+test('a kubeconfig without credentials comes first', async (t) => {
   const project = mockProject(t, 'cp "${KUBECONFIG%%:*}" first');
-  writeRecipe(project, { header: 'edition = 2' });
+  writeRecipe(project);
   await project.exits(0, 'run', 'recipe.lua');
   assert.ok(project.read('deploys').endsWith(`:${project.path('.kube/config')},\n`));
   const contexts = [{ name: 'stage', context: { cluster: 'one', user: 'me', namespace: 'shop' } }];
@@ -39,33 +38,22 @@ test('edition 2 puts a kubeconfig without credentials first', async (t) => {
 
 test('bind_context = false changes nothing, and does not warn', async (t) => {
   const project = mockProject(t);
-  writeRecipe(project, { header: 'edition = 2', options: 'bind_context = false' });
+  writeRecipe(project, { options: 'bind_context = false' });
   assert.doesNotMatch(await project.exits(0, 'run', 'recipe.lua'), /warning/);
   assert.equal(project.read('deploys'), ',other\n');
 });
 
-test('another current context causes a warning, whose advice repeats no deploy', async (t) => {
-  const project = mockProject(t);
-  writeRecipe(project, { after: "fail 'later'" });
-  assert.match(await project.exits(1, 'run', 'recipe.lua'), /current context other, not stage/);
-  writeRecipe(project, { options: 'bind_context = true' });
-  await project.exits(0, 'resume');
-  assert.equal(project.read('deploys'), ',other\n');
+test('the resume of a killed deploy with a dependency asks', async (t) => {
+  const project = mockProject(t, '[ -e killed ] || { touch killed; kill -9 $PPID; }');
+  writeRecipe(project);
+  await project.runbook('run', 'recipe.lua');
+  assert.match(await project.exits(11, 'resume'), /its\s+dependency\s+db/);
+  assert.equal(project.lines('deploys').length, 1);
 });
-
-for (const [header, code, deploys] of [['edition = 2', 11, 1], ['', 0, 2]]) {
-  test(`the resume of a killed deploy with a dependency exits with ${code}`, async (t) => {
-    const project = mockProject(t, '[ -e killed ] || { touch killed; kill -9 $PPID; }');
-    writeRecipe(project, { header });
-    await project.runbook('run', 'recipe.lua');
-    assert.match(await project.exits(code, 'resume'), /its\s+dependency\s+db/);
-    assert.equal(project.lines('deploys').length, deploys);
-  });
-}
 
 test('status 0 after Ctrl-C is an interruption, because devspace reports a cancelled pipeline as a success', async (t) => {
   const project = mockProject(t, "trap 'exit 0' INT; kill -INT $PPID; for i in $(seq 600); do sleep 0.1; done");
-  writeRecipe(project, { header: 'edition = 2' });
+  writeRecipe(project);
   await project.exits(130, 'run', 'recipe.lua', '--grace', '0s');
   assert.match(await project.exits(11, 'resume'), /its\s+dependency\s+db/);
 });

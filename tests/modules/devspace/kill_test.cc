@@ -80,6 +80,12 @@ struct Cluster {
     std::filesystem::permissions(file, std::filesystem::perms::owner_all);
   }
   void deploying(const std::string& script) const { folder.write("deploying", script); }
+  /// Removes the project's own pipelines, which a resume does not repeat without a decision.
+  void use_default_pipeline() const {
+    std::string print = folder.read("print.out");
+    const std::size_t begin = print.find("\npipelines:");
+    folder.write("print.out", print.erase(begin, print.find("\ndeployments:") - begin));
+  }
   bool exists(const std::string& name) const {
     return std::filesystem::exists(folder.path() / name);
   }
@@ -118,6 +124,7 @@ TEST_CASE("Killed before or after any event, a deploy makes one revision", "[dev
   int event = first_case();
   for (;; event += stride()) {
     const Cluster cluster;
+    cluster.use_default_pipeline();
     const Ran killed = cluster.die_at(point, event);
     INFO(point << " " << event << "\n" << killed.err);
     if (killed.exit == 0) {
@@ -150,6 +157,7 @@ TEST_CASE("Killed while helm works, which then ends what it does, a deploy is do
 TEST_CASE("Killed with its helm, which writes that down, a deploy is deployed again",
           "[devspace]") {
   const Cluster cluster;
+  cluster.use_default_pipeline();
   cluster.deploying(hanging("printf \"app\\t1\\tfailed\\n\" >releases; exit 130"));
   cluster.die_while_deploying();
   cluster.deploying(kAtOnce);
@@ -159,9 +167,21 @@ TEST_CASE("Killed with its helm, which writes that down, a deploy is deployed ag
   CHECK(cluster.calls() == 2);
 }
 
+TEST_CASE("A custom pipeline whose release has failed is not repeated without a decision",
+          "[devspace]") {
+  const Cluster cluster;
+  cluster.deploying(hanging("printf \"app\\t1\\tfailed\\n\" >releases; exit 130"));
+  cluster.die_while_deploying();
+  const Ran resumed = cluster.type({"resume"});
+  CHECK(resumed.exit == 11);
+  CHECK_THAT(resumed.err, ContainsSubstring("its own commands"));
+  CHECK(cluster.calls() == 1);
+}
+
 TEST_CASE("Killed while helm works, which then fails, a deploy says helm's reason and goes on",
           "[devspace]") {
   const Cluster cluster;
+  cluster.use_default_pipeline();
   cluster.folder.write("record", recorded_text("record-deadline.out"));
   cluster.deploying(hanging("printf \"app\\t1\\tfailed\\n\" >releases; exit 1"));
   cluster.die_while_deploying();
@@ -222,6 +242,8 @@ TEST_CASE("What a pipeline does after its releases is not passed over", "[devspa
   cluster.folder.write("print.out", print);
   cluster.folder.write("afterwards", "if [ ! -e began ]; then : >began; sleep 60; fi\n: >labelled");
   cluster.die_while_deploying();
+  CHECK(cluster.type({"resume"}).exit == 11);
+  CHECK(cluster.type({"mark", "@last", "deploy", "not-done", "--reason", "checked"}).exit == 0);
   const Ran resumed = cluster.type({"resume"});
   INFO(resumed.err);
   CHECK(resumed.exit == 0);
@@ -238,7 +260,7 @@ TEST_CASE("A hook that may have run is not repeated without a decision", "[devsp
   const Ran resumed = cluster.type({"resume"});
   INFO(resumed.err);
   CHECK(resumed.exit == 11);
-  CHECK(resumed.err.find("its hook for after:deploy") != std::string::npos);
+  CHECK(resumed.err.find("the commands of its hooks") != std::string::npos);
   CHECK(cluster.folder.read("rows") == "seed\n");
 }
 

@@ -13,8 +13,8 @@ function writeConfig(project, name, config) {
   project.write(`${name}/devspace.yaml`, JSON.stringify({ version: 'v2beta1', name: `${name}-${project.id}`, ...config }));
 }
 
-function writeRecipe(project, call, { header = '', options = '' } = {}) {
-  project.write('recipe.lua', `recipe { name = 'shop', on_replay = 'ask', ${header} }
+function writeRecipe(project, call, options = '') {
+  project.write('recipe.lua', `recipe { name = 'shop' }
     local app = require('devspace').project { cwd = 'app', context = 'admin', namespace = 'shop', ${options} }
     step('act', function() app:${call} end)`);
 }
@@ -48,21 +48,13 @@ test('devspace', async (t) => {
     hook: { images: { app: { image: 'app', custom: { command: 'true' } } }, hooks: [{ events: ['after:build'], command: SEED }] },
   };
   for (const [kind, config] of Object.entries(repeated)) {
-    await check(`edition 2 asks before it repeats a ${kind}`, config, async (project) => {
-      writeRecipe(project, 'deploy {}', { header: 'edition = 2' });
+    await check(`a resume asks before it repeats a ${kind}`, config, async (project) => {
+      writeRecipe(project, 'deploy {}');
       await interruptAfterSeed(project);
       assert.match(await project.exits(11, 'resume'), new RegExp(`its\\s+${kind}`));
       assert.equal(project.lines('seeds').length, 1);
       await project.sh(`cd app; ${PLAIN} deploy`);
       assert.equal(project.lines('seeds').length, 2, 'devspace itself repeats it');
-    });
-
-    await check(`other recipes warn that they repeat a ${kind}`, config, async (project) => {
-      writeRecipe(project, 'deploy {}');
-      await interruptAfterSeed(project);
-      const output = await project.exits(0, 'resume');
-      assert.equal(project.lines('seeds').length, 2, output);
-      assert.match(await project.exits(0, 'status', '@last'), /runs the interrupted pipeline again/);
     });
   }
 
@@ -80,10 +72,10 @@ test('devspace', async (t) => {
     await project.sh(`cd app; ${PLAIN} purge`);
     const plain = project.read('seen');
     assert.match(plain, /^nobody\/ /);
-    writeRecipe(project, 'purge()');
-    assert.match(await project.exits(0, 'run', 'recipe.lua'), /current context nobody, not admin/);
+    writeRecipe(project, 'purge()', 'bind_context = false');
+    await project.exits(0, 'run', 'recipe.lua');
     assert.equal(project.read('seen'), plain);
-    writeRecipe(project, 'purge()', { header: 'edition = 2' });
+    writeRecipe(project, 'purge()');
     await project.exits(0, 'run', 'recipe.lua');
     assert.deepEqual([project.read('seen'), project.read('.kube/config')], ['admin/shop shop\n', kubeconfig]);
   });
@@ -102,10 +94,8 @@ test('devspace', async (t) => {
     await project.sh(`cd app; ${PLAIN} deploy --var=WORD=given`);
     assert.equal(project.read('seen'), 'given\n');
     writeRecipe(project, call);
-    assert.match(await project.exits(0, 'run', 'recipe.lua'), /does not use the secret in vars.WORD/);
-    assert.equal(project.read('seen'), 'fixed\n');
-    writeRecipe(project, call, { header: 'edition = 2' });
-    assert.match((await project.runbook('run', 'recipe.lua')).output, /RB0306/);
+    assert.match((await project.runbook('run', 'recipe.lua')).output, /RB0306.*does not use the secret in vars.WORD/s);
+    assert.equal(project.read('seen'), 'given\n');
     writeConfig(project, 'app', { vars: { WORD: { source: 'env' } }, pipelines });
     await project.exits(0, 'resume');
     assert.equal(project.read('seen'), `${project.env.SECRET}\n`);

@@ -160,6 +160,10 @@ void ChainProject::write_recipe(const std::string& recipe, const std::string& na
   write();
 }
 
+std::string ChainProject::last_run() {
+  return Json::parse(type({"status", "@last", "--output", "json"}).out).at("run");
+}
+
 void ChainProject::use_url(std::string url) {
   url_ = std::move(url);
   write();

@@ -75,6 +75,8 @@ class ChainProject {
   /// What an operator types after a kill: resume, or if nothing was recorded yet, the same again.
   Ran go_on(const Meanwhile& meanwhile = [] {});
   int start(const std::vector<std::string>& arguments);
+  /// Returns the ID of the newest run.
+  std::string last_run();
   /// What sessions begun by start() have said so far.
   std::string said() const { return folder_.read("background.out"); }
 

@@ -80,7 +80,7 @@ TEST_CASE("A run does not end ok while a lost payment competes for its nonce", "
                            "gate 'go'");
   REQUIRE(project.type({"run", "r.lua"}).exit == 10);
   project.use_fields("timeout = '1ms',");
-  const Ran waiting = project.type({"resume", "--approve", "go"});
+  const Ran waiting = project.type({"resume", "--approve", "go", "--reuse", "pay"});
   INFO(waiting.err);
   CHECK(waiting.exit == 11);
   CHECK_THAT(waiting.err, ContainsSubstring("RB1012"));

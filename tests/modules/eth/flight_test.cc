@@ -145,6 +145,7 @@ TEST_CASE("A run settles what another run of the same key has left behind, or na
   proxy.set(Fault::refuse, "eth_sendRawTransaction");
   project.die_at_send(proxy, 2);  // it holds the sender's lease no longer than until the first
   proxy.set(Fault::none, "eth_sendRawTransaction");
+  const std::string first_run = project.last_run();
   const Ran other = project.type({"run", "second.lua"}, [&] { mine(node); });
   INFO(other.err);
   if (other.exit == 20) {
@@ -154,7 +155,7 @@ TEST_CASE("A run settles what another run of the same key has left behind, or na
     CHECK(other.exit == 0);
     CHECK(balance_of(node, second) == Bigint(7));
   }
-  const Ran resumed = project.type({"resume"}, [&] { mine(node); });
+  const Ran resumed = project.type({"resume", first_run}, [&] { mine(node); });
   INFO(resumed.err);
   CHECK(resumed.exit == 0);
   CHECK(balance_of(node, first) == Bigint(7));

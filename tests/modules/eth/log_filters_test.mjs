@@ -8,18 +8,16 @@ import { Project } from '../../support/project.mjs';
 import { DownloadProject } from '../download_project.mjs';
 
 for (const [name, option] of [['address', 'address = list'], ['where.to', 'where = { to = list }']]) {
-  test(`an empty list in ${name} warns, and is rejected from edition 3`, async (t) => {
+  test(`an empty list in ${name} is rejected`, async (t) => {
     const project = new Project(t);
     const { url } = await start(project);
-    const run = (edition, list, exit) => {
-      project.write('r.lua', `recipe { edition = ${edition} }
-        local eth, list = require 'eth', require('json').decode '${JSON.stringify(list)}'
+    const run = (list, exit) => {
+      project.write('r.lua', `local eth, list = require 'eth', require('json').decode '${JSON.stringify(list)}'
         step('read', function() eth.logs { 'Paid(address indexed to)', url = '${url}', from_block = 0, ${option} } end)`);
       return project.exits(exit, 'run', 'r.lua');
     };
-    assert.doesNotMatch(await run(3, [`0x${'1'.repeat(40)}`], 0), /warning/);
-    assert.match(await run(2, [], 0), new RegExp(`warning: read: eth.logs: ${name} is an empty list`));
-    assert.match(await run(3, [], 1), new RegExp(`${name} is an empty list`));
+    assert.doesNotMatch(await run([`0x${'1'.repeat(40)}`], 0), /warning/);
+    assert.match(await run([], 1), new RegExp(`${name} is an empty list`));
   });
 }
 

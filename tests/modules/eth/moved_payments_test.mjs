@@ -113,13 +113,12 @@ test('a new step pays an equal amount after --new', async (t) => {
   assert.equal(await project.paid(), 14);
 });
 
-const inEdition4 = (project) => project.write('runbook.yaml', 'edition: 4\n');
 const LATER = `step('later', function() pay(bob, 1) end)`;
 const IN_GROUP = `group('pay', function() step('alice', function() pay(alice, 7) end) end)`;
 
 /** Drops the payment of `body`, renames its first step to `transfer`, and skips that name. */
 async function skippedUnderNewName(t, body, name = `'transfer'`) {
-  const project = await OpenPayment.create(t, `${body} ${LATER}`, { prepare: inEdition4 });
+  const project = await OpenPayment.create(t, `${body} ${LATER}`);
   await project.drop();
   project.recipe(`${body.replace(/'pay(out)?'/, name)} ${LATER}`);
   await project.decide('transfer', 'skip');
@@ -159,7 +158,7 @@ test('after --same, withdrawing the skip of the new name pays once', async (t) =
 
 test('a skip of one item of a renamed loop applies to that item alone', async (t) => {
   const loop = (name) => `each('${name}', { 7, 5 }, { jobs = 2 }, function(value) pay(alice, value) end)`;
-  const project = await OpenPayment.create(t, loop('old'), { count: 2, prepare: inEdition4 });
+  const project = await OpenPayment.create(t, loop('old'), { count: 2 });
   await project.drop();
   project.recipe(loop('new'));
   await project.decide('new/7', 'skip');
@@ -173,7 +172,7 @@ const DECLARED = PAY.replace(`'pay'`, `'transfer', { renamed_from = 'pay' }`);
 const inGroup = (steps) => `group('g', function() ${steps} end)`;
 
 async function skippedAfterEdit(t, body, edited, name) {
-  const project = await OpenPayment.create(t, body, { prepare: inEdition4 });
+  const project = await OpenPayment.create(t, body);
   await project.drop();
   project.recipe(edited);
   assert.match(await project.decide(name, 'skip'), /does not apply to the open payment of "pay/);
@@ -211,7 +210,7 @@ test('a failed mark of a renamed group asks before the lost payment is resent', 
 
 test('a skip of a renamed and moved step asks about each of its lost payments', async (t) => {
   const loop = (name) => `step('${name}', function() each('to', { 7, 5 }, { jobs = 2 }, function(value) pay(alice, value) end) end)`;
-  const project = await OpenPayment.create(t, loop('payout'), { count: 2, prepare: inEdition4 });
+  const project = await OpenPayment.create(t, loop('payout'), { count: 2 });
   await project.drop();
   project.recipe(inGroup(loop('payouts')));
   await project.decide('g/payouts', 'skip');

@@ -215,13 +215,14 @@ TEST_CASE(
   CHECK(cancelled.exit == 11);
   CHECK_THAT(cancelled.err, ContainsSubstring("may still be paid"));
   run.old = pool_of(run.node);
+  const std::string first_run = run.project.last_run();
   run.project.write_recipe(pay_step(bob), "bob.lua");
   const Ran other = run.type({"run", "bob.lua"});
   INFO(other.err);
   CHECK(other.exit == 0);
   CHECK(balance_of(run.node, ada) == Bigint(0));
   CHECK(balance_of(run.node, bob) == Bigint(7));
-  const Ran resumed = run.type({"resume"});
+  const Ran resumed = run.type({"resume", first_run});
   INFO(resumed.err);
   CHECK_THAT(resumed.err, ContainsSubstring("cancelled"));
   CHECK(count_of(run.node, run.sender.address) == 1);
@@ -305,8 +306,9 @@ TEST_CASE("An abandoned payment that moves to another step is not repeated while
   Killed run(pay_step(to, "release"), true);
   REQUIRE(run.type({"mark", "@last", "release", "failed", "--reason", "lost"}).exit == 0);
   run.project.write_recipe(pay_step(to) + "if false then step('release', function() end) end\n");
+  CHECK_THAT(run.project.type({"resume", "--same", "pay"}).err, ContainsSubstring("RB1211"));
   int looks = 0;
-  const Ran resumed = run.project.type({"resume", "--same", "pay"}, [&] {
+  const Ran resumed = run.project.type({"resume", "--rerun", "pay"}, [&] {
     // The empty transfer waits long enough for a premature payment to replace it.
     if (pool_of(run.node) != run.old && ++looks > 50) {
       mine_without(run.node, run.old);

@@ -73,7 +73,7 @@ export class StuckProject extends Project {
     return Number(await this.rpc('eth_getTransactionCount', SENDER, 'latest'));
   }
 
-  recipe(body, handleOptions = '', header = 'recipe { edition = 3 }') {
+  recipe(body, handleOptions = '', header = '') {
     this.write('r.lua', `${header}\nlocal eth = require 'eth'
 local chain = eth.chain { url = '${this.proxy}', key = secret('key', { env = 'KEY' }), ${handleOptions} }\n${body}\n`);
   }

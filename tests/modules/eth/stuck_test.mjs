@@ -59,7 +59,7 @@ test('a resume uses a fee limit that was raised in the file', async (t) => {
 });
 
 test('a resume uses a fee limit that was raised by a parameter', async (t) => {
-  const header = `local p = recipe { edition = 3, params = { cap = param.integer { default = 3 } } }`;
+  const header = `local p = recipe { params = { cap = param.integer { default = 3 } } }`;
   const project = await stuck(t, [pay(), `${cap('p.cap')}, timeout = '1m'`, header]);
   await project.exits(0, 'resume', '-p', 'cap=2000', '--may-change', 'cap');
   await assertPaidOnce(project);
@@ -83,7 +83,7 @@ test('the fees of the call itself override those of its handle in a resume too',
 });
 
 test('the empty transfer of a cancel obeys the current limit, and is raised with it', async (t) => {
-  const header = `local p = recipe { edition = 3, params = { cap = param.integer { default = 2000 } } }`;
+  const header = `local p = recipe { params = { cap = param.integer { default = 2000 } } }`;
   const project = await stuck(t, [pay(), cap('p.cap'), header]);
   const cancel = (gwei) => ['cancel', '@last', '-p', `cap=${gwei}`, '--may-change', 'cap'];
   assert.match(await project.until((output) => PREVENTS.test(output), ...cancel(2)), CANNOT_WITHDRAW);

@@ -6,19 +6,16 @@ import { BOB, OpenPayment } from './open_payment.mjs';
 
 const RECIPE = `finally(function() pay(bob, 5) end)
   step('pay', { undo = function() sh 'touch refunded' end }, function() pay(alice, 7) end)`;
-const create = (t, edition) => OpenPayment.create(t, RECIPE, { prepare: (project) => project.write('runbook.yaml', `version: 1\nedition: ${edition}\n`) });
 
-for (const edition of [1, 4]) {
-  test(`edition ${edition}: an undo voids a dropped payment, which its finally step does not resend`, async (t) => {
-    const project = await create(t, edition);
-    await project.drop();
-    await project.mined(0, 'undo', '@last', '--yes', '--include-failed');
-    assert.deepEqual([await project.paid(), await project.paid(BOB)], [0, 5]);
-  });
-}
+test('an undo voids a dropped payment, which its finally step does not resend', async (t) => {
+  const project = await OpenPayment.create(t, RECIPE);
+  await project.drop();
+  await project.mined(0, 'undo', '@last', '--yes', '--include-failed');
+  assert.deepEqual([await project.paid(), await project.paid(BOB)], [0, 5]);
+});
 
-test('edition 4 calls no undo function while the payment can be mined', async (t) => {
-  const project = await create(t, 4);
+test('no undo function is called while the payment can be mined', async (t) => {
+  const project = await OpenPayment.create(t, RECIPE);
   assert.match(await project.exits(11, 'undo', '@last', '--yes', '--include-failed'), /--except pay[^]*Next:[^]*runbook undo /);
   assert.ok(!project.exists('refunded'));
   await project.mined(0, 'undo', '@last', '--yes', '--include-failed');
@@ -27,15 +24,15 @@ test('edition 4 calls no undo function while the payment can be mined', async (t
 });
 
 test('an undo waits for a payment that is marked done, instead of voiding it', async (t) => {
-  const project = await create(t, 4);
+  const project = await OpenPayment.create(t, RECIPE);
   await project.decide('pay', 'done');
   await project.minedWhen((output) => /still in progress/.test(output), 0, 'undo', '@last', '--yes');
   assert.ok(project.exists('refunded'));
   assert.equal(await project.paid(), 7);
 });
 
-test('edition 4 lets a skip replace the mark of a payment that is still open', async (t) => {
-  const project = await create(t, 4);
+test('a skip replaces the mark of a payment that is still open', async (t) => {
+  const project = await OpenPayment.create(t, RECIPE);
   await project.decide('pay', 'done');
   await project.decide('pay', 'skip');
   await project.minedOnceReplaced(0, 'resume');

@@ -60,15 +60,6 @@ return M`);
   assert.match(await project.exits(1, 'run', 'r.lua'), /RB0803/);
 });
 
-for (const header of ['', "on_replay = 'ask'", 'edition = 2']) {
-  test(`an earlier edition warns and writes: { ${header} }`, async (t) => {
-    const project = new EditProject(t, overlapping(READ, SET), header);
-    assert.match(await project.exits(0, 'run', 'r.lua'), /jobs = 1/);
-    assert.deepEqual(await project.warnings(), ['concurrent write']);
-    assert.equal(project.read('v.yaml'), 'a: 1\nb: 2\n');
-  });
-}
-
 test('sequential items keep all edits', async (t) => {
   const project = new EditProject(t, simultaneous('jobs = 1', `local text = ${READ} ${SET}`));
   await project.succeedsSilently('run', 'r.lua');

@@ -11,7 +11,7 @@ local function signal(name) process.sh { ': >' .. name, reads = true } end
 local function await(name) process.sh { 'until [ -e ' .. name .. ' ]; do sleep 0.02; done', reads = true, timeout = '30s' } end`;
 
 export class EditProject extends Project {
-  constructor(t, steps, header = 'edition = 3') {
+  constructor(t, steps, header = '') {
     super(t);
     this.write('r.lua', `recipe { ${header} }\n${PRELUDE}\n${steps}\n`);
     this.write('v.yaml', 'a: 1\nb: 1\n');

@@ -98,18 +98,9 @@ test("another item's write during a command is not taken for the command's", asy
 
 for (const [policy, expected, notice] of [['reuse', 'edited', /reusing the earlier result of fs.write/], ['repeat', 'new', /ok/]]) {
   test(`on_replay = '${policy}' decides`, async (t) => {
-    const run = await edited(t, `edition = 3, on_replay = '${policy}'`);
+    const run = await edited(t, `on_replay = '${policy}'`);
     assert.match(await run.exits(0, 'resume'), notice);
     assert.equal(run.read('conf'), expected);
-  });
-}
-
-for (const header of ['', "on_replay = 'ask'", 'edition = 2', "edition = 2, on_replay = 'reuse'"]) {
-  test(`an earlier edition warns and writes: { ${header} }`, async (t) => {
-    const run = await edited(t, header);
-    assert.match(await run.exits(0, 'resume'), /overwrites an edit of conf/);
-    assert.deepEqual(await run.warnings(), ['repeated_change']);
-    assert.equal(run.read('conf'), 'new');
   });
 }
 

@@ -95,7 +95,11 @@ end)
     return run_runbook({"resume"}, all.project.path(), all.environment);
   };
   CHECK_THAT(resume("commit").err, ContainsSubstring("before the push"));
-  CHECK(resume("push").exit == 0);
+  CHECK_THAT(resume("push").err, ContainsSubstring("the later git.commit"));
+  const Ran repeated =
+      run_runbook({"resume", "--repeat", "it"}, all.project.path(), all.environment);
+  INFO(repeated.err);
+  CHECK(repeated.exit == 0);
   CHECK(all.published() == "Second\nFirst\n");
 }
 

@@ -134,7 +134,10 @@ TEST_CASE("A commit that was corrected is another one, though its message is the
   std::string corrected = all.project.read("r.lua");
   corrected.replace(corrected.find("wrogn"), 5, "wrong");
   all.project.write("r.lua", corrected);
-  const Ran resumed = run_runbook({"resume"}, all.project.path(), all.environment);
+  CHECK_THAT(run_runbook({"resume"}, all.project.path(), all.environment).err,
+             ContainsSubstring("RB1227"));
+  const Ran resumed =
+      run_runbook({"resume", "--repeat", "it"}, all.project.path(), all.environment);
   INFO(resumed.err);
   CHECK(resumed.exit == 11);  // a person says whether the correction is to be committed as well
   CHECK_THAT(resumed.err, ContainsSubstring("it now calls git.commit with different arguments"));

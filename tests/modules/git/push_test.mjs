@@ -5,12 +5,12 @@ import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
 
 /** Pushes `refs` from a branch "release", tagged v1, that has diverged from the remote's main. */
-async function push(t, refs, preparation = ':', header = '') {
+async function push(t, refs, preparation = ':') {
   const project = new Project(t);
   await project.sh(`git init -q --bare -b main origin.git; git init -q -b main; git remote add origin "$PWD/origin.git"
     commit() { git -c user.name=Ada -c user.email=ada@example.com commit -q --allow-empty -m $1; }
     commit base; commit theirs; git push -q origin main; git switch -qc release HEAD~; commit ours; git tag v1; ${preparation}`);
-  project.write('r.lua', `${header}step('push', function() require('git').push { ${refs} } end)`);
+  project.write('r.lua', `step('push', function() require('git').push { ${refs} } end)`);
   const result = await project.runbook('run', 'r.lua');
   return { ...result, tags: await project.sh('git -C origin.git tag') };
 }
@@ -21,8 +21,14 @@ test('a rejected branch is named, and keeps the tag unpublished', async (t) => {
   assert.match(output.replace(/\s+/g, ' '), /\(rejected: main\).*pull --rebase origin main; move any unpublished tag/);
 });
 
-test('the tag is pushed if the remote branch is merely ahead', async (t) => {
+test('a branch that is behind the remote is rejected, and keeps the tag unpublished', async (t) => {
   const { code, tags, output } = await push(t, "'HEAD~:main', 'v1'");
+  assert.deepEqual([code, tags], [1, ''], output);
+  assert.match(output.replace(/\s+/g, ' '), /HEAD~:main was rejected, because origin has a later commit/);
+});
+
+test('a branch that the remote already has is no failure', async (t) => {
+  const { code, tags, output } = await push(t, "'main', 'v1'");
   assert.deepEqual([code, tags], [0, 'v1'], output);
 });
 
@@ -35,12 +41,9 @@ for (const [obstacle, command] of [
   ['a pre-push hook', 'ln -s /bin/false .git/hooks/pre-push'],
   ['a disabled push URL', 'git remote set-url --push origin DISABLED'],
 ]) {
-  test(`without an edition, ${obstacle} only causes a warning if the remote has the commit`, async (t) => {
+  test(`${obstacle} fails the push, even if the remote has the commit`, async (t) => {
     const { code, output } = await push(t, "'main'", command);
-    assert.equal(code, 0, output);
-    assert.match(output.replace(/\s+/g, ' '), /warning: .*origin already has main; from edition 2, it fails/);
-    assert.equal((await push(t, "'main', 'v1'", command)).code, 1);
-    assert.equal((await push(t, "'main'", command, 'recipe { edition = 2 }')).code, 1);
+    assert.equal(code, 1, output);
   });
 }
 
@@ -49,14 +52,14 @@ test('an unreachable second push URL fails the push', async (t) => {
   assert.equal(code, 1, output);
 });
 
-/** An edition 2 recipe with one step, in a repository with three commits. Only the push URL of its remote exists. */
+/** A recipe with one step, in a repository with three commits. Only the push URL of its remote exists. */
 async function withStep(t, code) {
   const project = new Project(t);
   await project.sh(`git init -q --bare -b main origin.git; git init -q -b main
     git remote add origin absent.git; git remote set-url --push origin "$PWD/origin.git"
     for name in 1 2 3; do git -c user.name=Ada -c user.email=ada@example.com commit -q --allow-empty -m $name; done
     git push -q origin HEAD~2:refs/heads/main`);
-  project.write('r.lua', `recipe { edition = 2 }\nlocal git = require 'git'\nstep('push', function() ${code} end)`);
+  project.write('r.lua', `local git = require 'git'\nstep('push', function() ${code} end)`);
   return project;
 }
 

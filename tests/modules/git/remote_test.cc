@@ -28,12 +28,12 @@ TEST_CASE("Pushing a tag fails if the remote has it at a later commit", "[git]")
   }
 }
 
-TEST_CASE("A refspec has arrived if its destination contains its source", "[git]") {
+TEST_CASE("A push is rejected if the remote branch is ahead or has diverged", "[git]") {
   const Repositories all;
   push_from_elsewhere(all);
   const std::string push =
       "output(step('it', function() return git.push { 'HEAD:main', 'v1.4' } end))\n";
-  CHECK(all.run(push).out == "commit: " + all.git({"rev-parse", "HEAD"}));
+  CHECK_THAT(all.run(push).err, ContainsSubstring("HEAD:main was rejected"));
   all.git({"commit", "--quiet", "--allow-empty", "--message", "Mine"});
   CHECK_THAT(all.run(push).err, ContainsSubstring("pull --rebase origin main;"));
 }

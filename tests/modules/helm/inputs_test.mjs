@@ -41,7 +41,7 @@ for (const [name, { links = ':', isAliased, change, changed }] of Object.entries
     const project = new InputProject(t, `step('diff', function()
         pcall(require('helm').diff, { 'web', './chart', value_files = { '${values}' }, context = 'test', namespace = 'shop' })
       end)
-      step('verify', verify)`, FILES, 'edition = 3');
+      step('verify', verify)`, FILES);
     for (const tool of ['helm', 'kubectl']) project.install(tool, 'exit 1');
     await project.sh(`ln -s "$PWD" '${outside.path('alias')}'; ${links}`);
     await project.failAndCorrect({});

@@ -91,7 +91,9 @@ TEST_CASE("The login of a registry is read from memory, and stands in no argumen
   calls.helm.play({"registry-crds", "registry"});
   calls.helm.before("registry", "cat \"$HELM_REGISTRY_CONFIG\" >" + calls.path("seen"));
   const Error error = calls.error_of(
-      "diff", HelmCalls::options({{"chart", "oci://127.0.0.1:1/charts/web"}, {"login", login}}));
+      "diff",
+      HelmCalls::options(
+          {{"chart", "oci://127.0.0.1:1/charts/web"}, {"login", login}, {"reuse_values", false}}));
   CHECK(error.code == Code::helm_chart);
   CHECK(read_file(calls.path("seen")) ==
         R"({"auths":{"127.0.0.1:1":{"auth":")" + to_base64("ci:hunter2") + R"("}}})");
@@ -200,9 +202,10 @@ TEST_CASE("Who may not see what helm waits for may upgrade all the same", "[helm
   HelmCalls calls(recorded_version());
   calls.kubectl.play({"releases-as-nobody", "workloads-as-nobody"});
   calls.helm.play({"no-crds-as-nobody", "no-chart-as-nobody"});
-  const Error error = calls.failure_of(
-      "upgrade",
-      HelmCalls::options({{"context", "nobody"}, {"release", "new"}, {"chart", "charts/nope"}}));
+  const Error error = calls.failure_of("upgrade", HelmCalls::options({{"context", "nobody"},
+                                                                      {"release", "new"},
+                                                                      {"chart", "charts/nope"},
+                                                                      {"reuse_values", false}}));
   CHECK(error.code == Code::helm_chart);
   CHECK(error.effect == EffectDone::none);
 }

@@ -57,8 +57,7 @@ class RolloutProject extends RecipeProject {
   }
 
   recipe(call) {
-    this.write('r.lua', `recipe { edition = 3 }
-      local releases = require('helm').cluster { context = 'admin', namespace = '${this.id}' }
+    this.write('r.lua', `local releases = require('helm').cluster { context = 'admin', namespace = '${this.id}' }
       step('up', function() releases:${call} end)`);
   }
 

@@ -18,8 +18,7 @@ class ChartProject extends RecipeProject {
   }
 
   recipe(options = '') {
-    this.write('r.lua', `recipe { edition = 2 }
-      local h = require('helm').cluster { namespace = 'default' }
+    this.write('r.lua', `local h = require('helm').cluster { namespace = 'default' }
       step('up', function() h:upgrade { '${this.id}', './app', wait = 'no', ${options} } end)`);
   }
 

@@ -47,7 +47,7 @@ export class JobProject extends RecipeProject {
   recipe(body) {
     const handle = (module) => `require('${module}').cluster { namespace = '${this.id}' }`;
     const helm = /\bh:/.test(body) ? `local h = ${handle('helm')}` : '';
-    this.write('r.lua', `recipe { on_replay = 'ask' }\nlocal k = ${handle('kubectl')} ${helm}\n${body}\n`);
+    this.write('r.lua', `local k = ${handle('kubectl')} ${helm}\n${body}\n`);
   }
 
   step(body, options = '{}') {

@@ -96,7 +96,8 @@ TEST_CASE("The log of a refused Secret has none of it", "[kubectl]") {
 
 TEST_CASE("kubectl.apply of manifests that say where they belong has no namespace of its own",
           "[kubectl]") {
-  KubectlCalls calls({"apply-elsewhere", "apply-where-they-say"});
+  KubectlCalls calls(
+      {"apply-elsewhere", "config-view", "get-where-they-say", "apply-where-they-say"});
   Json options = in_web({{"file", "manifests/elsewhere.yaml"}});
   const Error error = calls.error_of("apply", options);
   CHECK(error.code == Code::kubernetes_invalid);

@@ -97,8 +97,7 @@ class ObservedProject extends Project {
 
   /** Starts a recipe with one step, in which `cluster` is the project's namespace. */
   startStep(body, { program = runbook, options = '' } = {}) {
-    this.write('r.lua', `recipe { edition = 3 }
-      local cluster = require('kubectl').cluster { context = 'test', namespace = '${this.id}' }
+    this.write('r.lua', `local cluster = require('kubectl').cluster { context = 'test', namespace = '${this.id}' }
       step('deploy', { ${options} }, function() ${body} end)`);
     return this.start(program, 'run', 'r.lua', '--verbose');
   }

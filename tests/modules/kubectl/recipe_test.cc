@@ -15,6 +15,13 @@ struct Project {
   Ran type(const std::vector<std::string>& arguments) const {
     return run_runbook(arguments, folder.path(), {{"PATH", kubectl.path_variable()}});
   }
+  /// Enables the read with which `scale` records the workload's pod template.
+  void play_scaled_workload() {
+    kubectl.play("scaled",
+                 {"--context=admin", "--request-timeout=30s", "get", "--ignore-not-found",
+                  "--output=json", "--namespace=web", "deployment/web"},
+                 read_file(recorded_kubectl() / "get-deployment.out"));
+  }
   /// All that is kept of the run, but for its secret file.
   bool journal_has(const std::string& text) const {
     return run_program({"grep", "-r", "-l", "--exclude=secrets*", text, ".runbook"}, folder.path())
@@ -42,6 +49,7 @@ step("scale", function() return cluster:scale("deployment/web", 3) end)
 output { namespace = step("create", function() return cluster:create_namespace("web") end).outcome }
 )lua");
   project.kubectl.play({"config-view", "apply-created", "scale", "namespace-found"});
+  project.play_scaled_workload();
   const Ran ran = project.type({"run", "r.lua"});
   INFO(ran.err);
   CHECK(ran.exit == 0);
@@ -57,6 +65,7 @@ local web = cluster:in_namespace("web")
 step("scale", function() return web:scale("deployment/web", 3) end)
 )lua");
   project.kubectl.play({"config-view-current", "scale"});
+  project.play_scaled_workload();
   const Ran ran = project.type({"run", "r.lua"});
   INFO(ran.err);
   CHECK(ran.exit == 0);
@@ -73,6 +82,7 @@ step("scale", function() return web:scale("deployment/web", 3) end)
   CHECK(project.type({"run", "r.lua"}).exit == 1);
   CHECK(project.type({"skip", "@last", "fail", "--reason", "now"}).exit == 0);
   project.kubectl.play({"config-view-current", "scale"});
+  project.play_scaled_workload();
   const Ran resumed = project.type({"resume", "@last"});
   INFO(resumed.err);
   CHECK(resumed.exit == 0);
@@ -85,6 +95,7 @@ step("scale", function() return cluster:scale("deployment/web", 3) end)
 step("fail", function() fail "not now" end)
 )lua");
   project.kubectl.play({"config-view", "scale"});
+  project.play_scaled_workload();
   CHECK(project.type({"run", "r.lua"}).exit == 1);
   project.kubectl.play("another-cluster",
                        {"config", "view", "--minify", "--output=json", "--context=admin"},

@@ -60,6 +60,7 @@ web apply-elsewhere apply --filename=manifests/elsewhere.yaml
 printf 'apiVersion: v1\nkind: Nope\nmetadata: {name: x}\n' | web apply-unknown-kind apply --filename=-
 printf 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndate: {a: b}\n' | web apply-unknown-field apply --filename=-
 printf '# nothing\n' | web apply-nothing apply --filename=-
+whole get-where-they-say get --ignore-not-found --output=json --filename=manifests/elsewhere.yaml
 whole apply-where-they-say apply --filename=manifests/elsewhere.yaml
 printf %s "$pod_with_keys" | web apply-text-mode apply --filename=-
 printf '{"apiVersion":"v1","data":{"all":"%s"},"kind":"ConfigMap","metadata":{"name":"long"}}' "$(printf '%0300000d' 0)" |

@@ -299,7 +299,7 @@ exec ${cache}/bin/kubectl "$@"`);
       project.step(`h:upgrade { 'shop', './chart', ${options} }`);
       return project.run(0);
     };
-    await upgradeWithDefault(5, '');
+    await upgradeWithDefault(5, 'reuse_values = false');
     assert.match(await upgradeWithDefault(6, 'reuse_values = true'), /new defaults for tag/);
     assert.doesNotMatch(await upgradeWithDefault(7, `flags = { ['reuse-values'] = true }`), /warning/);
     assert.equal(await liveTag(project), '6');

@@ -130,21 +130,18 @@ describe('kubectl.run_job', { concurrency: 4 }, () => {
     project.assertWork(1);
   });
 
-  for (const [edition, code, answer, times] of [[1, 1, 'resume', 2], [2, 11, 'call-done', 1]]) {
-    test(`a drained pod that is killed may have done its work: edition ${edition}`, async (t) => {
-      const project = await JobProject.create(t);
-      project.job(HELD_WORK);
-      project.step(RUN_JOB);
-      if (edition === 2) project.write('r.lua', project.read('r.lua').replace(`on_replay = 'ask'`, 'edition = 2'));
-      await project.killDuringWork();
-      await project.kubectl('delete pods --all');
-      assert.match(await project.exits(code, 'runbook resume'), /a pod of job\/migrate was deleted/);
-      project.write('release', '');
-      await project.follow(0, answer);
-      if (edition === 2) await project.exits(0, 'runbook resume');
-      project.assertWork(times);
-    });
-  }
+  test('a drained pod that is killed may have done its work', async (t) => {
+    const project = await JobProject.create(t);
+    project.job(HELD_WORK);
+    project.step(RUN_JOB);
+    await project.killDuringWork();
+    await project.kubectl('delete pods --all');
+    assert.match(await project.exits(11, 'runbook resume'), /a pod of job\/migrate was deleted/);
+    project.write('release', '');
+    await project.follow(0, 'call-done');
+    await project.exits(0, 'runbook resume');
+    project.assertWork(1);
+  });
 
   test('a retry asks before it repeats successful pods', async (t) => {
     const project = await JobProject.create(t);

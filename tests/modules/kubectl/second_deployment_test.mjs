@@ -1,17 +1,17 @@
-// kubectl and helm on objects that already exist, and in runs that version 0.5.0 started, against a real API server.
+// kubectl and helm on objects that already exist, and in runs that the last release started, against a real API server.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { cache, runbook } from '../../support/project.mjs';
-import { recentPrograms } from '../../support/released.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 import { sampled } from '../../support/share.mjs';
 import { configMap, manifestOf, startApiServer } from './api_server.mjs';
 
 function writeRecipe(project, ...bodies) {
   const steps = bodies.map((body, i) => `step('call ${i}', function() ${body} end)`).join('\n');
   const handle = (name, module) => (steps.includes(`${name}:`) ? `local ${name} = require('${module}').cluster { namespace = '${project.id}' }` : '');
-  project.write('r.lua', ['recipe { edition = 3 }', handle('k', 'kubectl'), handle('h', 'helm'), steps].join('\n'));
+  project.write('r.lua', [handle('k', 'kubectl'), handle('h', 'helm'), steps].join('\n'));
 }
 
 async function run(project, code, ...bodies) {
@@ -71,11 +71,11 @@ const libraryChange = (hooks, file = 'templates/hooks.yaml') => async (project) 
   await expectChanged(true);
 };
 
-/** Runs the recipe with version 0.5.0, which is killed when the tool has finished a command with this argument. */
+/** Runs the recipe with the last release, which is killed when the tool has finished a command with this argument. */
 async function killReleaseAfter(project, tool, argument, ...flags) {
   project.install(tool, `'${join(cache, 'bin', tool)}' "$@" || exit
     case " $* " in *' ${argument}'*) [ -e killed ] || { touch killed; kill -9 $PPID; } ;; esac`);
-  const { code, output } = await project.start(recentPrograms['4073d7dc'], 'run', 'r.lua', ...flags).ended;
+  const { code, output } = await project.start(releasedProgram, 'run', 'r.lua', ...flags).ended;
   assert.ok(code !== 0 && project.exists('killed'), output);
 }
 
@@ -204,17 +204,17 @@ const CASES = {
     writeCrd({ team: 'web' });
     await run(project, 0, `assert(${changed(true)})`, `assert(not ${changed(false)})`);
   },
-  async 'an interrupted apply of version 0.5.0 keeps its namespace in all later sessions'(project) {
+  async 'an interrupted apply of the last release keeps its namespace in all later sessions'(project) {
     writeManifest(project);
     writeRecipe(project, APPLY, `assert(require('fs').exists 'fixed'); ${DELETE}`);
     await killReleaseAfter(project, 'kubectl', 'apply');
     await project.exits(1, 'resume');
-    await expectValues(project, 'default=new kube-public=new');
+    await expectValues(project, 'kube-public=new own=new');
     project.write('fixed', '');
     await project.exits(0, 'resume');
     await expectValues(project, '');
   },
-  async 'an interrupted upgrade of version 0.5.0 keeps its approval, and is not repeated'(project) {
+  async 'an interrupted upgrade of the last release keeps its approval, and is not repeated'(project) {
     writeChart(project, SETTINGS + hook('pre-install,pre-upgrade', 'a'));
     writeRecipe(project, UPGRADE);
     project.write('r.lua', project.read('r.lua').replace('step(', `gate('review', { text = step('diff', function() return h:diff { 'app', './chart' }.text end) })\nstep(`));

@@ -18,9 +18,9 @@ const REMOVED = /was removed after step "deploy"/;
 const REVERTED = /was reverted to its state before step "deploy"/;
 
 /** The image is `image` before the run. After its failure and the command `meanwhile`, a resume must exit with `code`. */
-function scenario(name, { edition = 3, image = 'new', steps = DEPLOY, meanwhile, code, prints, then }) {
+function scenario(name, { image = 'new', steps = DEPLOY, meanwhile, code, prints, then }) {
   test(name, async (t) => {
-    const project = new InputProject(t, steps + step('verify', 'verify()'), { image: `${image}\n` }, `edition = ${edition}`);
+    const project = new InputProject(t, steps + step('verify', 'verify()'), { image: `${image}\n` });
     project.install('kubectl', KUBECTL);
     await project.failAndCorrect({});
     await project.sh(meanwhile);
@@ -38,7 +38,6 @@ scenario('a missing workload stops a resume, and a rerun deploys it', {
     assert.deepEqual(project.lines('image'), ['new']);
   },
 });
-scenario('before edition 3, it causes a warning', { edition: 2, meanwhile: DELETE, code: 0, prints: /warning:.* was removed/ });
 scenario('a workload that still exists does not stop a resume', { meanwhile: ':', code: 0 });
 scenario('another template is only a note', { meanwhile: REVERT, code: 0, prints: /has changed since step "deploy"/ });
 scenario('an apply that is repeated is not checked', { steps: step('deploy', `${APPLY} verify()`), meanwhile: DELETE, code: 0 });
@@ -62,8 +61,8 @@ for (const [call, body] of Object.entries({ apply: APPLY, patch: PATCH })) {
   }
 }
 
-for (const [edition, policy, code] of [[2, 'repeat', 0], [3, 'repeat', 11], [3, 'reuse', 0]]) {
-  scenario(`a revert with on_replay = '${policy}' in edition ${edition} exits with ${code}`, {
-    edition, image: 'old', steps: step('deploy', APPLY, `on_replay = '${policy}'`), meanwhile: REVERT, code, prints: REVERTED,
+for (const [policy, code] of [['repeat', 11], ['reuse', 0]]) {
+  scenario(`a revert with on_replay = '${policy}' exits with ${code}`, {
+    image: 'old', steps: step('deploy', APPLY, `on_replay = '${policy}'`), meanwhile: REVERT, code, prints: REVERTED,
   });
 }

@@ -54,14 +54,11 @@ test('a failed mount reports its cause', async (t) => {
   assert.match(output, /minikube mount: The host does not support filesystem 9p/);
 });
 
-test('from edition 2, a running cluster gets a new version and a rebuilt image', async (t) => {
+test('a running cluster gets a new version and a rebuilt image', async (t) => {
   const { project, call } = await startCluster(t);
   const code = `minikube.start { kubernetes = 'v1.34.0' } minikube.images { 'web' }`;
   await call(code);
   project.install('minikube', `echo "$*" >>${project.path('commands')}; exec ${project.path('fake')} "$@"`);
-  assert.match((await call(code)).output, /are not applied.*not loaded again/s);
-  assert.doesNotMatch(project.read('commands'), /start|load/);
-  project.write('r.lua', `recipe { edition = 2 }\n${project.read('r.lua')}`);
-  await project.exits(0, 'run', 'r.lua');
+  assert.equal((await call(code)).code, 0);
   assert.match(project.read('commands'), /start --kubernetes-version=v1.34.0.*image load web/s);
 });

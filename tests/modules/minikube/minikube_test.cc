@@ -113,7 +113,7 @@ TEST_CASE("Why a cluster does not start is said, and what helps", "[minikube]") 
   CHECK(run_runbook({"resume"}, machine.project.path(), machine.environment).exit == 0);
 }
 
-TEST_CASE("Images are brought once, and one that nobody has is named", "[minikube]") {
+TEST_CASE("Images are loaded on every call, and one that nobody has is named", "[minikube]") {
   const Machine machine;
   machine.tool.write("local_images", "shop/api:1.4\nweb\n");
   REQUIRE(machine.run(kStart).exit == 0);
@@ -123,7 +123,7 @@ TEST_CASE("Images are brought once, and one that nobody has is named", "[minikub
   CHECK(bring("'shop/api:1.4'").exit == 0);
   const std::string before = machine.asked();
   CHECK(bring("'shop/api:1.4'").exit == 0);
-  CHECK(machine.asked() == before + "image ls\n");
+  CHECK(machine.asked() == before + "image load shop/api:1.4\nimage ls\n");
   const Ran ran = bring("'shop/api:1.5'");
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("the image was not found"));

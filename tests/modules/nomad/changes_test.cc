@@ -55,7 +55,6 @@ TEST_CASE("A resume stops if a job that was already up to date is gone", "[nomad
 step('deploy', function() assert(not cluster:run_job('web.json').changed) end)
 step('verify', function() assert(require('fs').exists 'online', 'offline') end)
 )lua");
-  project.folder.write("r.lua", "recipe { edition = 3 }\n" + project.folder.read("r.lua"));
   project.cluster.register_job(web_job(1));
   project.write("web.json", web_job(1));
   REQUIRE_THAT(project.type({"run", "r.lua"}).err, ContainsSubstring("offline"));

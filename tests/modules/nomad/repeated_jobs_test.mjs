@@ -24,14 +24,14 @@ test('nomad jobs', async (t) => {
   await agent.serveReal('nomad_agent.sh');
   const address = agent.read('address').trim();
   const scenario = (name, body) => t.test(name, (own) => body(new RecipeProject(own, { NOMAD_ADDR: address })));
-  function writeRecipe(project, calls, policy = `'ask'`) {
+  function writeRecipe(project, calls, policy = 'nil') {
     const steps = calls.map((call, index) => `step('step ${index}', function() ${call} end)`);
     project.write('r.lua', `recipe { on_replay = ${policy} }\nlocal n = require('nomad').cluster { address = '${address}' }\n${steps.join('\n')}`);
   }
   const RUN = `n:run_job 'job.json'`;
   const REPEATED = /allocations again: \S+\[0\] \(\w+\), \S+\[1\]/;
 
-  for (const [policy, answer] of [[`'ask'`, '--repeat'], [`'ask'`, 'cancel'], [`'reuse'`], [`'repeat'`], ['nil']]) {
+  for (const [policy, answer] of [['nil', '--repeat'], [`'ask'`, 'cancel'], [`'reuse'`], [`'repeat'`]]) {
     await scenario(`a retry names the allocations that it repeats: on_replay = ${policy} ${answer ?? ''}`, async (project) => {
       writeJob(project, PARTLY_FAILING, { count: 3 });
       writeRecipe(project, [RUN], policy);

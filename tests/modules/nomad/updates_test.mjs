@@ -109,7 +109,7 @@ test('nomad updates', async (t) => {
   await scenario('try(file()) uses the only directory that has its files, also for computed paths', {}, async (project) => {
     writeJob(project, { job: 'meta {\nid = uuidv4()\na = try(file("A"), "none")\nb = try(file(upper("b")), "none")\n}' });
     project.write('jobs/job.hcl', project.read('job.hcl'));
-    project.write('r.lua', `recipe { edition = 3 }\n${project.read('r.lua').replaceAll('job.hcl', 'jobs/job.hcl')}`);
+    project.write('r.lua', project.read('r.lua').replaceAll('job.hcl', 'jobs/job.hcl'));
     project.write('B', 'root');
     assert.match(await deploy(project, true), /Meta\[b\]: root/);
     project.write('jobs/A', 'beside');

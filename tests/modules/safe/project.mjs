@@ -31,7 +31,6 @@ export class SafeProject extends Project {
   recipe({ name = 'recipe', calls = CALL, chain = '', account = '', options = '', file, body, after = '' } = {}) {
     const service = `service = { url = '${this.service.url}', key = secret('service key', { env = 'SERVICE_KEY' }) }`;
     this.write(`${name}.lua`, `local eth, safe = require 'eth', require 'safe'
-      recipe { on_replay = 'ask' }
       local chain = eth.chain { url = '${this.endpoint?.url ?? this.safe.url}', key = secret('key', { env = 'KEY' }), ${chain} }
       local owners = safe.account { chain = chain, address = '${this.safe.address.toLowerCase()}',
         ${file ? `file = '${file}'` : service}, ${account} }

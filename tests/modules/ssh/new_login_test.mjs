@@ -68,12 +68,8 @@ test('a resume fetches the output of an interrupted command with an expected sta
   await project.exits(0, 'resume');
 });
 
-test('a warning is printed if stdout_file may lack the output of a background process', async (t) => {
-  const project = await projectWithSteps(t, `
-    step('complete', function() host:sh { 'echo a', stdout_file = 'out' } end)
-    step('start', function() host:sh { 'touch hold; while [ -e hold ]; do sleep 1; done &', stdout_file = 'out' } end)
-    step('stop', function() host:sh 'rm hold' end)`);
-  const output = await project.exits(0, 'run', 'r.lua');
-  assert.match(output, /warning: start: on server, a background process still has stdout open/);
-  assert.doesNotMatch(output, /warning: complete/);
+test('stdout_file includes the output of a background process', async (t) => {
+  const project = await projectWithSteps(t, `step('start', function() host:sh { 'echo a; (sleep 2; echo b) &', stdout_file = 'out' } end)`);
+  assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
+  assert.equal(project.read('out'), 'a\nb\n');
 });

@@ -12,8 +12,7 @@ function create(t, body, later = '') {
   const project = new Project(t);
   project.write('bin/ssh', readFileSync(join(top, 'tests/modules/ssh/stand_in/ssh')), 0o755);
   project.write('bin/recorded', project.path('none'));
-  project.write('r.lua', `recipe { edition = 2 }
-    local fs, process, web = require 'fs', require 'process', require('ssh').host 'web1'
+  project.write('r.lua', `local fs, process, web = require 'fs', require 'process', require('ssh').host 'web1'
     step('work', function() ${body} end)
     ${later}`);
   return project;

@@ -10,6 +10,7 @@ const SLEEPS = '[Service]\nExecStart=/bin/sleep 9999\n';
 const EXITS = '[Service]\nExecStart=/bin/echo usage\n';
 const INSTALL = '[Install]\nWantedBy=multi-user.target\n';
 const AS_DEPLOY = 'setpriv --reuid=1000 --regid=1000 --clear-groups env HOME=/home/deploy';
+const START = '{ start = true }';
 
 const unit = (name, text, options = '{}') => `systemd.unit('${name}', [==[${text}]==], ${options})`;
 
@@ -97,7 +98,7 @@ const cases = {
   async 'a job for a timer may exit, also before its timer is installed'(host) {
     const timer = unit('backup.timer', '[Timer]\nOnActiveSec=1d\n');
     assert.match(await host.run(`${unit('backup', EXITS)}\n${timer}`), /warning: backup.service is not running/);
-    assert.match(await host.run(unit('backup', `${EXITS}Restart=on-failure\n`)), /warning: .*backup.timer/);
+    assert.match(await host.run(unit('backup', `${EXITS}Restart=on-failure\n`, START)), /warning: .*backup.timer/);
   },
 
   async 'an unmet start condition is a warning, and a met one excuses nothing'(host) {
@@ -115,7 +116,7 @@ const cases = {
   },
 
   async 'a oneshot that finishes after runbook was killed does not run again'(host) {
-    for (const [call, count] of [[unit('job', oneshot('job')), 1], ["systemd.restart 'job'", 2]]) {
+    for (const [call, count] of [[unit('job', oneshot('job'), START), 1], ["systemd.restart 'job'", 2]]) {
       await host.sh('rm -f /job.go');
       const resume = await host.kill(call, `[ $(wc -l </job.count) = ${count} ]`);
       await host.sh('touch /job.go');
@@ -132,7 +133,7 @@ const cases = {
   },
 
   async 'an interrupted oneshot that left no evidence is not repeated'(host) {
-    const resume = await host.kill(unit('quiet', `${oneshot('quiet')}LogLevelMax=err\n`), '[ -e /quiet.count ]');
+    const resume = await host.kill(unit('quiet', `${oneshot('quiet')}LogLevelMax=err\n`, START), '[ -e /quiet.count ]');
     await host.sh('touch /quiet.go');
     assert.match(await host.sh(resume, 1), /cannot determine whether quiet.service ran[^]*\/run\/quiet.service.runbook/);
     await host.sh(`rm /run/quiet.service.runbook; ${resume}`);
@@ -140,7 +141,7 @@ const cases = {
   },
 
   async 'a failed oneshot runs again'(host) {
-    const call = unit('retried', '[Service]\nType=oneshot\nExecStart=/bin/rm /retried\n');
+    const call = unit('retried', '[Service]\nType=oneshot\nExecStart=/bin/rm /retried\n', START);
     await host.run(call, 1);
     await host.sh('touch /retried; systemctl reset-failed retried');
     await host.run(call);
@@ -212,7 +213,7 @@ const cases = {
 
   async "hints come from systemd's messages, not from the service's log"(host) {
     const failing = '[Service]\nType=oneshot\nExecStart=/bin/sh -c "echo config.yaml not found; sleep 1; exit 1"\n';
-    assert.match(await host.run(unit('misleading', failing), 1), /config.yaml not found[^]*check the last lines/);
+    assert.match(await host.run(unit('misleading', failing, START), 1), /config.yaml not found[^]*check the last lines/);
     assert.match(await host.run("systemd.restart 'missing'", 1), /create the unit with systemd.unit/);
     assert.match(await host.run("systemd.logs 'misleading'", 1, AS_DEPLOY), /sudo = true/);
   },

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { Project, cache, runbook } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { olderProgram } from '../../support/released.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 
 const PROGRAM = process.env.TERRAFORM_PROGRAM ?? 'terraform';
 const GATE = ['--approve', 'approve infrastructure'];
@@ -220,10 +220,10 @@ test('a state that the backend rejected is not left behind', async (t) => {
   site.made('first', 'second');
 });
 
-test('an apply of the released version is completed', { skip: !fs.existsSync(olderProgram) }, async (t) => {
+test('an apply of the released version is completed', { skip: !fs.existsSync(releasedProgram) }, async (t) => {
   const site = new Checkouts(t);
   site.options = [];
-  await site.interrupt(GATE, { program: olderProgram });
+  await site.interrupt(GATE, { program: releasedProgram });
   await site.exits('a', 0, 'resume');
   site.made('first', 'second');
 });

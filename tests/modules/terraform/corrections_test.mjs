@@ -21,11 +21,10 @@ const SAVED_PLAN = `local planned = step('plan', function() return infra:plan() 
   step('apply', function() infra:apply(approved) end)`;
 
 /** The recipe's last step fails until `correct` is called. */
-async function checkout(t, steps, edition = 3) {
+async function checkout(t, steps) {
   const project = new RecipeProject(t, { CHECKPOINT_DISABLE: '1' });
   for (const [name, content] of Object.entries(FILES)) project.write(name, content);
-  project.write('r.lua', `recipe { edition = ${edition} }
-    local infra = require('terraform').workspace { cwd = 'infra', create = true }
+  project.write('r.lua', `local infra = require('terraform').workspace { cwd = 'infra', create = true }
     ${steps}
     step('check', function() assert(require('fs').exists 'online') end)`);
   await project.sh(`git init -q; git add -A; ${COMMIT}`);
@@ -81,13 +80,6 @@ test('a generated file, a newer state and another configuration do not stop a re
   await project.sh('terraform -chdir=infra apply -auto-approve -var word=other');
   await correct(project, 'other/main.tf');
   await project.exits(0, 'runbook resume');
-});
-
-test('edition 2 only warns of a correction', async (t) => {
-  const project = await checkout(t, APPLY, 2);
-  await project.run(1);
-  await correct(project, 'infra/main.tf');
-  assert.match(await project.exits(0, 'runbook resume'), /warning: .*infra\/main.tf has changed/);
 });
 
 const UNAPPROVED_PLAN = `local planned = step('plan', function() return infra:plan() end)

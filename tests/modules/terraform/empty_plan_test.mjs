@@ -24,11 +24,10 @@ const block = (encryption) => `terraform {\n encryption {\n${encryption}}\n}\n`;
 
 async function appliedProject(t, program) {
   const project = new RecipeProject(t, { CHECKPOINT_DISABLE: '1' });
-  project.recipe = (edition, steps, options = '') => project.write('r.lua', `recipe { edition = ${edition} }
-    local infra = require('terraform').workspace { program = '${program}', create = true, ${options} }
+  project.recipe = (steps, options = '') => project.write('r.lua', `local infra = require('terraform').workspace { program = '${program}', create = true, ${options} }
     ${steps}`);
   project.write('main.tf', RESOURCE);
-  project.recipe(3, FRESH);
+  project.recipe(FRESH);
   await project.run(0);
   assert.match(project.read('terraform.tfstate'), /a plain value/);
   return project;
@@ -46,7 +45,7 @@ test('an empty plan encrypts the state, and rotates its key', async (t) => {
   assertEncrypted(project);
 
   project.write('encryption.tf', block(key('old') + key('new') + state('aes_gcm.new', 'aes_gcm.old')));
-  project.recipe(3, SAVED);
+  project.recipe(SAVED);
   await project.run(0);
   project.write('encryption.tf', block(key('new') + state('aes_gcm.new')));
   await project.run(0);
@@ -56,30 +55,28 @@ for (const source of ['the environment', 'the option env']) {
   test(`TF_ENCRYPTION in ${source} encrypts the state`, async (t) => {
     const project = await appliedProject(t, 'tofu');
     if (source === 'the environment') project.env.TF_ENCRYPTION = ENCRYPT;
-    else project.recipe(3, FRESH, `env = { TF_ENCRYPTION = [[${ENCRYPT}]] }`);
+    else project.recipe(FRESH, `env = { TF_ENCRYPTION = [[${ENCRYPT}]] }`);
     await project.run(0);
     assertEncrypted(project);
   });
 }
 
 for (const program of ['terraform', 'tofu']) {
-  test(`only edition 4 saves a new dependency, and a dry run shows no change: ${program}`, async (t) => {
+  test(`an empty plan saves a new dependency, and a dry run shows no change: ${program}`, async (t) => {
     const project = await appliedProject(t, program);
     project.write('b.tf', 'resource "terraform_data" "b" {}\n');
     await project.run(0);
     project.write('b.tf', 'resource "terraform_data" "b" { depends_on = [terraform_data.a] }\n');
-    await project.run(0);
-    assert.doesNotMatch(project.read('terraform.tfstate'), /dependencies/);
-
-    project.recipe(4, SAVED);
+    project.recipe(SAVED);
     await project.exits(0, 'runbook plan r.lua --exit-code');
+    assert.doesNotMatch(project.read('terraform.tfstate'), /dependencies/);
     await project.run(0);
     assert.match(project.read('terraform.tfstate'), /dependencies/);
   });
 }
 
-test('edition 4 destroys a workspace twice', async (t) => {
+test('a workspace can be destroyed twice', async (t) => {
   const project = await appliedProject(t, 'terraform');
-  project.recipe(4, `each('destroy', { 1, 2 }, { jobs = 1 }, function() infra:destroy { may_lose = { '*' } } end)`);
+  project.recipe(`each('destroy', { 1, 2 }, { jobs = 1 }, function() infra:destroy { may_lose = { '*' } } end)`);
   await project.run(0);
 });

@@ -141,7 +141,6 @@ step('a', function() infra:apply() end)`);
 test('the first suggestion after a stale plan makes a new one', async (t) => {
   const configuration = 'variable "servers" {}\nresource "terraform_data" "hosts" { input = var.servers }\noutput "servers" { value = var.servers }';
   const project = projectWith(t, configuration, `local terraform = require 'terraform'
-    recipe { edition = 2 }
     local infra = terraform.workspace { cwd = 'infra', create = true, vars = { servers = 1 } }
     local plan = step('plan', function() return infra:plan() end)
     gate 'review'

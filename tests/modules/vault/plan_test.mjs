@@ -95,6 +95,7 @@ test('vault in a dry run', async (t) => {
     write(code);
     const run = await project.runbook('run', 'call.lua');
     assert.equal(run.code, 0, run.output);
-    await plan(0, code);
+    assert.match(await plan(1, code), /does\s+not\s+match\s+check\s+=\s+1/);
+    await plan(0, code.replace('check = 1', 'check = 2'));
   });
 });
