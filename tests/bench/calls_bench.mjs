@@ -13,7 +13,8 @@ const CALLS = {
   reads: READ,
   'file changes': WRITE,
   'once calls': ONCE,
-  'all three in turn': `if i % 3 == 0 then ${READ} elseif i % 3 == 1 then ${WRITE} else ${ONCE} end`,
+  // With more than 256 paths, the resume would stop and ask.
+  'all three in turn': `if i % 3 == 2 then ${ONCE} else local kind, i = i % 3, i % 100; if kind == 0 then ${READ} else ${WRITE} end end`,
 };
 
 /** Returns the microseconds per call of a first attempt, which fails at its end, and of the resume. */
