@@ -12,7 +12,6 @@ const runKilled = await journalKiller({ after });
 
 // Each intended side effect has its own ID, by which the probe finds it.
 const RECIPE = `local fs, process = require 'fs', require 'process'
-  recipe { edition = 3 }
   local function probe(calls)
     return fs.read('ledger'):find(calls[1].arguments.argv[4], 1, true) and outcome.done() or outcome.not_done()
   end

@@ -119,8 +119,7 @@ export class Shape {
   /** `world` is Lua code that defines `record` and `act`. */
   recipe(world, isEdited) {
     const { lua } = isEdited ? this.#definition.edit : this.#definition;
-    const header = `recipe { edition = ${process.env.REPAIRS_EDITION ?? 4} }`;
     const last = `step('ship', function() act(9) end)`;
-    return [header, world, PRELUDE, step('prepare', 1), lua, `gate '${GATE}'`, last, ''].join('\n');
+    return [world, PRELUDE, step('prepare', 1), lua, `gate '${GATE}'`, last, ''].join('\n');
   }
 }

@@ -10,23 +10,22 @@ const APPEND = "once 'echo entry >>conf'";
 // Unlike a query, a side effect starts only after the preceding call's result is durable.
 const KILL = "idempotent 'if mkdir killed; then kill -9 $PPID; fi'";
 
-async function asked(t, edition, rest) {
+async function asked(t, rest) {
   const project = create(t, { body: `${CONFLICT} ${rest}` });
-  project.write('a.lua', `recipe { edition = ${edition} }${project.read('a.lua')}`);
   await failAndRepair(project);
   await asks(project, 'repeated_change');
   return project;
 }
 
-async function killed(t, edition, answer, work) {
-  const project = await asked(t, edition, `verify() ${RESET} ${work} ${KILL}`);
+async function killed(t, answer, work) {
+  const project = await asked(t, `verify() ${RESET} ${work} ${KILL}`);
   await exits(project, null, `resume --${answer} s`);
   return project;
 }
 
 for (const [name, work] of [['call', APPEND], ['nested step', `step('inner', function() ${APPEND} end)`]]) {
   test(`--repeat ends with a newly finished ${name}`, async (t) => {
-    const project = await killed(t, 3, 'repeat', work);
+    const project = await killed(t, 'repeat', work);
     await asks(project, 'repeated_change');
     await exits(project, 0, 'resume --reuse s');
     assertFiles(project, { conf: 'header entry' });
@@ -34,23 +33,13 @@ for (const [name, work] of [['call', APPEND], ['nested step', `step('inner', fun
 }
 
 test('--reuse outlasts newly finished work', async (t) => {
-  const project = await killed(t, 3, 'reuse', APPEND);
+  const project = await killed(t, 'reuse', APPEND);
   await exits(project, 0, 'resume');
   assertFiles(project, { conf: 'header entry' });
 });
 
 test('--repeat outlasts the question of a nested step', async (t) => {
-  const project = await asked(t, 3, `step('inner', function() ${CONFLICT} verify() end)`);
+  const project = await asked(t, `step('inner', function() ${CONFLICT} verify() end)`);
   assert.equal((await asks(project, 'repeated_change', 'resume --repeat s')).error.path, 's/inner');
   await exits(project, 0, 'resume --repeat s/inner');
-});
-
-test('edition 2 keeps the answer, and warns', async (t) => {
-  const project = await killed(t, 2, 'repeat', APPEND);
-  assert.match(JSON.stringify((await exits(project, 0, 'resume')).warnings), /because of an earlier --repeat/);
-});
-
-test('edition 2 does not warn about a new answer', async (t) => {
-  const project = await killed(t, 2, 'repeat', APPEND);
-  assert.deepEqual((await exits(project, 0, 'resume --repeat s')).warnings, []);
 });

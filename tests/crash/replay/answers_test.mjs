@@ -1,4 +1,4 @@
-// How on_replay and the operator decide a conflict, and what questions, warnings and errors say.
+// How on_replay and the operator decide a conflict, and what questions and errors say.
 import assert from 'node:assert/strict';
 
 import { sampledTest as test } from '../../support/share.mjs';
@@ -41,11 +41,11 @@ for (const [name, [onReplay, situation, a]] of Object.entries(DECIDED)) {
 
 test('the option of a step does not apply to the next step', async (t) => {
   const recipe = `step('before', { on_replay = 'repeat' }, function() end) step('s', function() ${ONE_READ} end)`;
-  await asks(await failed(t, { recipe }, 'ask'), 'changed_read');
+  await asks(await failed(t, { recipe }), 'changed_read');
 });
 
 test('a question shows the call, both results, the finished calls and the answers, and stays until it is answered', async (t) => {
-  const project = await failed(t, { body: `local old = fs.read 'a'\nfs.write('a', fs.read 'b')\nverify() return old` }, 'ask');
+  const project = await failed(t, { body: `local old = fs.read 'a'\nfs.write('a', fs.read 'b')\nverify() return old` });
   const { report, error } = await asks(project, 'changed_read');
   assert.equal(error.code, 'RB1227');
   for (const part of [/read.*` at a\.lua:\d+/, /keeps the earlier result \(alpha\)/, /reads again \(beta\)/, /\d\d:\d\d:\d\d/, /finished.*write/, /--reuse s/, /--repeat s/, /--rerun s/]) {
@@ -56,7 +56,7 @@ test('a question shows the call, both results, the finished calls and the answer
 
 test('a question names the commands, lists a settled call as finished, and says that --rerun repeats it', async (t) => {
   const body = `process.run { 'ln', '-sfn', 'v2', 'current', idempotent = true } process.sh 'echo x >>restarts; kill -9 $$'`;
-  const project = await failed(t, { body, exit: 11 }, 'ask');
+  const project = await failed(t, { body, exit: 11 });
   await project.runbook('mark', '@last', 's', 'call-done', '--reason', 'seen');
   const question = await asks(project, 'repeated_change');
   for (const part of [/why +`ln -sfn v2 current`/, /finished: .*restarts/, /Choose one/, /--rerun s .*repeats "s" \(not idempotent\)/]) {
@@ -69,20 +69,15 @@ test('a question names the commands, lists a settled call as finished, and says 
 
 test('a call that failed once and then finished is not taken for a rollback', async (t) => {
   const body = `idempotent 'echo empty >table' once 'test -e online; echo row >>table' verify 'later'`;
-  const project = await failed(t, { body }, 'ask');
+  const project = await failed(t, { body });
   await exits(project, 1, 'resume');
   project.write('later', '');
   await follow(project, await asks(project, 'repeated_change'), /./);
   assertFiles(project, { table: 'empty row' });
 });
 
-test('the last line of a successful run repeats a warning', async (t) => {
-  const { output } = await (await failed(t, { body: ONE_READ })).runbook('resume');
-  assert.match(output, /\nwarning: s: fs\.read .*on_replay is not set.*\n$/);
-});
-
 test('an answer covers one read, and outlasts the next question', async (t) => {
-  const project = await failed(t, { body: TWO_READS }, 'ask');
+  const project = await failed(t, { body: TWO_READS });
   await asks(project, 'changed_read');
   await asks(project, 'changed_read', 'resume --reuse s');
   await exits(project, 0, 'resume --repeat s');
@@ -91,7 +86,7 @@ test('an answer covers one read, and outlasts the next question', async (t) => {
 
 for (const [answer, calls] of [['reuse', 'x'], ['repeat', 'x x']]) {
   test(`--${answer} covers all repeated changes of the step`, async (t) => {
-    const project = await failed(t, { body: TWO_CHANGES }, 'ask');
+    const project = await failed(t, { body: TWO_CHANGES });
     assert.match((await asks(project, 'repeated_change')).report, /also skips or repeats .*:\n.*>>second/);
     await exits(project, 0, `resume --${answer} s`);
     assertFiles(project, { first: calls, second: calls });
@@ -99,33 +94,31 @@ for (const [answer, calls] of [['reuse', 'x'], ['repeat', 'x x']]) {
 }
 
 test('the answer about a repeated change does not cover a read', async (t) => {
-  const project = await failed(t, { body: `idempotent 'true' once 'true' ${ONE_READ}` }, 'ask');
+  const project = await failed(t, { body: `idempotent 'true' once 'true' ${ONE_READ}` });
   await asks(project, 'repeated_change');
   await asks(project, 'changed_read', 'resume --reuse s');
 });
 
-for (const onReplay of ['ask', undefined]) {
-  test(`an answer given in advance covers all conflicts of the step (on_replay: ${onReplay})`, async (t) => {
-    const project = await failed(t, { body: `${append('a')} ${append('b')} ${TWO_CHANGES}` }, onReplay);
-    assert.deepEqual((await exits(project, 0, 'resume --reuse s')).warnings, []);
-    assertFiles(project, { a: 'alpha+', b: 'beta+', first: 'x', second: 'x' });
-  });
-}
+test('an answer given in advance covers all conflicts of the step', async (t) => {
+  const project = await failed(t, { body: `${append('a')} ${append('b')} ${TWO_CHANGES}` });
+  assert.deepEqual((await exits(project, 0, 'resume --reuse s')).warnings, []);
+  assertFiles(project, { a: 'alpha+', b: 'beta+', first: 'x', second: 'x' });
+});
 
 test('an answer does not cover another step', async (t) => {
   const recipe = `each('e', { 'a', 'b' }, { keep_going = true }, function(f) fs.write(f, fs.read(f) .. '+') verify() end)`;
-  const project = await failed(t, { recipe }, 'ask');
+  const project = await failed(t, { recipe });
   assert.equal((await asks(project, 'changed_read', 'resume --reuse e/a')).error.path, 'e/b');
 });
 
 test('an answer ends when the step fails', async (t) => {
-  const project = await failed(t, { body: `${ONE_READ} verify 'later'` }, 'ask');
+  const project = await failed(t, { body: `${ONE_READ} verify 'later'` });
   await exits(project, 1, 'resume --reuse s');
   await asks(project, 'changed_read');
 });
 
 test('an answer ends at a gate, and a question keeps the approval', async (t) => {
-  const project = await failed(t, { body: `${ONE_READ} gate 'go'` }, 'ask');
+  const project = await failed(t, { body: `${ONE_READ} gate 'go'` });
   await exits(project, 10, 'resume --reuse s');
   await asks(project, 'changed_read', 'resume --approve s/go');
   await exits(project, 0, 'resume --reuse s');
@@ -133,7 +126,7 @@ test('an answer ends at a gate, and a question keeps the approval', async (t) =>
 });
 
 test('an answer outlasts a kill', async (t) => {
-  const project = await failed(t, { body: `${ONE_READ} query 'if mkdir killed; then kill -9 $PPID; fi'` }, 'ask');
+  const project = await failed(t, { body: `${ONE_READ} query 'if mkdir killed; then kill -9 $PPID; fi'` });
   await asks(project, 'changed_read');
   await exits(project, null, 'resume --reuse s');
   await exits(project, 0, 'resume');
@@ -141,7 +134,7 @@ test('an answer outlasts a kill', async (t) => {
 });
 
 test('--rerun starts the step from scratch', async (t) => {
-  const project = await failed(t, { body: `once 'echo x >>ledger' ${ONE_READ}` }, 'ask');
+  const project = await failed(t, { body: `once 'echo x >>ledger' ${ONE_READ}` });
   await asks(project, 'changed_read');
   await exits(project, 0, 'resume --rerun s');
   assertFiles(project, { a: 'alpha++', ledger: 'x x' });
@@ -149,13 +142,13 @@ test('--rerun starts the step from scratch', async (t) => {
 
 test('a renamed step keeps its records', async (t) => {
   const repair = `sed -i "s/step('s', {/step('t', { renamed_from = 's'/" a.lua`;
-  const project = await failed(t, { body: ONE_READ, repair }, 'ask');
+  const project = await failed(t, { body: ONE_READ, repair });
   await reuseAll(project, await asks(project, 'changed_read'));
   assertFiles(project, { a: 'alpha+' });
 });
 
 test('pcall does not catch a question', async (t) => {
-  const project = await failed(t, { body: `if not pcall(function() ${append('a')} end) then once ': >caught' end verify()` }, 'ask');
+  const project = await failed(t, { body: `if not pcall(function() ${append('a')} end) then once ': >caught' end verify()` });
   await asks(project, 'changed_read');
   assertFiles(project, { caught: null });
 });
@@ -166,40 +159,20 @@ test('a question lets a running sibling finish', async (t) => {
       asking = function() query('test -e online || exit 0; ' .. after 'started' .. ': >asked; echo new') finish() end,
       sibling = function() query('test ! -e online || : >started; ' .. after 'asked' .. 'sleep 0.1') once ': >finished' end,
     })`;
-  const project = await failed(t, { recipe }, 'ask');
+  const project = await failed(t, { recipe });
   await asks(project, 'changed_read');
   assertFiles(project, { finished: '' });
 });
 
-test('a warning does not replace the record, so a third attempt can reuse the first result', async (t) => {
-  const body = `local n = query 'cat a' idempotent 'echo 0 >a' verify() verify 'later' fs.write('a', n)`;
-  const project = await failed(t, { body });
-  assert.equal((await exits(project, 1, 'resume')).warnings.length, 1);
-  project.write('later', '');
-  await exits(project, 0, 'resume --reuse s');
-  assertFiles(project, { a: 'alpha' });
-});
-
 test('an attempt that fails earlier keeps the later records of the attempt before', async (t) => {
-  const project = await failed(t, { body: `idempotent 'test -e b' ${ONE_READ}`, repair: 'rm b' }, 'ask');
+  const project = await failed(t, { body: `idempotent 'test -e b' ${ONE_READ}`, repair: 'rm b' });
   await exits(project, 1, 'resume');
   project.write('b', '');
   await reuseAll(project, await asks(project, 'changed_read'));
   assertFiles(project, { a: 'alpha+' });
 });
 
-test('a warning is printed with quiet output, and status and the report keep it without the values', async (t) => {
-  const project = await failed(t, { body: ONE_READ });
-  const { output } = await project.runbook('resume', '--output', 'quiet');
-  for (const part of [/fs\.read at a\.lua/, /alpha\+/, /on_replay/, /own step|earlier step|step of its own/]) assert.match(output, part);
-  for (const command of [['status'], ['report', '@last', '--format', 'markdown']]) {
-    const kept = (await project.runbook(...command)).output;
-    assert.match(kept, /fs\.read at a\.lua/);
-    assert.doesNotMatch(kept, /alpha/);
-  }
-});
-
-test('without the option, a resume on a terminal asks', async (t) => {
+test('a resume on a terminal asks', async (t) => {
   const project = await failed(t, { body: ONE_READ });
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/fs\.read/, 'reuse');
@@ -211,14 +184,8 @@ const RETRIED = {
   files, options: `retry = { initial = '1ms', on = { 'RB0612' } }`, body: `${append('a')} query 'if mkdir tried; then false; fi'`,
 };
 
-test('without the option, a retry on a terminal only warns', async (t) => {
-  const terminal = new TerminalRun(create(t, RETRIED), ['run', 'a.lua']);
-  await terminal.exits(0);
-  assert.match(terminal.screen, /on_replay/);
-});
-
-test(`with 'ask', a retry asks`, async (t) => {
-  const project = create(t, RETRIED, 'ask');
+test('a retry asks', async (t) => {
+  const project = create(t, RETRIED);
   await reuseAll(project, await asks(project, 'changed_read', 'run a.lua'));
   assertFiles(project, { a: 'alpha+' });
 });
@@ -271,7 +238,8 @@ test('--new makes a command that was added before a finished one', async (t) => 
 test('--reuse of a once call with other arguments also reuses the reads before it', async (t) => {
   const body = `local v = query 'cat a' once('echo ' .. v .. ' >>ledger') verify() fs.write('out', v)`;
   const project = await failed(t, { body, repair: 'echo other >a' });
-  await asks(project, 'changed_call');
+  await asks(project, 'changed_read');
+  await asks(project, 'changed_call', 'resume --repeat s');
   await exits(project, 0, 'resume --reuse s');
   assertFiles(project, { ledger: 'alpha', out: 'alpha' });
 });
@@ -352,9 +320,9 @@ test('a result with a rotated secret is not reused', async (t) => {
   assert.equal((await asks(project, 'changed_read')).error.detail.can_reuse, false);
 });
 
-test('a warning shows neither unchanged lines nor the content of a private file', async (t) => {
+test('a question shows neither unchanged lines nor the content of a private file', async (t) => {
   const project = await failed(t, { body: TWO_READS, files: { a: 'unrelated\nalpha', b: 'beta' }, repair: 'chmod 644 a; chmod 600 b' });
-  const { report } = await exits(project, 0, 'resume');
+  const report = (await asks(project, 'changed_read')).report + (await asks(project, 'changed_read', 'resume --reuse s')).report;
   assert.match(report, /alpha/);
   assert.doesNotMatch(report, /unrelated|beta/);
 });
@@ -372,37 +340,29 @@ for (const ending of [['cancel'], ['cancel', '--force']]) {
 test('a load that failed partway is not repeated without a decision', async (t) => {
   const recipe = `step('reset', function() idempotent ': >table' end)
     step('s', function() process.sh { 'cat >>table; test -e online', stdin_file = 'a' } end)`;
-  const project = await failed(t, { recipe }, 'ask');
+  const project = await failed(t, { recipe });
   await asks(project, 'partial_load');
   await project.exits(0, 'rewind', '@last', '--to', 'reset', '--yes');
   await exits(project, 0, 'resume');
   assertFiles(project, { table: 'alpha' });
 
-  const repeated = await failed(t, { recipe }, 'ask');
+  const repeated = await failed(t, { recipe });
   await follow(repeated, await asks(repeated, 'partial_load'), /--repeat/);
   assertFiles(repeated, { table: 'alphaalpha' });
-  assert.equal((await exits(await failed(t, { recipe }), 0, 'resume')).warnings[0].kind, 'partial_load');
 });
 
-test('without on_replay, a change before a call that was marked as done is not repeated', async (t) => {
-  const project = await failed(t, { body: `idempotent 'rm b' once 'mv a b; kill -9 $$'`, exit: 11 });
-  await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'moved');
-  assert.match((await exits(project, 0, 'resume')).report, /is not repeated, because the later process.run/);
-  assertFiles(project, { b: 'alpha' });
-});
-
-test('a change is also skipped if another once call lies between it and the marked call', async (t) => {
+test('a change before a call that was marked as done asks, even if another once call lies between them', async (t) => {
   const project = await failed(t, { body: `idempotent 'rm -f job' once ':' idempotent 'echo v2 >job' once 'kill -9 $$'`, exit: 11 });
   await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
-  await exits(project, 0, 'resume');
+  await reuseAll(project, await asks(project, 'repeated_change'));
   assertFiles(project, { job: 'v2' });
 });
 
 for (const read of [`query 'test -e new'`, `assert(fs.exists 'new')`, `fs.read 'new'`]) {
-  test(`a read between a skipped change and the marked call is reused: ${read}`, async (t) => {
+  test(`--reuse skips a change before the marked call, and keeps the read between them: ${read}`, async (t) => {
     const project = await failed(t, { body: `fs.write('new', 'x') ${read} once 'mv new c; kill -9 $$'`, exit: 11 });
     await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'moved');
-    await exits(project, 0, 'resume');
+    await reuseAll(project, await asks(project, 'repeated_change'));
     assertFiles(project, { new: null, c: 'x' });
   });
 }
@@ -411,21 +371,21 @@ test('if that read leads to a rollback and a failure, the suggestions do not loo
   const body = `idempotent 'echo v2 >live' if not query('ls'):find 'online' then once 'echo v1 >live; kill -9 $$' fail 'unhealthy' end`;
   const project = await failed(t, { body, exit: 11 });
   await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
-  await exits(project, 1, 'resume');
-  await follow(project, await exits(project, 1, 'resume'), /--repeat/);
+  await exits(project, 1, 'resume --reuse s');
+  await follow(project, await exits(project, 1, 'resume --reuse s'), /--repeat/);
   assertFiles(project, { live: 'v2' });
 });
 
 test('a fallback before an unrelated failure does not make --repeat the first suggestion', async (t) => {
   const body = `fs.write('f', '1') if not pcall(once, 'false') then once 'echo transfer >>ledger' end once 'echo 2 >>f' verify()`;
-  const project = await failed(t, { body }, 'ask');
+  const project = await failed(t, { body });
   await follow(project, await asks(project, 'repeated_change'), /./);
   assertFiles(project, { f: '12', ledger: 'transfer' });
 });
 
 test('a change is not repeated alone if --reuse skips the command that has overwritten it', async (t) => {
   const body = `fs.copy('b', 'a') idempotent 'echo edited >a' fs.copy('a', 'c') fs.copy('b', 'a') verify()`;
-  const project = await failed(t, { files: { b: 'original' }, body }, 'ask');
+  const project = await failed(t, { files: { b: 'original' }, body });
   await exits(project, 0, 'resume --reuse s');
   assertFiles(project, { a: 'original', c: 'edited' });
 });

@@ -1,5 +1,5 @@
-// Steps whose new attempt has a conflict. With 'ask' the resume stops, and --reuse leaves the files `reused`. Without the
-// option it warns, ends with `repeatedExit` (default: 0), and leaves the files `repeated`.
+// Steps whose new attempt has a conflict. The resume stops, and --reuse leaves the files `reused`.
+// With --repeat, it ends with `repeatedExit` (default: 0), and leaves the files `repeated`.
 import assert from 'node:assert/strict';
 
 import { sampledTest as test } from '../../support/share.mjs';
@@ -178,17 +178,16 @@ const KINDS = { changed_read: CHANGED_READS, repeated_change: REPEATED_CHANGES, 
 for (const [kind, situations] of Object.entries(KINDS)) {
   for (const [name, situation] of Object.entries(situations)) {
     test(`${name}: asks, and --reuse continues the earlier attempt`, async (t) => {
-      const project = create(t, situation, 'ask');
+      const project = create(t, situation);
       await failAndRepair(project, situation);
       await reuseAll(project, await asks(project, kind));
       assertFiles(project, situation.reused);
     });
 
-    test(`${name}: warns without the option`, async (t) => {
+    test(`${name}: --repeat executes the calls again`, async (t) => {
       const project = create(t, situation);
       await failAndRepair(project, situation);
-      const { warnings } = await exits(project, situation.repeatedExit ?? 0, 'resume');
-      assert.equal(warnings[0]?.kind, kind);
+      await exits(project, situation.repeatedExit ?? 0, 'resume --repeat s');
       assertFiles(project, situation.repeated);
     });
   }
@@ -202,8 +201,8 @@ test("'repeat' does not retry a caught once call whose fallback used the same pr
   assertFiles(project, { ledger: 'transfer' });
 });
 
-test('a warning names the failed call that a repeated read leads past', async (t) => {
+test('a repeated read does not lead past a failed call unasked', async (t) => {
   const project = create(t, { body: `if not fs.exists 'copy' then once 'echo half >copy; test -e online' end` });
   await failAndRepair(project);
-  assert.match((await project.runbook('resume', '--output', 'json')).output, /finished without retrying a call that had failed.*echo half/);
+  await asks(project, 'changed_read');
 });

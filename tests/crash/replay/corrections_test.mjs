@@ -141,7 +141,7 @@ const SITUATIONS = {
 
 for (const [name, situation] of Object.entries(SITUATIONS)) {
   test(name, async (t) => {
-    const project = create(t, situation, 'ask');
+    const project = create(t, situation);
     await failAndRepair(project, situation);
     assert.deepEqual((await exits(project, 0, situation.resume ?? 'resume')).warnings, []);
     assertFiles(project, situation.expected);
@@ -155,7 +155,7 @@ test('a retry is corrected without the option, and without a warning', async (t)
   assertFiles(project, BUILT);
 });
 
-for (const onReplay of [undefined, 'ask', 'repeat']) {
+for (const onReplay of [undefined, 'repeat']) {
   test(`undo reaches nested steps without repeating the calls before them (on_replay: ${onReplay})`, async (t) => {
     const files = {
       name: 'app',

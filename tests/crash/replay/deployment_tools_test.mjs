@@ -99,26 +99,26 @@ test('kubectl and helm', async (suite) => {
 
   const APPLY = 'local applied = k:apply { objects = { settings } }';
   const RESTART = `if applied[1].outcome ~= 'unchanged' then once 'echo x >>restarts' end`;
-  await scenario('an outcome survives a failure', step('s', `${APPLY} verify() ${RESTART}`), 'ask', async (project) => {
+  await scenario('an outcome survives a failure', step('s', `${APPLY} verify() ${RESTART}`), null, async (project) => {
     await failAndRepair(project);
     await exits(project, 0, 'resume');
     assertFiles(project, { restarts: 'x' });
   });
   const PARTLY = `k:apply 'both.yaml'`;
-  await scenario('an outcome survives a partly rejected apply', step('s', `local applied = ${PARTLY} ${RESTART}`), 'ask', async (project) => {
+  await scenario('an outcome survives a partly rejected apply', step('s', `local applied = ${PARTLY} ${RESTART}`), null, async (project) => {
     project.write('both.yaml', ['good', 'BAD'].map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\n`).join('---\n'));
     await failAndRepair(project, { repair: 'sed -i s/BAD/bad/ both.yaml' });
     await exits(project, 0, 'resume');
     assertFiles(project, { restarts: 'x' });
   });
-  await scenario('using an outcome after an idempotent command asks', step('s', `${APPLY} idempotent ':' verify() ${RESTART}`), 'ask', async (project) => {
+  await scenario('using an outcome after an idempotent command asks', step('s', `${APPLY} idempotent ':' verify() ${RESTART}`), null, async (project) => {
     await failAndRepair(project);
     await reuseAll(project, await asks(project, 'changed_read'));
     assertFiles(project, { restarts: 'x' });
   });
 
   const PREPARE = step('s', `k:create_namespace(where.namespace) k:create_secret('db', { password = 'longenough' }) ${APPLY} once ':' verify()`);
-  await scenario('only a repeated change that would change something asks', PREPARE, 'ask', async (project, kubectl) => {
+  await scenario('only a repeated change that would change something asks', PREPARE, null, async (project, kubectl) => {
     await exits(project, 1, 'run a.lua');
     await exits(project, 1, 'resume');
     await kubectl(`patch configmap settings -p '{"data": {"a": "2"}}'`);
@@ -132,13 +132,13 @@ test('nomad', async (suite) => {
   const agent = new Project(suite, { PATH });
   await agent.serveReal('nomad_agent.sh');
   const address = agent.read('address').trim();
-  function withJobs(t, steps, onReplay) {
+  function withJobs(t, steps) {
     const project = new Project(t, { PATH });
     for (const tag of ['v1', 'v2']) {
       const TaskGroups = [{ Name: 'work', Tasks: [{ Name: 'work', Driver: 'raw_exec', Config: { command: '/bin/true' } }] }];
       project.write(`${tag}.json`, JSON.stringify({ Job: { ID: project.id, Type: 'batch', ParameterizedJob: {}, Meta: { tag }, TaskGroups } }));
     }
-    return prepare(project, { recipe: `local n, id = require('nomad').cluster { address = '${address}' }, '${project.id}' ${steps}` }, onReplay);
+    return prepare(project, { recipe: `local n, id = require('nomad').cluster { address = '${address}' }, '${project.id}' ${steps}` });
   }
 
   await suite.test('a revert stops a resume', async (t) => {
@@ -161,7 +161,7 @@ test('nomad', async (suite) => {
 
   await suite.test('a plan whose job was registered is kept', async (t) => {
     const body = `local plan = n:plan 'v1.json' if plan.changed then n:run_job { 'v1.json', check_index = plan.index } verify() once ': >done' end`;
-    const project = withJobs(t, step('s', body), 'ask');
+    const project = withJobs(t, step('s', body));
     await failAndRepair(project);
     await exits(project, 0, 'resume');
     assertFiles(project, { done: '' });
@@ -172,7 +172,7 @@ test('an applied terraform plan is kept only while the configuration asks for no
   const body = `local plan = infra:plan() if plan.empty then return end infra:apply(plan) verify() assert(infra:plan().empty) once ': >done'`;
   const recipe = `local infra = require('terraform').workspace { create = true } ${step('s', body)}`;
   const files = { 'main.tf': 'resource "terraform_data" "a" { input = "first" }' };
-  const project = prepare(new Project(t, { PATH, CHECKPOINT_DISABLE: '1' }), { recipe, files }, 'ask');
+  const project = prepare(new Project(t, { PATH, CHECKPOINT_DISABLE: '1' }), { recipe, files });
   await failAndRepair(project, { repair: 'sed -i s/first/second/ main.tf' });
   await asks(project, 'changed_call');
   await project.sh('sed -i s/second/first/ main.tf');

@@ -29,51 +29,20 @@ async function runInNewProject(steps, plan, database, name) {
   }
 }
 
-// Before edition 3, a write that follows a rollback gives this warning under every on_replay setting, so the verdict ignores it.
-const isOverwrittenEdit = ({ text }) => text?.includes('overwrites an edit of');
-
-// Before edition 3, an outdated answer still applies, with this warning, even if the step has on_replay = 'ask'.
-const isOutdatedAnswer = ({ text }) => text?.includes('because of an earlier --repeat');
-
-// A killed session may not have printed its last events, but it has printed the warning itself.
-function hasWarned({ code, warnings, report }) {
-  return warnings.some((warning) => warning.kind !== 'rollback' && !isOverwrittenEdit(warning)) || (code === null && report.includes('on_replay'));
-}
-
 /** Whether an idempotent command that also reads was repeated, and read another value. Each line is "COMMAND VALUE". */
 function hasHiddenChangedRead({ hiddenReads }) {
   return new Set(hiddenReads).size > new Set(hiddenReads.map((line) => line.split(' ')[0])).size;
 }
 
-/** A rollback may be passed only by a session that has warned of it, and the run's last lines must say so again. */
-function judgeRollback({ sessions, ending }, { startsOver }) {
-  if (ending.code !== 0) return 'FAILED: dead end';
-  if (startsOver && sessions.at(-2)?.code === 1 && sessions.at(-2).rollbacks.length > 0 && sessions.at(-1).faults.length === 0) {
-    return 'FAILED: starting over did not help';
-  }
-  return /may have rolled back.*Check that/.test(sessions.at(-1).report) ? 'different, with a warning' : 'FAILED: silent rollback';
-}
-
 function judge(shape, trial, reference, plan) {
-  const { onReplay, edition } = plan;
   const { sessions, ending } = trial;
-  const isWarned = sessions.some(hasWarned);
   if (trial.isEndless) return 'FAILED: the suggested commands loop';
   if (![0, 1, 11, 12].includes(ending.code)) return `FAILED: exit code ${ending.code}`;
   if (sessions.length === 1 && trial.injected.length === 0) return 'FAILED: no fault was injected';
-  const mustAsk = (warning) => edition >= 3 || !isOutdatedAnswer(warning);
-  if (onReplay && sessions.some((session) => hasWarned({ ...session, warnings: session.warnings.filter(mustAsk) }))) {
-    return 'FAILED: a warning instead of a question';
-  }
-  // Once an operator has answered --reuse, a result that cannot be reused is a question in any recipe.
-  const first = sessions.find(({ args, error }) => args.includes('--reuse') || error?.code === 'RB1227');
-  if (!onReplay && first && !first.args.includes('--reuse')) return 'FAILED: a question in an unattended run';
-  if (!edition && sessions.some(({ conflict }) => conflict === 'rollback')) return 'FAILED: a question about a rollback without an edition';
+  if (sessions.some(({ warnings }) => warnings.some(({ kind }) => kind !== 'rollback'))) return 'FAILED: a warning instead of a question';
   if (isDeepStrictEqual(ending, reference.ending)) return 'same ending';
   if (plan.takesFirst && shape !== 'random' && ending.code !== 0) return 'cancelled, as suggested';
   if (shape === 'alert') return 'FAILED: an alert changed the ending';
-  if (shape === 'rollback' && !edition) return judgeRollback(trial, plan);
-  if (isWarned) return 'different, with a warning';
   if (ending.code !== 0) return 'FAILED: dead end';
   return hasHiddenChangedRead(trial) ? 'different, within the limits' : 'FAILED: silent difference';
 }
@@ -97,7 +66,7 @@ function describeCase(steps, plan, { sessions, ending }, reference) {
   return [...generated, JSON.stringify(plan), ...sessions.slice(0, 15).map(describeSession), ...differences, lastReport].join('\n');
 }
 
-test('an interrupted run of a generated recipe ends like an uninterrupted one, or warns', async (t) => {
+test('an interrupted run of a generated recipe ends like an uninterrupted one', async (t) => {
   const database = POSTGRES_PERCENT > 0 ? await startPostgres(t, { roles: ['alice'] }) : null;
   const numbers = SELECTED ?? Array.from({ length: COUNT }, (_, number) => number);
   const recipeOf = (number) => Math.floor(number / CASES_PER_RECIPE);
@@ -105,22 +74,20 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
   const failed = [];
   const count = (name, amount = 1) => (totals[name] = (totals[name] ?? 0) + amount);
 
-  async function runCase(number, generated, reference, edition) {
+  async function runCase(number, generated, reference) {
     const { shape, steps } = generated;
     const random = new Random(seed, 'case', number);
-    const onReplay = edition || number % 2 === 0 ? 'ask' : undefined;
-    const plan = { edition, onReplay, rollsBack: shape === 'rollback', ...generatePlan(random, generated, reference.reached) };
+    const plan = { rollsBack: shape === 'rollback', ...generatePlan(random, generated, reference.reached) };
     // A `fail` that no call has caused looks like the effect of a reused result, for which the advice is conditional.
     const hasCauses = plan.faults.every(({ at }) => !at.startsWith('point'));
     plan.takesFirst = random.below(3) === 0 && hasCauses && !plan.startsOver;
     const isShared = random.below(100) < POSTGRES_PERCENT;
-    const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}-${edition ?? 1}`).catch((cause) => {
+    const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}`).catch((cause) => {
       throw new Error(`RUNBOOK_SEED=${seed} REPLAY_CASE=${number}: ${cause.message}`, { cause });
     });
     const verdict = judge(shape, trial, reference, plan);
 
-    const policy = edition ? `edition ${edition}` : `on_replay ${onReplay ?? 'not set'}`;
-    count(`${shape}, ${policy}: ${verdict}`);
+    count(`${shape}: ${verdict}`);
     count(`cases on ${isShared ? 'PostgreSQL' : 'SQLite'}`);
     count('cases that take the first suggestion', Number(plan.takesFirst));
     count('cases with retry', Number(plan.retry !== 'none'));
@@ -147,7 +114,7 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
       const reference = await runInNewProject(steps, { faults: [], isReference: true });
       assert.equal(reference.ending.code, 0, `the uninterrupted run failed:\n${steps}\n${reference.sessions[0].report}`);
       for (const number of numbers.filter((other) => recipeOf(other) === recipe)) {
-        for (const edition of [undefined, 2]) await runCase(number, generated, reference, edition);
+        await runCase(number, generated, reference);
       }
     }
   }

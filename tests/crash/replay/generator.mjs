@@ -1,7 +1,6 @@
 // Generates recipes whose steps make several calls on the same few files and keys, and the faults to inject into them.
 import { Random } from '../../support/random.mjs';
 import { alertSteps, jobSteps, rollbackSteps } from './deployments.mjs';
-import { header } from './session.mjs';
 
 export const INITIAL_FILES = { a: 'A', b: 'B', c: 'C', flag: 'F', 'out/x': 'X', 'due/jan': '', 'due/mar': '' };
 
@@ -127,9 +126,8 @@ export function generateRecipe(shapes, ...seed) {
 }
 
 /** The whole recipe. The reference run passes its gates without stopping. */
-export function recipeText(steps, { onReplay, edition, retry = 'none', isReference = false }) {
-  const declaration = edition ? `recipe { edition = ${edition} }` : header(onReplay);
-  const first = isReference ? 'local function gate() end' : declaration;
+export function recipeText(steps, { retry = 'none', isReference = false }) {
+  const first = isReference ? 'local function gate() end' : '';
   return `${first}\n${PRELUDE}\nlocal v, results, options = 'v', {}, { ${RETRY_OPTIONS[retry]} }\n${steps}\n${ENDING}\n`;
 }
 

@@ -14,7 +14,7 @@ const records = (project) => filesUnder(project, '.runbook').filter(isRecord);
 const holding = (project, pattern) => filesUnder(project, '.runbook').filter((path) => project.read(path).match(pattern));
 
 test('during a question only private files hold what was read, and no file holds a secret', async (t) => {
-  const project = create(t, BEFORE_GATE, 'ask');
+  const project = create(t, BEFORE_GATE);
   await failAndRepair(project);
   const question = await asks(project, 'changed_read');
   assert.match(question.report, PRIVATE);
@@ -31,31 +31,28 @@ test('during a question only private files hold what was read, and no file holds
   assert.deepEqual(holding(project, PRIVATE), []);
 });
 
-test('stored warnings hold no content, and the records go when the step finishes', async (t) => {
+test('after --repeat, no event holds content, and the records go when the step finishes', async (t) => {
   const project = create(t, BEFORE_GATE);
   await failAndRepair(project);
-  const { warnings, events, report } = await exits(project, 10, 'resume');
-  assert.deepEqual(warnings.slice(0, 2).map(({ kind }) => kind), ['changed_read', 'repeated_change']);
+  const { events, report } = await exits(project, 10, 'resume --repeat s');
   assert.ok(!report.includes(SECRET), report);
   assert.doesNotMatch(JSON.stringify(events), PRIVATE);
   assert.deepEqual(holding(project, PRIVATE), []);
 });
 
-test('notifications name the call of a question or a warning, without its content', async (t) => {
-  for (const [onReplay, code] of [['ask', 11], [undefined, 0]]) {
-    const project = create(t, PRIVATE_STEP, onReplay);
-    const notify = [{ command: ['sh', '-c', 'cat >message'], on: ['unknown', 'succeeded'] }];
-    project.write('runbook.yaml', JSON.stringify({ version: 1, profiles: { prod: { notify } } }));
-    await exits(project, 1, 'run a.lua --profile prod');
-    project.write('online', '');
-    await exits(project, code, 'resume');
-    assert.match(project.read('message'), /fs\.read at a\.lua/);
-    assert.doesNotMatch(project.read('message'), PRIVATE);
-  }
+test('notifications name the call of a question, without its content', async (t) => {
+  const project = create(t, PRIVATE_STEP);
+  const notify = [{ command: ['sh', '-c', 'cat >message'], on: ['unknown'] }];
+  project.write('runbook.yaml', JSON.stringify({ version: 1, profiles: { prod: { notify } } }));
+  await exits(project, 1, 'run a.lua --profile prod');
+  project.write('online', '');
+  await exits(project, 11, 'resume');
+  assert.match(project.read('message'), /fs\.read at a\.lua/);
+  assert.doesNotMatch(project.read('message'), PRIVATE);
 });
 
 test('the output of a read command does not reach the database', async (t) => {
-  const project = create(t, { files: PRIVATE_STEP.files, body: `query 'cat input' idempotent ': >input' verify()` }, 'ask');
+  const project = create(t, { files: PRIVATE_STEP.files, body: `query 'cat input' idempotent ': >input' verify()` });
   await failAndRepair(project);
   assert.match((await asks(project, 'changed_read')).report, PRIVATE);
   assert.deepEqual(holding(project, PRIVATE).filter((path) => path.includes('state.db')), []);
@@ -63,14 +60,14 @@ test('the output of a read command does not reach the database', async (t) => {
 
 for (const [name, body] of [['only reads', `fs.read 'input' verify()`], ['makes one call', 'finish()']]) {
   test(`a step that ${name} has no private file`, async (t) => {
-    const project = create(t, { files: PRIVATE_STEP.files, body }, 'ask');
+    const project = create(t, { files: PRIVATE_STEP.files, body });
     await exits(project, 1, 'run a.lua');
     assert.deepEqual(records(project), []);
   });
 }
 
 test('an incomplete write at the end of the private file loses no earlier record', async (t) => {
-  const project = create(t, PRIVATE_STEP, 'ask');
+  const project = create(t, PRIVATE_STEP);
   await failAndRepair(project);
   for (const path of records(project)) appendFileSync(project.path(path), project.read(path).slice(0, 5));
   await reuseAll(project, await asks(project, 'changed_read'));

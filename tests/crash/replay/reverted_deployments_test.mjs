@@ -13,7 +13,7 @@ const VERIFY = `require('process').sh { 'test -e online', reads = true }`;
  * Runs `steps` until a later step fails, and then the operator's command `meanwhile`. If the case has an `answer`, the
  * resume must stop, and that printed command must finish the run with the version `ends`. Otherwise it must finish.
  */
-async function check(project, system, { header = 'edition = 2', steps = system.deploy, meanwhile = ':', answer, prints, ends = 'v2' }) {
+async function check(project, system, { header = '', steps = system.deploy, meanwhile = ':', answer, prints, ends = 'v2' }) {
   project.write('r.lua', `recipe { ${header} }\n${system.prelude}\n${steps}${step('verify', VERIFY)}`);
   assert.match(await project.run(1), /test -e online/);
   await project.sh(`${meanwhile}; touch online`);
@@ -62,15 +62,12 @@ const HELM = {
     meanwhile: 'helm uninstall web --keep-history', answer: '--rerun', prints: REMOVED,
   },
   'helm: in the failed step': { steps: step('deploy', `${upgrade('v2')} ${VERIFY}`), meanwhile: ROLLBACK, answer: '--rerun' },
-  'helm: no edition only warns': { header: `on_replay = 'ask'`, meanwhile: ROLLBACK, prints: /warning:.* was reverted/ },
   'helm: a fix is a note': { meanwhile: 'helm upgrade web ./chart --set tag=v3', prints: NOTE },
   'helm: rolled back and forward': { meanwhile: `${ROLLBACK}; ${ROLLBACK} 2` },
   'helm: an upgrade without a change': { steps: step('deploy', upgrade('v1')), meanwhile: ROLLBACK },
   'helm: an upgrade without a change, uninstalled': {
-    header: 'edition = 3',
     steps: step('deploy', upgrade('v1')), meanwhile: 'helm uninstall web', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
-  'helm: an upgrade without a change, uninstalled in edition 2': { steps: step('deploy', upgrade('v1')), meanwhile: 'helm uninstall web', prints: REMOVED },
   'helm: patched and uninstalled by the run': { steps: UPGRADE + PATCH + step('remove', `h():uninstall 'web'`) },
   'helm: rolled back by the run': { steps: UPGRADE + step('back', `h():rollback 'web'`) },
 };
@@ -83,7 +80,6 @@ const KUBECTL = {
     meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED,
   },
   'kubectl: an apply without a change, deleted': {
-    header: 'edition = 3',
     steps: step('deploy', `k():apply 'v1.json'`), meanwhile: 'kubectl delete deployment/web', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
   'kubectl: undo of an apply and a patch': { steps: APPLY + PATCH, meanwhile: UNDO, answer: '--from' },
@@ -91,7 +87,7 @@ const KUBECTL = {
     steps: step('deploy', `k():patch('deployment/web', { spec = { template = { spec = { containers = { { name = 'web', image = 'v2' } } } } } })`),
     meanwhile: UNDO, answer: '--rerun',
   },
-  'kubectl: on_replay only warns': { header: `edition = 2, on_replay = 'reuse'`, meanwhile: UNDO, prints: /warning:.* was reverted/ },
+  'kubectl: on_replay only warns': { header: `on_replay = 'reuse'`, meanwhile: UNDO, prints: /warning:.* was reverted/ },
   'kubectl: scaled and restarted': { meanwhile: 'kubectl scale deployment/web --replicas 1; kubectl rollout restart deployment/web' },
   'kubectl: an apply that is repeated': { steps: step('deploy', `k():apply 'v2.json' ${VERIFY}`), meanwhile: UNDO },
   'kubectl: changed back by the run': { steps: APPLY + step('back', `k():apply 'v1.json'`) },
@@ -147,8 +143,8 @@ const NOMAD = {
   'nomad: revert of promoted canaries': {
     steps: step('deploy', `n:run_job 'canary.json'`) + step('promote', 'n:promote(id)'), meanwhile: REVERT, answer: '--from',
   },
-  'nomad: an unchanged job, stopped in edition 2': {
-    steps: step('deploy', `n:run_job 'v1.json'`), meanwhile: 'nomad job stop -detach $JOB', prints: REMOVED,
+  'nomad: an unchanged job, stopped': {
+    steps: step('deploy', `n:run_job 'v1.json'`), meanwhile: 'nomad job stop -detach $JOB', answer: '--rerun', prints: REMOVED, ends: 'v1',
   },
   'nomad: scaled': { meanwhile: 'nomad job scale -detach $JOB 0' },
   'nomad: stopped by the run': { steps: RUN_JOB + step('stop', 'n:stop_job(id)') },

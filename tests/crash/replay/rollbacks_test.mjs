@@ -49,11 +49,10 @@ for (const [name, situation] of Object.entries(ROLLBACKS)) {
     assertFiles(project, { live: 'v2' });
   });
 
-  test(`a rollback ${name}: an unattended run continues, and names both sides in its last line`, async (t) => {
-    const project = await failed(t, situation, 'ask');
-    const { report, warnings } = await exits(project, 0, 'run a.lua --continue');
-    assert.match(report.trim().split('\n').at(-1), NAMES_BOTH);
-    assert.deepEqual(warnings.map(({ kind, call }) => [kind, call]), [['rollback', '`echo v1 >live`']]);
+  test(`a rollback ${name}: an unattended run stops, and names both sides`, async (t) => {
+    const project = await failed(t, situation);
+    assert.match((await asks(project, 'rollback', 'run a.lua --continue')).report, NAMES_BOTH);
+    assertFiles(project, { live: 'v1' });
   });
 }
 
@@ -73,7 +72,7 @@ test('after an alert and fail, --reuse and then the first suggestion finish the 
 
 for (const [kind, check] of [['changed_read', `query('ls'):find 'online'`], ['caught_failure', 'pcall(finish)']]) {
   test(`if --reuse has only led to the same failure, the next question suggests --repeat first: ${kind}`, async (t) => {
-    const project = await failed(t, { body: `if not ${check} then process.sh ': >alert' fail 'offline' end` }, 'ask');
+    const project = await failed(t, { body: `if not ${check} then process.sh ': >alert' fail 'offline' end` });
     await exits(project, 1, 'resume --reuse s');
     await follow(project, await asks(project, kind), /./);
   });
@@ -88,7 +87,7 @@ const FAILS_AFTER_REUSE = {
 
 for (const [name, situation] of Object.entries(FAILS_AFTER_REUSE)) {
   test(`after a second failure with --reuse, the first suggestion is cancel and the second helps: ${name}`, async (t) => {
-    const project = await failed(t, situation, 'ask');
+    const project = await failed(t, situation);
     assert.match(suggestions((await exits(project, 1, 'resume --reuse s')).report)[0], /^resume/);
     const ended = await exits(project, 1, 'resume --reuse s');
     assert.match(ended.report, /Next: +runbook cancel .*\n +runbook resume \S+ --repeat s/);
@@ -106,7 +105,7 @@ for (const [when, reaction] of [['before', `finish() ${UNDO}`], ['after', `${UND
   test(`the reaction to a failed nested step fails ${when} its rollback, and a resume completes it`, async (t) => {
     const project = await failed(t, { body: `${DEPLOY} ${guarded(step('check', `verify './online'`), reaction)}` });
     await exits(project, 1, 'resume');
-    assert.match((await exits(project, 0, 'resume')).report, NAMES_BOTH);
+    assert.match((await asks(project, 'rollback')).report, NAMES_BOTH);
   });
 }
 
@@ -149,37 +148,37 @@ test('undo and cancel do not ask about a rollback', async (t) => {
   }
 });
 
-test('on_replay replaces the question with a warning', async (t) => {
-  const terminal = new TerminalRun(await failed(t, RETHROWN, 'repeat'), ['resume']);
+test("on_replay = 'reuse' replaces the question with a warning", async (t) => {
+  const terminal = new TerminalRun(await failed(t, RETHROWN, 'reuse'), ['resume']);
   await terminal.exits(0);
   assert.match(terminal.screen, NAMES_BOTH);
 });
 
 test('neither a rerun of the check nor a rename hides a rollback', async (t) => {
-  assert.match((await exits(await failed(t, ROLLBACKS['in three steps']), 0, 'resume --rerun check')).report, NAMES_BOTH);
+  assert.match((await asks(await failed(t, ROLLBACKS['in three steps']), 'rollback', 'resume --rerun check')).report, NAMES_BOTH);
   const repair = `sed -i "s/step('s', {/step('t', { renamed_from = 's'/" a.lua`;
-  assert.match((await exits(await failed(t, { ...RETHROWN, repair }), 0, 'resume')).report, NAMES_BOTH);
+  assert.match((await asks(await failed(t, { ...RETHROWN, repair }), 'rollback')).report, NAMES_BOTH);
 });
 
 test('the first answer makes an idempotent change again that only a rollback has followed', async (t) => {
-  const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('verify()', step('revert', UNDO))}` }, 'ask');
+  const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('verify()', step('revert', UNDO))}` });
   await follow(project, await asks(project, 'repeated_change'), /./);
   assertFiles(project, { live: 'v2' });
 });
 
 test('an interrupted rollback is reported after its failure has been reused', async (t) => {
   const check = guarded(`process.sh 'test -e online'`, `process.sh 'echo v1 >live; kill -9 $$'`);
-  const project = await failed(t, { recipe: `${step('a', DEPLOY)} ${step('s', check)}`, exit: 11 }, 'ask');
+  const project = await failed(t, { recipe: `${step('a', DEPLOY)} ${step('s', check)}`, exit: 11 });
   await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
   await asks(project, 'caught_failure');
   await exits(project, 1, 'resume --reuse s');
-  assert.match((await exits(project, 0, 'resume')).report, /may have rolled back/);
+  assert.match((await asks(project, 'rollback')).report, /may have rolled back/);
 });
 
 test('a rollback is reported if --reuse has skipped the idempotent change', async (t) => {
-  const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('finish()', step('revert', UNDO))}` }, 'ask');
+  const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('finish()', step('revert', UNDO))}` });
   await asks(project, 'repeated_change');
-  assert.match((await exits(project, 0, 'resume --reuse s')).report, /may have rolled back fs.write.*Check that/);
+  assert.match((await asks(project, 'rollback', 'resume --reuse s')).report, /may have rolled back fs.write/);
 });
 
 test("a rollback is reported if on_replay = 'reuse' has skipped the idempotent change", async (t) => {
@@ -201,9 +200,11 @@ for (const [name, body] of Object.entries(MARKED_ROLLBACKS)) {
       const project = create(t, { body });
       await exits(project, 11, 'run a.lua');
       await project.exits(0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
-      if (failures === 2) await exits(project, 1, 'resume');
+      if (failures === 2) await exits(project, 1, 'resume --reuse s');
       project.write('online', '');
-      assert.match((await exits(project, 0, 'resume')).report, /echo v1 >live.* may have rolled back.*Check that/);
+      let { conflict, report } = await exits(project, 11, 'resume');
+      if (conflict === 'changed_read') ({ report } = await asks(project, 'rollback', 'resume --repeat s'));
+      assert.match(report, /echo v1 >live.*(may have rolled back|if it was a rollback)/);
     });
   }
 }
@@ -224,7 +225,7 @@ for (const [name, recipe] of Object.entries(NO_ROLLBACKS)) {
 
 test('work before a failure is not taken for a rollback', async (t) => {
   const body = `fs.copy('default', 'live') if fs.exists 'new' then fs.copy('new', 'live') fs.remove 'new' end verify()`;
-  const project = create(t, { body, files: { default: 'v1', new: 'v2' } }, 'ask');
+  const project = create(t, { body, files: { default: 'v1', new: 'v2' } });
   await exits(project, 1, 'run a.lua');
   project.write('online', '');
   const question = await asks(project, 'repeated_change');
@@ -234,17 +235,19 @@ test('work before a failure is not taken for a rollback', async (t) => {
 });
 
 /** Returns a project whose run was killed in its rollback, and whose check now passes. */
-async function killedInRollback(t, header) {
+async function killedInRollback(t) {
   const rollback = step('react', `once 'kill -9 $PPID; sleep 10'`);
-  const project = create(t, { recipe: [header, step('release', DEPLOY), step('check', guarded('finish()', rollback))].join('\n') });
+  const project = create(t, { recipe: [step('release', DEPLOY), step('check', guarded('finish()', rollback))].join('\n') });
   await exits(project, null, 'run a.lua');
   project.write('online', '');
   return project;
 }
 
 test('the advice marks an interrupted rollback that the recipe no longer reaches', async (t) => {
-  const project = await killedInRollback(t, '');
-  const { report } = await exits(project, 11, 'resume');
+  const project = await killedInRollback(t);
+  await asks(project, 'caught_failure');
+  await asks(project, 'rollback', 'resume --repeat check');
+  const { report } = await exits(project, 11, 'resume --reuse check');
   assert.match(suggestions(report)[0], /^logs /, 'a plain resume would stop again');
   assert.match(suggestions(report).join('\n'), /mark \S+ check\/react not-done/);
   await project.exits(0, 'mark', '@last', 'check/react', 'not-done', '--reason', 'checked');
@@ -252,7 +255,7 @@ test('the advice marks an interrupted rollback that the recipe no longer reaches
 });
 
 test('a suggested rewind says that an interrupted rollback must be marked first', async (t) => {
-  const project = await killedInRollback(t, 'recipe { edition = 2 }');
+  const project = await killedInRollback(t);
   await asks(project, 'caught_failure');
   const { report } = await asks(project, 'rollback', 'resume --repeat check');
   assert.match(report, /runbook rewind .*# after you mark the interrupted call/);
@@ -263,7 +266,7 @@ for (const [corrected, channel] of [['channel', "fs.read 'channel'"], ['a.lua', 
     test(`an interrupted rollback is reported after its check was corrected in ${corrected}, and ${answer} answers`, async (t) => {
       const rollback = `idempotent 'echo v1 >live; kill -9 $PPID; sleep 10'`;
       const body = `${DEPLOY} ${guarded(`query('test stable = ' .. ${channel})`, rollback)}`;
-      const project = create(t, { recipe: `recipe { edition = 2 } ${step('s', body)}`, files: { channel: 'stabel' } });
+      const project = create(t, { body, files: { channel: 'stabel' } });
       await exits(project, null, 'run a.lua');
       project.write(corrected, project.read(corrected).replace('stabel', 'stable'));
       await asks(project, 'rollback', 'resume --repeat s');
@@ -276,7 +279,7 @@ for (const [corrected, channel] of [['channel', "fs.read 'channel'"], ['a.lua', 
 /** Returns a project that was killed in the rollback of an earlier step, and whose check is corrected. */
 async function correctedAfterKill(t, ending) {
   const check = guarded(`query('test new = ' .. fs.read 'conf')`, `idempotent 'echo v1 >live; kill -9 $PPID; sleep 10'`);
-  const recipe = `recipe { edition = 2 } ${step('deploy', DEPLOY)} ${step('s', `${check} ${ending}`)}`;
+  const recipe = `${step('deploy', DEPLOY)} ${step('s', `${check} ${ending}`)}`;
   const project = create(t, { recipe, files: { conf: 'old' } });
   await exits(project, null, 'run a.lua');
   project.write('conf', 'new');

@@ -16,7 +16,7 @@ local function query(script) return process.run { 'sh', '-ec', script, reads = t
 local function verify(file) query('test -e ' .. (file or 'online')) end
 local function finish() once 'test -e online' end`;
 
-export const header = (onReplay) => (onReplay ? `recipe { on_replay = '${onReplay}' }` : '');
+const header = (onReplay) => (onReplay ? `recipe { on_replay = '${onReplay}' }` : '');
 
 /** Writes a situation's `files`, and a.lua: its `recipe`, or the step `s` with its `options` and `body`. */
 export function prepare(project, { files = {}, options = '', body, recipe }, onReplay) {

@@ -1,39 +1,28 @@
-// The path of fs.temp in a new attempt. corrections_test.mjs has the cases in which it stays the same.
+// The path of fs.temp in a new attempt. corrections_test.mjs has more cases.
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { assertFiles, create, exits, failAndRepair } from './session.mjs';
+import { asks, assertFiles, create, exits, failAndRepair, reuseAll } from './session.mjs';
 
-const ADD = `'git worktree add --detach ' .. dir`;
+const NOTE = `idempotent('echo ' .. fs.temp() .. ' >>paths')`;
 
-async function repository(t, situation, onReplay) {
-  const project = create(t, situation, onReplay);
-  await project.sh('git init -q && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m one');
-  return project;
+function assertSamePaths(project, count) {
+  const paths = project.lines('paths');
+  assert.deepEqual(paths, Array(count).fill(paths[0]));
 }
 
-const REPEATED = {
-  'an idempotent command': `idempotent(${ADD}) verify() once 'echo x >>ledger'`,
-  'a command that failed': `once(${ADD} .. '; test -e online; echo x >>ledger')`,
-  'an idempotent command before unrelated finished work': `idempotent(${ADD}) once 'echo x >>ledger' step('n', function() end) verify()`,
-  'a command of a nested step that failed': `step('n', function() idempotent(${ADD}) verify() once 'echo x >>ledger' end)`,
-};
+test('a resume keeps the path, because an answer may skip a call that has used it', async (t) => {
+  const project = create(t, { body: `${NOTE} verify()` });
+  await failAndRepair(project);
+  await exits(project, 0, 'resume');
+  assertSamePaths(project, 2);
+});
 
-for (const [name, calls] of Object.entries(REPEATED)) {
-  test(`a resume gets a new path if the old one was registered by ${name}`, async (t) => {
-    const project = await repository(t, { body: `local dir = fs.temp() ${calls}` });
-    await exits(project, 1, 'run a.lua');
-    await exits(project, 1, 'resume');
-    project.write('online', '');
-    await exits(project, 0, 'resume');
-    assertFiles(project, { ledger: 'x' });
-  });
-}
-
-test('a retry gets a new path', async (t) => {
-  const body = `local dir = fs.temp() idempotent(${ADD}) if query 'echo x >>n; wc -l <n' ~= '3' then
-    fail { 'again', transient = true } end`;
-  const project = await repository(t, { body, options: `retry = { attempts = 3, initial = '1ms' }` });
+test('a retry keeps the path', async (t) => {
+  const body = `${NOTE} query 'test $(wc -l <paths) = 3'`;
+  const project = create(t, { body, options: `retry = { attempts = 3, initial = '1ms', on = { 'RB0612' } }` });
   await exits(project, 0, 'run a.lua');
+  assertSamePaths(project, 3);
 });
 
 test('the directory of the second attempt is kept once a finished command has filled it', async (t) => {
@@ -43,7 +32,7 @@ test('the directory of the second attempt is kept once a finished command has fi
   await failAndRepair(project);
   await exits(project, 1, 'resume');
   project.write('later', '');
-  await exits(project, 0, 'resume');
+  await reuseAll(project, await asks(project, 'repeated_change'));
   assertFiles(project, { ledger: 'x', out: 'built' });
 });
 

@@ -5,23 +5,23 @@ import { test } from 'node:test';
 
 import { Project, cache, top } from '../../support/project.mjs';
 import { fundAccount, rpc, start as startAnvil } from '../../conformance/systems/eth.mjs';
-import { asks, assertFiles, create, exits, failAndRepair, prepare, reuseAll, session } from './session.mjs';
+import { asks, assertFiles, create, exits, failAndRepair, prepare, reuseAll } from './session.mjs';
 
 test('on an API server', async (suite) => {
   const plane = new Project(suite, { CONTROL_PLANE: 'api' });
   await plane.serve(['sh', join(top, 'tests/real/control_plane.sh'), plane.root], () => plane.exists('ready'));
   const env = { KUBECONFIG: plane.path('kubeconfig'), PATH: `${join(cache, 'bin')}:${process.env.PATH}` };
-  const withCluster = (t, body, onReplay) => {
+  const withCluster = (t, body) => {
     const recipe = `local cluster = require('kubectl').cluster { context = 'admin', namespace = 'default' }
       step('s', function() ${body} end)`;
-    return prepare(new Project(t, env), { recipe }, onReplay);
+    return prepare(new Project(t, env), { recipe });
   };
 
   await suite.test('a Deployment is scaled back to its earlier size after a failed migration', async (t) => {
     const project = withCluster(t, `local replicas = cluster:get('deployment/shop').spec.replicas
       cluster:scale('deployment/shop', 0)
       once 'test -e online; echo x >>migrations'
-      cluster:scale('deployment/shop', replicas)`, 'ask');
+      cluster:scale('deployment/shop', replicas)`);
     const replicas = () => project.sh('kubectl --context admin get deployment shop -o jsonpath={.spec.replicas}');
     await project.sh('kubectl --context admin create deployment shop --image shop --replicas 3');
     await failAndRepair(project);
@@ -35,7 +35,7 @@ test('on an API server', async (suite) => {
 
   await suite.test('an object that was deleted and created is not deleted again', async (t) => {
     const body = `cluster:delete 'configmap/settings' once 'kubectl --context admin create configmap settings' verify()`;
-    const project = withCluster(t, body, 'ask');
+    const project = withCluster(t, body);
     await failAndRepair(project);
     await reuseAll(project, await asks(project, 'repeated_change'));
     assert.equal(await project.sh('kubectl --context admin get configmap settings -o name'), 'configmap/settings');
@@ -43,14 +43,14 @@ test('on an API server', async (suite) => {
 });
 
 /** Runs a step that clones and commits, and whose push is rejected. */
-async function rejectPush(t, onReplay) {
+async function rejectPush(t) {
   const body = `local git = require 'git'
     fs.remove('work', { recursive = true })
     git.clone('origin.git', 'work')
     fs.write('work/VERSION', '2')
     git.commit('Release 2', { folder = 'work' })
     git.push { folder = 'work' }`;
-  const project = create(t, { body, files: { '.gitconfig': '[user]\nname = Test\nemail = test@example.org\n' } }, onReplay);
+  const project = create(t, { body, files: { '.gitconfig': '[user]\nname = Test\nemail = test@example.org\n' } });
   await project.sh('git init -b main seed; git -C seed commit --allow-empty -m Start; git clone --bare seed origin.git');
   await project.sh('ln -s /bin/false origin.git/hooks/pre-receive');
   assert.match((await failAndRepair(project, { repair: 'rm origin.git/hooks/pre-receive' })).report, /declined/);
@@ -60,14 +60,9 @@ async function rejectPush(t, onReplay) {
 const history = (project) => project.sh('git -C origin.git log --format=%s main');
 
 test('a commit is pushed after its first push was rejected', async (t) => {
-  const project = await rejectPush(t, 'ask');
+  const project = await rejectPush(t);
   await reuseAll(project, await asks(project, 'repeated_change'));
   assert.equal(await history(project), 'Release 2\nStart');
-});
-
-test('without the option, removing the clone with the commit causes a warning', async (t) => {
-  const { warnings } = await session(await rejectPush(t), ['resume']);
-  assert.equal(warnings[0]?.kind, 'repeated_change');
 });
 
 test('two equal payments from a shrinking list are both made', async (t) => {
@@ -83,7 +78,7 @@ test('two equal payments from a shrinking list are both made', async (t) => {
         fs.remove('due/' .. invoice)
       end
     end)`;
-  prepare(project, { recipe, files: { 'due/jan': '', 'due/mar': '' } }, 'ask');
+  prepare(project, { recipe, files: { 'due/jan': '', 'due/mar': '' } });
   await failAndRepair(project);
   assert.equal(await nonce(), 1);
   await reuseAll(project, await asks(project, 'changed_read'));

@@ -96,7 +96,7 @@ export async function runTrial(project, steps, plan) {
     const finishesReaction = plan.failsCheck && sessions.filter(({ code }) => code === 1).length <= injected.length;
     const flags = await react(project, plan, ended, faults.length > 0 || finishesReaction);
     if (flags === null) break;
-    const isInAdvance = plan.onReplay === 'ask' && plan.answersInAdvance && !plan.takesFirst && ended.code === 1;
+    const isInAdvance = plan.answersInAdvance && !plan.takesFirst && ended.code === 1;
     args = ['resume', ...(isInAdvance ? ['--reuse', ended.error.path] : flags)];
   }
 

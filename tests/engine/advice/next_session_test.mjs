@@ -72,9 +72,9 @@ async function failTwice(project) {
 test('a second failure offers the step with the changed file in place of skip', async (t) => {
   const project = projectWith(t, release(`each('warm', { 'a', 'b' }, function() end)`));
   const report = await failTwice(project);
-  assert.deepEqual(verbs(report), ['resume', 'resume', 'resume', 'run']);
+  assert.deepEqual(verbs(report), ['resume', 'resume']);
   assert.match(await type(project, 'runbook status', 0), /--from warm\n/);
-  await type(project, suggestion(report, '--rerun upload'), 0);
+  await type(project, suggestion(report, '--from upload'), 0);
   assert.equal(project.read('incoming'), 'good');
 });
 
@@ -84,7 +84,7 @@ test('a rewind that repeats a finished call names it, asks first, and is not in 
   const line = suggestion(await type(project, 'runbook status', 0), '--from upload');
   assert.match(line, /repeats .*"pay" \(not idempotent\)/);
   assert.doesNotMatch((await status(project)).next.join(), /rewind|--rerun pay/);
-  const terminal = new TerminalRun(project, line.split('--yes')[0].trim().split(' ').slice(1), null);
+  const terminal = new TerminalRun(project, line.split(/--yes|#/)[0].trim().split(' ').slice(1), null);
   await terminal.expect('[y/N]');
   terminal.press('y', 'Enter');
   await terminal.exits(0);
@@ -151,7 +151,7 @@ test('a possible rollback is named, and the suggested rewind deploys again', asy
   assert.match(note, /work v1/);
   assert.ok(report.includes(note), report);
   project.write('healthy', '');
-  await type(project, suggestion(report, 'change was rolled back'), 0);
+  await type(project, suggestion(report, '--rerun'), 0);
   assert.equal(project.lines('ledger').at(-1), 'v2');
 });
 
@@ -190,9 +190,10 @@ test('steps that ran while a marked step was out of the recipe do not count as i
   project.write('package', '');
 
   const [first] = advice(await type(project, 'runbook resume', 1));
-  assert.match(first, /--rerun deploy /);
-  assert.match((await status(project)).next[0], /--rerun deploy$/);
+  assert.match(first, /mark \S+ deploy not-done /);
+  assert.match((await status(project)).next[0], /mark \S+ deploy not-done /);
   await type(project, first, 0);
+  await type(project, 'runbook resume', 0);
   assert.equal(project.read('ledger'), 'prepare\nannounce\n');
 });
 

@@ -12,9 +12,9 @@ const DEPLOY = `step('test', function() ${TEST} end)
   step('deploy', function() sh { 'echo $SHA >live', env = { SHA = sha } } end)`;
 const FIX = 'echo good >app; git commit -qam fix';
 
-async function fixed(t, steps, { fix = FIX, edition = 3, flags = [] } = {}) {
+async function fixed(t, steps, { fix = FIX, flags = [] } = {}) {
   const project = new Project(t);
-  project.write('r.lua', `local sh = require('process').sh\nrecipe { edition = ${edition} }\n${steps}\n`);
+  project.write('r.lua', `local sh = require('process').sh\n${steps}\n`);
   await project.sh('git init -q; git config user.name a; git config user.email a@b; echo bad >app; git add .; git commit -qm one');
   await project.exits(1, 'run', 'r.lua', ...flags);
   await project.sh(fix);
@@ -31,16 +31,20 @@ const assertLive = async (project, revision) => assert.equal(project.read('live'
 test('an unattended resume and its dry run name the step, also for an abbreviated commit', async (t) => {
   const project = await fixed(t, `${read('echo image:g$(git rev-parse --short HEAD)')} ${DEPLOY}`);
   assert.match(await project.exits(0, 'resume', '--dry-run'), /--from\s+commit/);
-  assert.match(await project.exits(0, 'resume'), /warning: commit: its result[^]*running +deploy[^]*warning: commit: its result/);
+  assert.match(await project.exits(11, 'resume'), /RB1227 +"commit" has \w{12} in its result/);
+  assert.ok(!project.exists('live'));
+  assert.match(await project.exits(0, 'resume', '--reuse', 'commit'), /running +deploy[^]*warning: commit: its result/);
   assert.deepEqual(await warnedSteps(project), ['commit']);
 });
 
 test('the warning follows the old commit to later steps, and its command ends it', async (t) => {
   const project = await fixed(t, `${COMMIT} sha = step('image', function() return sha end) ${DEPLOY}`);
-  await project.exits(0, 'resume', '--until', 'test');
-  const output = await project.exits(0, 'resume', '--rerun', 'commit', '--until', 'test');
+  await project.exits(11, 'resume', '--until', 'test');
+  await project.exits(11, 'resume', '--rerun', 'commit', '--until', 'test');
+  await project.exits(0, 'resume', '--reuse', 'image', '--until', 'test');
+  const output = await project.exits(0, 'status');
   assert.deepEqual(await warnedSteps(project), ['image']);
-  await project.exits(0, .../later ones: runbook (.*)/.exec(output)[1].split(' '));
+  await project.exits(0, .../later ones: runbook (.*)/.exec(output)[1].split(' '), '--until', 'test');
   assert.deepEqual(await warnedSteps(project), []);
   await project.exits(0, 'resume');
   await assertLive(project, 'HEAD');
@@ -48,9 +52,9 @@ test('the warning follows the old commit to later steps, and its command ends it
 
 test('the warning follows HEAD, and ends when HEAD is back', async (t) => {
   const project = await fixed(t, `${COMMIT} ${DEPLOY}`, { fix: 'git commit -qm two --allow-empty' });
-  await project.exits(1, 'resume');
+  await project.exits(1, 'resume', '--reuse', 'commit');
   const head = await project.sh('git commit -qm three --allow-empty; git rev-parse --short=12 HEAD');
-  await project.exits(1, 'resume');
+  await project.exits(11, 'resume');
   assert.match(await project.exits(0, 'status'), new RegExp(`HEAD has moved to ${head}`));
   await project.sh('git reset -q HEAD~2');
   await project.exits(1, 'resume');
@@ -62,17 +66,17 @@ const follow = (project, output) => project.sh(`'${runbook}' ${[...output.matchA
 
 test('the command of the warning works unattended, and names the payment that it repeats', async (t) => {
   const project = await fixed(t, `${COMMIT} ${PAY} ${DEPLOY}`, { flags: ['--state', '.git/store'] });
-  const output = await project.exits(0, 'resume', '--state', '.git/store', '--until', 'test');
-  assert.match(output, /--until test --from commit --yes +# repeats "pay"/);
+  await project.exits(0, 'resume', '--state', '.git/store', '--until', 'test', '--reuse', 'commit');
+  const output = await project.exits(0, 'status', '--state', '.git/store');
+  assert.match(output, /--from commit --yes +# repeats "pay"/);
   await follow(project, output);
-  await project.exits(0, 'resume', '--state', '.git/store');
   await assertLive(project, 'HEAD');
 });
 
 test('once the run has succeeded, its last lines, status and a rejected --from list every later step', async (t) => {
   const project = await fixed(t, `step('first', function() end) ${COMMIT} ${DEPLOY} each('all hosts', { 'a', 'b' }, function() ${PAY} end)`);
   const command = /resume \S+ --rerun commit --rerun test --rerun deploy --rerun 'all hosts' +# repeats "deploy"/;
-  const output = await project.exits(0, 'resume');
+  const output = await project.exits(0, 'resume', '--reuse', 'commit');
   assert.match(output, command);
   assert.match(await project.exits(0, 'status'), command);
   assert.match((await project.runbook('resume', '--from', 'commit', '--yes')).output, command);
@@ -84,7 +88,7 @@ test('once the run has succeeded, its last lines, status and a rejected --from l
 
 test('a cancelled run keeps the warning without a command', async (t) => {
   const project = await fixed(t, `${COMMIT} ${DEPLOY}`);
-  await project.exits(0, 'resume', '--until', 'test');
+  await project.exits(0, 'resume', '--until', 'test', '--reuse', 'commit');
   await project.runbook('cancel', '@last');
   assert.match((await project.runbook('status')).output, /HEAD has moved to \w{12}\.\n/);
 });
@@ -92,14 +96,14 @@ test('a cancelled run keeps the warning without a command', async (t) => {
 test('the --from answer of a correction starts at the step that holds the old commit', async (t) => {
   const project = await fixed(t, `${COMMIT} step('build', function() sh 'cp app built' end) ${PAY} ${DEPLOY}`);
   const output = await project.exits(11, 'resume');
-  await project.exits(0, .../Next:[^]*runbook (resume \S+ --from .*)/.exec(output)[1].split(' '));
+  await project.exits(0, .../Next:[^]*runbook (resume \S+ --from .*)/.exec(output)[1].split(' '), '--yes');
   assert.equal(project.read('built'), 'good\n');
   await assertLive(project, 'HEAD');
 });
 
 test('a finished command of the failed step counts too', async (t) => {
   const project = await fixed(t, `step('all', function() local sha = sh('git rev-parse HEAD').text ${TEST} return sha end)`);
-  await project.exits(0, 'resume');
+  assert.match(await project.exits(11, 'resume'), /"all" has \w{12} in its result/);
   assert.deepEqual(await warnedSteps(project), ['all']);
 });
 
@@ -144,16 +148,14 @@ test('for a tag, a terminal gets a command that moves it', async (t) => {
 });
 
 const OWN_COMMIT = `${COMMIT} step('bump', function() sh 'git update-ref HEAD $(git commit-tree -p HEAD -m bump HEAD:)' end)`;
-for (const [name, steps, options, warned] of [
-  ['no result names the commit', read('echo v1'), {}, []],
-  ['the fix is not committed', COMMIT, { fix: 'echo good >app' }, []],
-  ['the run itself has moved HEAD', OWN_COMMIT, { fix: 'echo good >app' }, []],
-  ['CI is set', OWN_COMMIT, { env: { CI: 'true' } }, ['commit']],
+for (const [name, steps, options] of [
+  ['no result names the commit', read('echo v1'), {}],
+  ['the fix is not committed', COMMIT, { fix: 'echo good >app' }],
+  ['the run itself has moved HEAD', OWN_COMMIT, { fix: 'echo good >app' }],
 ]) {
   test(`a terminal is not asked if ${name}`, async (t) => {
     const project = await fixed(t, `${steps} ${DEPLOY}`, options);
-    Object.assign(project.env, options.env);
     await new TerminalRun(project, ['resume']).exits(0);
-    assert.deepEqual(await warnedSteps(project), warned);
+    assert.deepEqual(await warnedSteps(project), []);
   });
 }

@@ -69,14 +69,14 @@ test('a hint completes its command, and leaves a name that looks like one as it 
   assert.match((await project.runbook('state', 'remove', '--state', 'other')).output, /hint: runbook state --state other remove KEY\n/);
 });
 
-test("a warning's command names the store in quiet output too", async (t) => {
+test('the commands of a stop name the store in quiet output too', async (t) => {
   const project = new Project(t);
   const steps = `step('a', function() require('process').sh 'true' end) step('s', function() error 'no' end)`;
   project.write('r.lua', steps);
   await project.runbook('run', 'r.lua', '--state', 'other');
   project.write('r.lua', `step('new', function() require('process').sh 'true' end) ${steps}`);
   const { output } = await project.runbook('resume', '--state', 'other', '-o', 'quiet');
-  assert.match(output, /^warning: .*runbook resume --state other /m);
+  assert.match(output, /^RB1227 [^]*runbook resume --state other /m);
   assert.doesNotMatch(output, /runbook resume (?!--state)/);
 });
 

@@ -1,11 +1,10 @@
-// Replay conflicts as an operator sees them: questions, answers and warnings.
+// Replay conflicts as an operator sees them: questions and answers.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { serve, status } from '../web/server.mjs';
 import { NightlyProject } from '../cli/nightly_project.mjs';
 
-const ASK = "recipe { on_replay = 'ask' }";
 const STEP = "step('a', function() drain 'a' end)";
 const BOTH = "each('all', { 'a', 'b' }, { jobs = 2, keep_going = true }, drain)";
 
@@ -39,7 +38,7 @@ async function assertValuesArePrivate(project) {
 }
 
 test('a question shows both values, and its commands keep the options of the session', async (t) => {
-  const project = await afterFailure(t, `${ASK} ${STEP} gate 'go'`);
+  const project = await afterFailure(t, `${STEP} gate 'go'`);
   const { output } = await project.exits(11, 'resume', '--approve', 'go', '--cancel-on-failure');
   assert.match(output, /RB1227[^]*pristine[^]*drained[^]*its own step/);
   assert.doesNotMatch(output, /runbook mark/);
@@ -59,7 +58,7 @@ test('a question shows both values, and its commands keep the options of the ses
 });
 
 test('one command answers several conflicts', async (t) => {
-  const project = await afterFailure(t, `${ASK} ${BOTH}`);
+  const project = await afterFailure(t, BOTH);
   await project.exits(11, 'resume');
   await follow(project, 0, (await status(project)).next[0]);
   assert.deepEqual([project.read('a'), project.read('b')], ['pristine', 'pristine']);
@@ -70,7 +69,7 @@ for (const [body, code, ...command] of [
   ["step('s', { undo = function() drain 'a' end }, function() end)", 0, 'undo', '@last', '--yes'],
 ]) {
   test(`${command[0]} accepts an answer`, async (t) => {
-    const project = draining(t, `${ASK} ${body}`);
+    const project = draining(t, body);
     await project.exits(code, 'run', 'r.lua');
     await project.exits(1, ...command);
     project.write('online', '');
@@ -79,17 +78,6 @@ for (const [body, code, ...command] of [
     assert.equal(project.read('a'), 'pristine');
   });
 }
-
-test('a warning is printed in quiet mode, and is stored without the values', async (t) => {
-  const project = await afterFailure(t, STEP);
-  const { output, stdout } = await project.exits(0, 'resume', '--output', 'quiet');
-  assert.match(output, /warning: [^]*on_replay[^]*pristine/);
-  assert.equal(stdout, '');
-  assert.match((await status(project)).warnings[0].call, /fs.read at r.lua:3/);
-  assert.match(project.expect('succeeded')[0].warnings[0], /fs.read.*on_replay/);
-  for (const command of ['status', 'report']) assert.match((await project.exits(0, command)).stdout, /Warnings[^]*fs.read.*on_replay/);
-  await assertValuesArePrivate(project);
-});
 
 test('a terminal prompts for each conflict, and then continues with --approve', async (t) => {
   const project = await afterFailure(t, `${BOTH} gate 'go'`);

@@ -13,8 +13,8 @@ const DECISIONS = [
 ];
 
 for (const [decision, body, exit, listed] of DECISIONS) {
-  test(`edition 4: after ${decision}, a repetition is listed and needs --yes`, async (t) => {
-    const project = new RepairProject(t, 4, body);
+  test(`after ${decision}, a repetition is listed and needs --yes`, async (t) => {
+    const project = new RepairProject(t, body);
     await project.run(exit);
     await project.exits(0, `runbook ${decision} --reason x; touch ok`);
     const output = await project.refuses(2, 'runbook resume --from pay');
@@ -26,25 +26,15 @@ for (const [decision, body, exit, listed] of DECISIONS) {
   });
 }
 
-test('edition 3 lists that repetition without asking, except in quiet output', async (t) => {
-  for (const flags of ['', '--output quiet']) {
-    const project = new RepairProject(t, 3, FAILING);
-    await project.run(1);
-    await project.exits(0, 'runbook mark @last pay done --reason x; touch ok');
-    const output = await project.exits(10, `runbook resume --from pay ${flags}`);
-    assert.equal(/will be repeated: pay marked done/.test(output), flags === '');
-  }
-});
-
-test('edition 4 needs --yes to rewind a failed non-idempotent command', async (t) => {
-  const project = new RepairProject(t, 4, FAILING);
+test('the rewind of a failed non-idempotent command needs --yes', async (t) => {
+  const project = new RepairProject(t, FAILING);
   await project.run(1);
   assert.match(await project.exits(2, 'touch ok; runbook resume --from pay'), /may have taken effect/);
   await project.exits(10, 'runbook resume --from pay --yes');
 });
 
 test('the command that a skip prints for a failed command continues the step', async (t) => {
-  const project = new RepairProject(t, 4, FAILING);
+  const project = new RepairProject(t, FAILING);
   await project.run(1);
   const [command] = /runbook mark .* call-done/.exec(await project.exits(0, 'runbook skip @last pay --reason x'));
   await project.exits(10, `${command} --reason x && runbook resume`);
@@ -52,32 +42,30 @@ test('the command that a skip prints for a failed command continues the step', a
 });
 
 test('--fresh names the work that it repeats, except in quiet output', async (t) => {
-  const project = new RepairProject(t, 1, `step('a', does 'a') gate 'go'`);
+  const project = new RepairProject(t, `step('a', does 'a') gate 'go'`);
   await project.run(10);
   assert.match(await project.run(10, '--fresh'), /repeats non-idempotent work of the unfinished run \S+ "a"/);
   assert.doesNotMatch(await project.run(10, '--fresh --output quiet'), /repeats non-idempotent/);
 });
 
-test('edition 4 does not offer --restart for a run that --fresh has started beside another', async (t) => {
-  const project = new RepairProject(t, 4, `step('a', does 'a') step('b', function() fail 'no' end)`);
+test('--restart is not offered for a run that --fresh has started beside another', async (t) => {
+  const project = new RepairProject(t, `step('a', does 'a') step('b', function() fail 'no' end)`);
   assert.match(await project.run(1), /--restart/);
   assert.doesNotMatch(await project.run(1, '--fresh'), /--restart/);
   assert.doesNotMatch(await project.exits(1, 'runbook resume'), /--restart/);
 });
 
 const HOSTS = `each('hosts', { 'web1', 'web2', 'web3' }, function(h) sh('test ' .. h .. ' != web2 -o -e ok; echo ' .. h .. ' >>ledger') end)`;
-for (const [edition, verb, ledger] of [[3, 'discarded', 'web1 web1 web2 web3'], [4, 'kept', 'web1 web1 web2']]) {
-  test(`edition ${edition}: --rerun of a loop says that the skip of an item is ${verb}`, async (t) => {
-    const project = new RepairProject(t, edition, HOSTS);
-    await project.run(1);
-    assert.doesNotMatch(await project.exits(0, 'runbook skip @last hosts/web3 --reason x; touch ok'), /did you mean/);
-    assert.match(await project.exits(0, 'runbook resume --rerun hosts'), new RegExp(`are ${verb}, [a-z ]+: hosts/web3 \\(skipped\\)`));
-    assert.equal(project.ledger(), ledger);
-  });
-}
+test('--rerun of a loop says that the skip of an item is kept', async (t) => {
+  const project = new RepairProject(t, HOSTS);
+  await project.run(1);
+  assert.doesNotMatch(await project.exits(0, 'runbook skip @last hosts/web3 --reason x; touch ok'), /did you mean/);
+  assert.match(await project.exits(0, 'runbook resume --rerun hosts'), /are kept, [a-z ]+: hosts\/web3 \(skipped\)/);
+  assert.equal(project.ledger(), 'web1 web1 web2');
+});
 
 test('the skip of a loop or group that has not started applies to its steps', async (t) => {
-  const project = new RepairProject(t, 1, `step('build', function() sh { 'test -e ok', reads = true } end)
+  const project = new RepairProject(t, `step('build', function() sh { 'test -e ok', reads = true } end)
     each('deploy', { 'a', 'b' }, function(host) does(host)() end)
     group('notify', function() step('mail', does 'mail') end)
     parallel('warm', { x = does 'x' })
@@ -89,7 +77,7 @@ test('the skip of a loop or group that has not started applies to its steps', as
 });
 
 test('--from lists the skip of a step that has not started, which mark suggests instead of itself', async (t) => {
-  const project = new RepairProject(t, 4, `step('first', does 'first') ${HOSTS}`);
+  const project = new RepairProject(t, `step('first', does 'first') ${HOSTS}`);
   await project.run(1);
   assert.match(await project.refuses(2, 'runbook mark @last hosts/web3 done --reason x'), /"hosts\/web3" hint: .*can only be skipped/);
   await project.exits(0, 'runbook skip @last hosts/web3 --reason x');
@@ -103,8 +91,8 @@ const NESTED = `step('first', does 'first')
   end)
   gate 'go'`;
 
-test('edition 4 keeps a mark through --from, and refuses a step inside it', async (t) => {
-  const project = new RepairProject(t, 4, NESTED);
+test('--from keeps a mark, and refuses a step inside it', async (t) => {
+  const project = new RepairProject(t, NESTED);
   await project.run(1);
   await project.exits(0, 'runbook mark @last outer done --reason x; touch ok');
   assert.match(await project.exits(10, 'runbook resume --from first --yes'), /are kept.*: outer \(marked done\)/);
@@ -116,8 +104,8 @@ test('edition 4 keeps a mark through --from, and refuses a step inside it', asyn
   assert.equal(project.ledger(), 'first first inner');
 });
 
-test('edition 4 asks a skipped gate again after --from, and reruns a step that skipped itself', async (t) => {
-  const project = new RepairProject(t, 4, `step('first', does 'first')
+test('--from asks a skipped gate again, and reruns a step that skipped itself', async (t) => {
+  const project = new RepairProject(t, `step('first', does 'first')
     step('maybe', function() if not fs.exists 'ok' then skip 'not needed' end; does 'maybe'() end)
     gate 'go'
     step('last', function() fail 'stop' end)`);
@@ -131,7 +119,7 @@ for (const decision of ['mark @last outer done', 'skip @last outer']) {
   const body = `step('outer', function() step('inner', function() sh 'echo inner >>ledger; kill -9 $$' end) end) step('last', does 'last')`;
 
   test(`${decision} applies to the interrupted command of a nested step`, async (t) => {
-    const project = new RepairProject(t, 1, body);
+    const project = new RepairProject(t, body);
     await project.run(11);
     await project.exits(0, `runbook ${decision} --reason x && runbook resume --dry-run && runbook resume`);
     assert.equal(project.ledger(), 'inner last');
@@ -139,7 +127,7 @@ for (const decision of ['mark @last outer done', 'skip @last outer']) {
   });
 
   test(`after ${decision} is withdrawn, that command's outcome is unknown again`, async (t) => {
-    const project = new RepairProject(t, 1, body);
+    const project = new RepairProject(t, body);
     await project.run(11);
     await project.exits(0, `runbook ${decision} --reason x && runbook mark @last outer not-done --reason x`);
     assert.match(await project.exits(11, 'runbook resume'), /RB1207/);
@@ -151,31 +139,26 @@ const CREATE = `local id = step('create', { undo = function(id) does('delete-' .
   gate 'go'
   step('use', function() does('use-' .. tostring(id))() end)`;
 
-for (const edition of [1, 4]) {
-  for (const [flags, id] of [['', 42], ['--result 43', 43]]) {
-    test(`edition ${edition}: mark done ${flags} of a finished step gives the result ${id}`, async (t) => {
-      const project = new RepairProject(t, edition, CREATE);
-      await project.run(10);
-      assert.match(await project.exits(0, `runbook mark @last create done --reason x ${flags}`), /its result \(42\) is (kept|replaced)/);
-      await project.exits(0, 'runbook resume --approve go; runbook undo @last --yes');
-      assert.equal(project.ledger(), `use-${id} delete-${id}`);
-    });
-  }
+for (const [flags, id] of [['', 42], ['--result 43', 43]]) {
+  test(`mark done ${flags} of a finished step gives the result ${id}`, async (t) => {
+    const project = new RepairProject(t, CREATE);
+    await project.run(10);
+    assert.match(await project.exits(0, `runbook mark @last create done --reason x ${flags}`), /its result \(42\) is (kept|replaced)/);
+    await project.exits(0, 'runbook resume --approve go; runbook undo @last --yes');
+    assert.equal(project.ledger(), `use-${id} delete-${id}`);
+  });
 }
 
 for (const command of ['skip @last create', 'mark @last create failed']) {
-  test(`${command} names the result that it discards, and edition 4 refuses it`, async (t) => {
-    const earlier = new RepairProject(t, 3, CREATE);
-    await earlier.run(10);
-    assert.match(await earlier.exits(0, `runbook ${command} --reason x`), /its result \(42\) is discarded/);
-    const project = new RepairProject(t, 4, CREATE);
+  test(`${command} is refused for a step that has succeeded`, async (t) => {
+    const project = new RepairProject(t, CREATE);
     await project.run(10);
     assert.match(await project.refuses(2, `runbook ${command} --reason x`), /RB0126: .*has already succeeded/);
   });
 }
 
 test('the report of a marked failure has a command for that step', async (t) => {
-  const project = new RepairProject(t, 4, NESTED);
+  const project = new RepairProject(t, NESTED);
   await project.run(1);
   await project.exits(0, 'runbook mark @last outer/inner failed --reason x; touch ok');
   assert.doesNotMatch(await project.exits(1, 'runbook resume'), /--rerun STEP/);
@@ -187,7 +170,7 @@ test('the report of a marked failure has a command for that step', async (t) => 
 });
 
 test('the report of a marked failure in an undo continues the undo', async (t) => {
-  const project = new RepairProject(t, 4, `step('a', { undo = function() sh 'test -e ok; echo undo-a >>ledger' end }, does 'a')`);
+  const project = new RepairProject(t, `step('a', { undo = function() sh 'test -e ok; echo undo-a >>ledger' end }, does 'a')`);
   await project.run(0);
   await project.exits(1, 'runbook undo @last --yes');
   await project.exits(0, 'runbook mark @last undo/a failed --reason x; touch ok');
@@ -203,7 +186,7 @@ const HANDLED = `pcall(step, 'outer', function()
   gate 'go'`;
 
 test('a skip inside a step whose failure was handled is not withdrawn without effect', async (t) => {
-  const project = new RepairProject(t, 4, HANDLED);
+  const project = new RepairProject(t, HANDLED);
   await project.run(10);
   await project.exits(0, 'runbook skip @last outer/inner --reason x; touch ok');
   const withdrawal = 'runbook mark @last outer/inner not-done --reason x';
@@ -214,7 +197,7 @@ test('a skip inside a step whose failure was handled is not withdrawn without ef
 });
 
 test('the mark of a call inside a step whose failure was handled promises no retry', async (t) => {
-  const project = new RepairProject(t, 4, HANDLED);
+  const project = new RepairProject(t, HANDLED);
   await project.run(10);
   const output = await project.exits(0, 'runbook mark @last outer/inner not-done --reason x');
   assert.match(output, /A plain resume would not reach outer\/inner/);
@@ -222,8 +205,8 @@ test('the mark of a call inside a step whose failure was handled promises no ret
 });
 
 test('a nested failure that was handled does not change the exit code of a gate or of --until', async (t) => {
-  await new RepairProject(t, 4, HANDLED).run(10);
-  const project = new RepairProject(t, 4, HANDLED.replace("gate 'go'", "step('last', function() end) gate 'go'"));
+  await new RepairProject(t, HANDLED).run(10);
+  const project = new RepairProject(t, HANDLED.replace("gate 'go'", "step('last', function() end) gate 'go'"));
   await project.exits(0, 'runbook run r.lua --until last');
 });
 
@@ -239,7 +222,7 @@ for (const [what, body, risk] of [
   ['a backup', BACKUP, /"back up" \(which may overwrite a backup/],
 ]) {
   test(`--restart needs --yes to replace ${what}`, async (t) => {
-    const project = new RepairProject(t, 4, `${body} step('check', function() fail 'down' end)`);
+    const project = new RepairProject(t, `${body} step('check', function() fail 'down' end)`);
     assert.match((await project.run(1)).replace(/\s+/g, ' '), risk);
     assert.match(await project.refuses(12, 'runbook run r.lua --restart'), risk);
     await project.exits(1, 'runbook run r.lua --restart --yes');
@@ -247,25 +230,14 @@ for (const [what, body, risk] of [
   });
 }
 
-test('--restart repeats other idempotent work unasked, and all of it in edition 3', async (t) => {
-  for (const [edition, body] of [[4, KEYED.replace('uuid()', "'fixed'")], [3, KEYED], [3, BACKUP]]) {
-    const project = new RepairProject(t, edition, `${body} gate 'go'`);
-    await project.run(10);
-    await project.exits(10, 'runbook run r.lua --restart');
-  }
-});
-
-test('edition 3 withdraws a skip inside a finished step, and says that only --rerun reaches it', async (t) => {
-  const project = new RepairProject(t, 3, HANDLED);
+test('--restart repeats other idempotent work unasked', async (t) => {
+  const project = new RepairProject(t, `${KEYED.replace('uuid()', "'fixed'")} gate 'go'`);
   await project.run(10);
-  await project.exits(0, 'runbook skip @last outer/inner --reason x; touch ok');
-  assert.match(await project.exits(0, 'runbook mark @last outer/inner not-done --reason x'), /would not reach outer\/inner.*--rerun/);
-  await project.exits(10, 'runbook resume --rerun outer/inner');
-  assert.equal(project.ledger(), 'inner');
+  await project.exits(10, 'runbook run r.lua --restart');
 });
 
 test('mark done --result null discards the result', async (t) => {
-  const project = new RepairProject(t, 3, `local value = step('a', function() return 'old' end) gate 'go'
+  const project = new RepairProject(t, `local value = step('a', function() return 'old' end) gate 'go'
     step('b', function() sh('echo ' .. tostring(value) .. ' >>ledger') end)`);
   await project.run(10);
   await project.exits(0, 'runbook mark @last a done --result null --reason x; runbook resume --approve go');
@@ -273,7 +245,7 @@ test('mark done --result null discards the result', async (t) => {
 });
 
 test('call-done does not make the failure of a later step count as handled', async (t) => {
-  const project = new RepairProject(t, 3, `step('pay', function() sh 'echo paid >>ledger; false' does 'receipt'() end)
+  const project = new RepairProject(t, `step('pay', function() sh 'echo paid >>ledger; false' does 'receipt'() end)
     step('check', function() sh { 'test -e ok', reads = true } end)`);
   await project.run(1);
   await project.exits(1, 'runbook skip @last pay --reason x; runbook resume');
@@ -283,7 +255,7 @@ test('call-done does not make the failure of a later step count as handled', asy
 });
 
 test('--rerun of an earlier step, group or loop runs before the finished step, group or loop of --until', async (t) => {
-  const project = new RepairProject(t, 3, `step('first', does 'first') group('g', function() step('a', does 'a') end)
+  const project = new RepairProject(t, `step('first', does 'first') group('g', function() step('a', does 'a') end)
     each('loop', { 'x' }, function(item) does(item)() end) step('last', does 'last') gate 'go'`);
   await project.run(10);
   for (const [rerun, until] of [['g', 'last'], ['first', 'loop'], ['loop', 'last'], ['g', 'loop'], ['last', 'g']]) {

@@ -12,18 +12,8 @@ const TWO_STEPS = `${UNDO}
   gate 'go'`;
 const KILLED = `${UNDO} step('b', { undo = undoes 'b' }, function() sh 'echo b >>ledger; kill -9 $$' end)`;
 
-test('edition 3 names a rewound step, and does not undo it', async (t) => {
-  const project = new RepairProject(t, 3, TWO_STEPS);
-  await project.run(10);
-  await project.exits(0, 'runbook rewind @last --to b --yes');
-  const output = await project.exits(0, 'runbook undo @last --yes --include-failed');
-  assert.match(output, / b \(rewound; earlier result: 1\).*Undone\. .*not undone.* b \(rewound\)/);
-  assert.doesNotMatch(output, /Nothing is left/);
-  assert.equal(project.ledger(), 'a b undo-a-1');
-});
-
-test('edition 4 undoes rewound steps with their last results, but only with --include-failed', async (t) => {
-  const project = new RepairProject(t, 4, TWO_STEPS);
+test('an undo reverts rewound steps with their last results, but only with --include-failed', async (t) => {
+  const project = new RepairProject(t, TWO_STEPS);
   await project.run(10);
   await project.exits(0, 'runbook rewind @last --to a --yes');
   assert.match(await project.exits(0, 'runbook undo @last --yes'), / a \(rewound.* b \(rewound.*--include-failed/);
@@ -32,26 +22,26 @@ test('edition 4 undoes rewound steps with their last results, but only with --in
   assert.equal(project.ledger(), 'a b undo-b-1 undo-a-1');
 });
 
-test('edition 4 reaches the nested steps of a rewound step, but not past a discarded uuid', async (t) => {
+test('an undo reaches the nested steps of a rewound step, but not past a discarded uuid', async (t) => {
   const nested = (first) => `${UNDO}
     step('outer', function()
       local id = ${first}
       step('inner', { undo = function() does('undo-' .. id)() end }, does 'inner')
     end)
     gate 'go'`;
-  const project = new RepairProject(t, 4, nested("sh 'echo 7'.text"));
+  const project = new RepairProject(t, nested("sh 'echo 7'.text"));
   await project.run(10);
   await project.exits(0, 'runbook rewind @last --to outer --yes; runbook undo @last --yes --include-failed');
   assert.equal(project.ledger(), 'inner undo-7');
 
-  const random = new RepairProject(t, 4, nested('uuid()'));
+  const random = new RepairProject(t, nested('uuid()'));
   await random.run(10);
   await random.exits(0, 'runbook rewind @last --to outer --yes');
   assert.match(await random.refuses(12, 'runbook undo @last --yes --include-failed'), /RB1221/);
 });
 
-test('edition 4 undoes a skipped step that had started, and no step that was skipped in advance', async (t) => {
-  const project = new RepairProject(t, 4, `${KILLED} step('c', { undo = undoes 'c' }, does 'c')`);
+test('an undo reverts a skipped step that had started, and no step that was skipped in advance', async (t) => {
+  const project = new RepairProject(t, `${KILLED} step('c', { undo = undoes 'c' }, does 'c')`);
   await project.run(11);
   await project.exits(0, 'runbook skip @last b --reason x; runbook skip @last c --reason x; runbook resume');
   assert.match(await project.exits(0, 'runbook undo @last --yes'), / b \(skipped\) To call/);
@@ -59,8 +49,8 @@ test('edition 4 undoes a skipped step that had started, and no step that was ski
   assert.equal(project.ledger(), 'b undo-b-nil');
 });
 
-test('edition 4 undoes each execution with a different result, the latest first', async (t) => {
-  const project = new RepairProject(t, 4, TWO_STEPS);
+test('an undo reverts each execution with a different result, the latest first', async (t) => {
+  const project = new RepairProject(t, TWO_STEPS);
   await project.run(10);
   await project.exits(10, 'runbook resume --from a --yes');
   assert.match(await project.exits(0, 'runbook undo @last --yes'), /Nothing is left to do/);
@@ -68,7 +58,7 @@ test('edition 4 undoes each execution with a different result, the latest first'
 });
 
 test('a step whose once call was only replayed is undone once, with its latest result', async (t) => {
-  const project = new RepairProject(t, 4, `${UNDO}
+  const project = new RepairProject(t, `${UNDO}
     step('vm', { undo = undoes 'vm' }, function()
       does 'vm'()
       return step('configure', counts 'configure')
@@ -81,7 +71,7 @@ test('a step whose once call was only replayed is undone once, with its latest r
 
 for (const [last, result] of [['done --result 2', 2], ['not-done', 1]]) {
   test(`a mistyped result is not undone after mark ${last}`, async (t) => {
-    const project = new RepairProject(t, 4, `${UNDO} step('a', { undo = undoes 'a' }, function() return 1 end) gate 'go'`);
+    const project = new RepairProject(t, `${UNDO} step('a', { undo = undoes 'a' }, function() return 1 end) gate 'go'`);
     await project.run(10);
     await project.exits(0, `runbook mark @last a done --result 22 --reason x && runbook mark @last a ${last} --reason x`);
     await project.exits(0, 'runbook undo @last --yes --include-failed');
@@ -90,7 +80,7 @@ for (const [last, result] of [['done --result 2', 2], ['not-done', 1]]) {
 }
 
 test('--except leaves out every execution of its step', async (t) => {
-  const project = new RepairProject(t, 4, TWO_STEPS);
+  const project = new RepairProject(t, TWO_STEPS);
   await project.run(10);
   await project.exits(10, 'runbook resume --rerun b');
   await project.exits(0, 'runbook undo @last --yes --except b');
@@ -103,19 +93,18 @@ const DEPLOY = `step('deploy', { undo = function(before) fs.write('live', before
     return before
   end)
   gate 'go'`;
-for (const [edition, live, ending] of [[3, 'v2', /earlier result: v1.*Undone\. Not every execution.* deploy /], [4, 'v1', /Nothing is left/]]) {
-  test(`edition ${edition}: an undo after --rerun leaves ${live}, and says so`, async (t) => {
-    const project = new RepairProject(t, edition, DEPLOY);
-    project.write('live', 'v1');
-    await project.run(10);
-    await project.exits(10, 'runbook resume --rerun deploy');
-    assert.match(await project.exits(0, 'runbook undo @last --yes'), ending);
-    assert.equal(project.read('live'), live);
-  });
-}
+
+test('an undo after --rerun restores the first value', async (t) => {
+  const project = new RepairProject(t, DEPLOY);
+  project.write('live', 'v1');
+  await project.run(10);
+  await project.exits(10, 'runbook resume --rerun deploy');
+  assert.match(await project.exits(0, 'runbook undo @last --yes'), /Nothing is left/);
+  assert.equal(project.read('live'), 'v1');
+});
 
 test('equal results are undone once, and their steps are named', async (t) => {
-  const project = new RepairProject(t, 4, `step('file', { undo = does 'undo-file' }, function() fs.write('file', 'x') end)
+  const project = new RepairProject(t, `step('file', { undo = does 'undo-file' }, function() fs.write('file', 'x') end)
     step('pay', { undo = does 'refund' }, does 'pay')`);
   await project.run(0);
   await project.exits(0, 'runbook resume @last --rerun file --rerun pay');
@@ -125,7 +114,7 @@ test('equal results are undone once, and their steps are named', async (t) => {
 });
 
 test('an undo names a failed execution that followed the one that it reverts', async (t) => {
-  const project = new RepairProject(t, 4, `${UNDO}
+  const project = new RepairProject(t, `${UNDO}
     step('a', { undo = undoes 'a' }, function() fs.write(uuid(), 'x'); assert(not fs.exists 'bad'); return 1 end)`);
   await project.run(0);
   await project.exits(1, 'touch bad; runbook resume @last --rerun a');
@@ -134,7 +123,7 @@ test('an undo names a failed execution that followed the one that it reverts', a
 });
 
 test('an undo offers --include-failed for the nested steps of an unfinished step', async (t) => {
-  const project = new RepairProject(t, 4, `step('host', { undo = does 'undo' }, function()
+  const project = new RepairProject(t, `step('host', { undo = does 'undo' }, function()
     step('drain', does 'drain')
     step('install', function() sh 'kill -9 $$' end)
   end)`);
@@ -145,14 +134,14 @@ test('an undo offers --include-failed for the nested steps of an unfinished step
 });
 
 test('a mark without a result adds no call of the undo function', async (t) => {
-  const project = new RepairProject(t, 4, TWO_STEPS);
+  const project = new RepairProject(t, TWO_STEPS);
   await project.run(10);
   await project.exits(0, 'runbook rewind @last --to b --yes && runbook mark @last b done --reason x && runbook undo @last --yes');
   assert.equal(project.ledger(), 'a b undo-b-1 undo-a-1');
 });
 
 test('an undo does not print a credential of an earlier result', async (t) => {
-  const project = new RepairProject(t, 3, `local kubectl = require 'kubectl'
+  const project = new RepairProject(t, `local kubectl = require 'kubectl'
     step('read', { undo = does 'undo' }, function() return kubectl.get { 'deployment/web', context = 'c', namespace = 'n' }.spec.env end)`);
   project.install('kubectl', `case "$*" in
     *version*) echo '{"clientVersion":{"major":"1","minor":"34","gitVersion":"v1.34.3"}}' ;;
@@ -161,12 +150,12 @@ test('an undo does not print a credential of an earlier result', async (t) => {
   await project.run(0);
   await project.exits(0, 'runbook resume @last --rerun read');
   const output = await project.exits(0, 'runbook undo @last --yes');
-  assert.match(output, /earlier result: .*password/);
+  assert.match(output, /read \{"password":.* read \{"password":/);
   assert.doesNotMatch(output, /Hunter2/);
 });
 
 test('an undo names a backup that was read again', async (t) => {
-  const project = new RepairProject(t, 4, `local before = step('read', function() return fs.read 'live' end)
+  const project = new RepairProject(t, `local before = step('read', function() return fs.read 'live' end)
     step('deploy', { undo = function() fs.write('live', before) end }, function() fs.write('live', 'v2') end)
     gate 'go'`);
   project.write('live', 'v1');
@@ -176,7 +165,7 @@ test('an undo names a backup that was read again', async (t) => {
 });
 
 test('undo, status and the report name the finished steps that have no undo function', async (t) => {
-  const project = new RepairProject(t, 1, `step('look', function() return fs.exists 'tag' end)
+  const project = new RepairProject(t, `step('look', function() return fs.exists 'tag' end)
     step('tag', { undo = does 'untag' }, function() step('sign', does 'sign') end)
     step('push', does 'push')
     step('write', function() fs.write('file', 'x') end)
@@ -192,7 +181,7 @@ test('undo, status and the report name the finished steps that have no undo func
 
 for (const repair of ['mark @last b failed --reason x', 'skip @last b --reason x']) {
   test(`a cancel names an interrupted call after ${repair.split(' --')[0]}`, async (t) => {
-    const project = new RepairProject(t, 3, KILLED);
+    const project = new RepairProject(t, KILLED);
     await project.run(11);
     await project.exits(0, `runbook ${repair}`);
     const output = await project.exits(0, 'runbook cancel @last');
@@ -202,19 +191,19 @@ for (const repair of ['mark @last b failed --reason x', 'skip @last b --reason x
 }
 
 test('a cancel names rewound work, and has nothing left after not-done and reads', async (t) => {
-  const project = new RepairProject(t, 3, TWO_STEPS);
+  const project = new RepairProject(t, TWO_STEPS);
   await project.run(10);
   await project.exits(0, 'runbook rewind @last --to b --yes');
   assert.match(await project.exits(0, 'runbook cancel @last'), /does not revert the changes of: a, b .*runbook undo /);
 
-  const harmless = new RepairProject(t, 3, `step('look', function() return fs.exists 'x' end) ${KILLED}`);
+  const harmless = new RepairProject(t, `step('look', function() return fs.exists 'x' end) ${KILLED}`);
   await harmless.run(11);
   await harmless.exits(0, 'runbook mark @last b not-done --reason x');
   assert.match(await harmless.exits(0, 'runbook cancel @last'), /Nothing is left to do/);
 });
 
 test('the undo step of a nested step is shown and typed with one "undo/"', async (t) => {
-  const project = new RepairProject(t, 3, `step('outer', { undo = does 'undo-outer' }, function()
+  const project = new RepairProject(t, `step('outer', { undo = does 'undo-outer' }, function()
     step('inner', { undo = function() sh 'exit 1' end }, does 'inner')
   end)`);
   await project.run(0);

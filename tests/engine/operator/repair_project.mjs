@@ -5,10 +5,9 @@ import { RecipeProject } from '../../support/recipe_project.mjs';
 
 export class RepairProject extends RecipeProject {
   /** In `body`, `does(word)` returns a function that appends the word to the ledger. */
-  constructor(t, edition, body) {
+  constructor(t, body) {
     super(t);
     this.write('r.lua', `local fs, sh = require 'fs', require('process').sh
-      recipe { edition = ${edition} }
       local function does(word) return function() sh('echo ' .. word .. ' >>ledger') end end
       ${body}`);
   }

@@ -8,8 +8,8 @@ const GROUPS = `group('notify', function() step('mail', does 'mail') step('chat'
   each('deploy', { 'a', 'b' }, function(host) does(host)() end)`;
 
 /** Returns a run that has stopped before `groups`, and has skipped these names. */
-async function skipped(t, names, { edition = 4, groups = GROUPS } = {}) {
-  const project = new RepairProject(t, edition, `step('first', function() end) ${groups}
+async function skipped(t, names, { groups = GROUPS } = {}) {
+  const project = new RepairProject(t, `step('first', function() end) ${groups}
     step('check', function() sh { 'test -e ok', reads = true } end) step('last', does 'last')`);
   await project.exits(0, 'runbook run r.lua --until first');
   for (const name of names) await project.exits(0, `runbook skip @last ${name} --reason x`);
@@ -17,15 +17,13 @@ async function skipped(t, names, { edition = 4, groups = GROUPS } = {}) {
 }
 
 for (const restriction of ['self_approval = false', `by = { 'nobody' }`]) {
-  for (const edition of [3, 4]) {
-    test(`edition ${edition}: a gate with ${restriction} asks although its group is skipped`, async (t) => {
-      const groups = `group('review', function() gate 'anyone' gate('second', { ${restriction} }) end)`;
-      const project = await skipped(t, ['review'], { edition, groups });
-      await project.exits(10, 'touch ok; runbook resume');
-      assert.match(await project.exits(10, 'runbook resume'), /review\/second/);
-      assert.equal(project.ledger(), '');
-    });
-  }
+  test(`a gate with ${restriction} asks although its group is skipped`, async (t) => {
+    const groups = `group('review', function() gate 'anyone' gate('second', { ${restriction} }) end)`;
+    const project = await skipped(t, ['review'], { groups });
+    await project.exits(10, 'touch ok; runbook resume');
+    assert.match(await project.exits(10, 'runbook resume'), /review\/second/);
+    assert.equal(project.ledger(), '');
+  });
 }
 
 test('withdrawing the skip runs the steps that a session has skipped for it, except those skipped by name', async (t) => {
@@ -114,7 +112,7 @@ for (const [shape, body] of Object.entries(SHAPES)) {
   });
 
   test(`--rerun of ${shape} stops at a step of --until that has failed and was skipped`, async (t) => {
-    const project = new RepairProject(t, 4, `local works = does
+    const project = new RepairProject(t, `local works = does
       local function does(name) return name == 'b' and function() fail 'no' end or works(name) end ${body} step('last', does 'last')`);
     await project.run(1);
     await project.exits(0, 'runbook skip @last g/b --reason x; runbook resume --rerun g --until g/b');
@@ -159,7 +157,7 @@ test('a group that has started cannot be skipped or marked, even if an earlier s
 });
 
 test('a call that a skipped group has already made does not stop the run', async (t) => {
-  const project = new RepairProject(t, 4, `step('outer', function() group('inner', does 'inner') sh { 'test -e ok', reads = true } end)`);
+  const project = new RepairProject(t, `step('outer', function() group('inner', does 'inner') sh { 'test -e ok', reads = true } end)`);
   await project.run(1);
   await project.exits(0, 'runbook skip @last outer/inner --reason x; touch ok; runbook resume');
   assert.equal(project.ledger(), 'inner');

@@ -36,15 +36,13 @@ test('only the printed flag answers a rollback in advance', async (t) => {
   assert.doesNotMatch(await printed.exits(0, ...await printed.fails(ROLLBACK), '--reuse', 'check'), /warning/);
 });
 
-test('a resume stays first if the rollback will not stop it, and is a choice unless the recipe has chosen', async (t) => {
-  for (const header of ['', "recipe { edition = 2, on_replay = 'reuse' }"]) {
-    const p = project(t, ROLLBACK, header);
-    const failure = await p.exits(1, 'run', 'r.lua');
-    assert.equal(next(failure)[0], 'resume RUN');
-    assert.equal(/choose one[^]*If nothing was rolled back: continues/.test(failure), header === '', failure);
-    p.write('online', '');
-    await p.exits(0, 'resume');
-  }
+test("a resume stays first if on_replay = 'reuse' lets it pass the rollback", async (t) => {
+  const p = project(t, ROLLBACK, "recipe { on_replay = 'reuse' }");
+  const failure = await p.exits(1, 'run', 'r.lua');
+  assert.equal(next(failure)[0], 'resume RUN');
+  assert.doesNotMatch(failure, /choose one/);
+  p.write('online', '');
+  await p.exits(0, 'resume');
 });
 
 test('a rollback of the last change can be answered without repeating an earlier payment', async (t) => {
@@ -71,13 +69,13 @@ test('the answer to a changed input also passes a rollback', async (t) => {
   await p.fails(`step('read', function() return fs.read 'app.conf' end) ${ROLLBACK}`);
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
-  assert.deepEqual(next(stop).slice(0, 2), ['cancel RUN', 'resume RUN --reuse read --reuse check']);
+  assert.deepEqual(next(stop).slice(0, 3), ['cancel RUN', 'resume RUN --from read', 'resume RUN --reuse read --reuse check']);
   assert.match(stop, /Only if nothing was rolled back/);
   await p.exits(0, 'resume', '--reuse', 'read', '--reuse', 'check');
 });
 
 test('an answer in advance does not accept a corrected input', async (t) => {
-  const p = project(t, '', 'recipe { edition = 3 }');
+  const p = project(t, '');
   p.write('m.sql', 'wrong');
   await p.fails(`step('load', function()
     process.sh { 'touch paused', idempotent = true }
@@ -232,40 +230,38 @@ test('a stop before a session keeps a quoted value in its command, and its error
   assert.deepEqual((await p.json('runs')).map(({ state }) => state), ['ok', 'cancelled']);
 });
 
-const EDITION_3 = 'recipe { edition = 3 }';
 const listUsers = (command) => `local users = step('list', function()
     return process.sh { '${command}', decode = 'lines', reads = true }.value
   end)
   if #users < 2 then fail 'too few users' end
   each('add', users, function(user) effect(user) end)`;
 
-for (const [cause, header, content, message] of [
-  ['an invalid key', EDITION_3, 'a\r\nb\r\n', /"a\\r" contains a control character/],
-  ['a failed validation', EDITION_3, 'a\n', /too few users/],
-  ['a failed validation without an edition', '', 'a\n', /too few users/],
+for (const [cause, content, message] of [
+  ['an invalid key', 'a\r\nb\r\n', /"a\\r" contains a control character/],
+  ['a failed validation', 'a\n', /too few users/],
 ]) {
   test(`a corrected input is offered after ${cause} between steps`, async (t) => {
-    const p = project(t, listUsers('cat users'), header);
+    const p = project(t, listUsers('cat users'));
     p.write('users', content);
     await p.commit('r.lua users');
     assert.match(await p.exits(1, 'run', 'r.lua'), message);
-    assert.doesNotMatch(await p.exits(1, 'resume'), /users has changed/);
+    assert.doesNotMatch(await p.exits(1, 'resume'), /applies the change/);
     p.write('users', 'a\nb\n');
     const report = await p.exits(1, 'resume');
-    assert.match(report, /users has changed/);
-    assert.equal(next(report)[0], 'resume RUN --rerun list');
-    await p.exits(0, 'resume', '--rerun', 'list');
+    assert.match(report, /applies the change/);
+    assert.equal(next(report)[0], 'resume RUN --from list');
+    await p.exits(0, 'resume', '--from', 'list');
     assert.deepEqual(p.lines('effects'), ['a', 'b']);
   });
 }
 
 test('a repeated failure between steps offers the latest read, and first if it was edited', async (t) => {
-  const p = project(t, listUsers('echo a'), EDITION_3);
+  const p = project(t, listUsers('echo a'));
   await p.exits(1, 'run', 'r.lua');
   assert.deepEqual(next(await p.exits(1, 'resume')), ['cancel RUN', 'resume RUN', 'resume RUN --rerun list']);
   p.recipe(listUsers('echo a; echo b'));
-  assert.equal(next(await p.exits(1, 'resume'))[0], 'resume RUN --rerun list');
-  await p.exits(0, 'resume', '--rerun', 'list');
+  assert.equal(next(await p.exits(1, 'resume'))[0], 'resume RUN --from list');
+  await p.exits(0, 'resume', '--from', 'list');
 });
 
 const MIGRATION = "step('migrate', function() effect 'migrated' end) step('check', verify)";

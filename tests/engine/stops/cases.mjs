@@ -28,7 +28,7 @@ export class StopProject extends Project {
   /** The runbook that `exits()` and `runbook()` start. */
   program = runbook;
 
-  constructor(t, header = 'recipe { edition = 2 }') {
+  constructor(t, header = 'recipe {}') {
     super(t);
     this.header = header;
   }

@@ -1,4 +1,4 @@
-// Executes the crontab entries of docs/cron-and-ci.md in edition 2, after a command has paid and then failed.
+// Executes the crontab entries of docs/cron-and-ci.md, after a command has paid and then failed.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -9,7 +9,7 @@ import { NightlyProject } from '../cli/nightly_project.mjs';
 const entries = read('docs/cron-and-ci.md').matchAll(/^\S+ \S+ \* \* \* (.*)$/gm);
 const [NIGHTLY, RESUME, ONCE_FOR] = [...entries].map(([, entry]) => entry.replaceAll('\\%', '%').replace(/cd \S+/, 'cd .'));
 
-const RECIPE = `local p = recipe { edition = 2, params = { day = param.string { default = 'release' } } }
+const RECIPE = `local p = recipe { params = { day = param.string { default = 'release' } } }
 step('pay', function() require('process').sh('echo ' .. p.day .. ' >>paid; test -e online') end)`;
 
 /** Returns a project in which every run has the profile that notifies. */
@@ -53,7 +53,7 @@ test("the manual's backup step does not block the next night after its source ha
   const entry = NIGHTLY.replace(' --cancel-on-failure', '');
   for (const [step, code] of [[backup, 0], [backup.replace("on_replay = 'reuse',", ''), 11]]) {
     const project = site(t);
-    project.write('nightly.lua', `local fs = require 'fs'; recipe { edition = 3, params = { day = param.string {} } }\n${step}\n${UPLOAD}`);
+    project.write('nightly.lua', `local fs = require 'fs'; recipe { params = { day = param.string {} } }\n${step}\n${UPLOAD}`);
     project.write('data.db', 'monday');
     await tick(project, entry, 'monday', 1);
     project.write('data.db', 'tuesday');

@@ -12,8 +12,8 @@ const probe = (result) => payment(`probe = function() return ${result} end`);
 const creating = (path) => payment('', `process.sh { 'echo paid >>effects; test -e online', creates = '${path}' }`);
 const mark = (project, step, ...args) => project.exits(0, 'mark', '@last', step, ...args, '--reason', 'checked');
 
-async function failed(t, steps = payment(), header = undefined) {
-  const project = new StopProject(t, header);
+async function failed(t, steps = payment()) {
+  const project = new StopProject(t);
   await project.fails(steps);
   return project;
 }
@@ -124,14 +124,8 @@ test('the mark of one item leaves the others failed', async (t) => {
   assert.equal(project.lines('effects').length, 3);
 });
 
-test('without an edition, an unattended run warns in its last line and in JSON', async (t) => {
-  const project = await failed(t, payment(), "recipe { on_replay = 'ask' }");
-  assert.match(await project.exits(0, ...CONTINUE), /warning: pay: the failed process.sh is repeated.*\n$/);
-  assert.deepEqual((await project.json('status')).warnings.map(({ kind }) => kind), ['failed_command']);
-});
-
-test('without an edition, a terminal asks', async (t) => {
-  const project = await failed(t, payment(), '');
+test('a terminal asks', async (t) => {
+  const project = await failed(t);
   const terminal = new TerminalRun(project, CONTINUE);
   await terminal.answer(/Run it again\?/, 'y');
   await terminal.exits(0);

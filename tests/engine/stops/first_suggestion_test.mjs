@@ -46,7 +46,7 @@ function generate(random) {
   const kinds = [...Array.from({ length: 2 + random.below(4) }, () => random.pick(...Object.keys(BLOCKS))), 'check'];
   const blocks = kinds.map((kind, index) => BLOCKS[kind](`s${index}`, random));
   return {
-    header: random.pick('recipe { edition = 2 }', 'recipe { edition = 2 }', "recipe { edition = 2, on_replay = 'reuse' }", ''),
+    header: random.pick('recipe {}', 'recipe {}', "recipe { on_replay = 'reuse' }", ''),
     code: [PRELUDE, random.pick(...HANDLERS), ...blocks.map(([code]) => code)].join('\n'),
     faults: random.sample(blocks.flatMap(([, ...checks]) => checks), 1 + random.below(3)),
   };

@@ -8,7 +8,7 @@ import { StopProject } from './cases.mjs';
 import { CLUSTER_FLAG, DECLARED_ROWS, KEPT } from './option_table.mjs';
 import { runbookCommands, valuesOf } from './printed_commands.mjs';
 
-const HEADER = `local p = recipe { edition = 3, params = { region = param.string { default = 'us' }, token = param.secret { env = 'TOKEN' } } }`;
+const HEADER = `local p = recipe { params = { region = param.string { default = 'us' }, token = param.secret { env = 'TOKEN' } } }`;
 const STEPS = `finally(function() effect 'clean' end)
 local list = step('read', function() return fs.read 'list' end)
 step('build', { undo = function() process.sh { ': >log', idempotent = true } effect 'undo' fail 'no' end }, function()
@@ -31,7 +31,7 @@ const withOtherToken = (project) => { project.env.TOKEN = 'second-token'; };
 // in turn, and each of `started` to the first run. Both get --mocks. `rows` are those that complete the command.
 const SITUATIONS = [
   {
-    rows: ['plain resume'], change: (project) => edit(project, 'edition = 3', "$&, needs = { 'absent-tool' }"),
+    rows: ['plain resume'], change: (project) => edit(project, 'recipe {', "$& needs = { 'absent-tool' },"),
     args: 'resume', typed: [...LIMITS, '--from check', '--dry-run'], printed: /^resume/,
   },
   { rows: ['plain cancel'], change: withoutToken, args: 'cancel @last', typed: ['--here', '--mocks', '--timeout 1h'], printed: /^cancel.*--force/ },
@@ -41,7 +41,7 @@ const SITUATIONS = [
     args: 'status -o json', started: ['--until last', '--mocks'], printed: /^rewind/,
   },
   { rows: ['plain'], args: 'resume --from last', typed: [...LIMITS, '--dry-run'], printed: /^skip/ },
-  { rows: ['repeat cancel'], change: withOtherToken, args: 'cancel @last', typed: ['--may-change PGPORT', '--mocks', '--timeout 1h'], printed: /^cancel.*token/ },
+  { rows: ['repeat cancel'], change: withOtherToken, args: 'cancel @last', typed: ['--may-change PGPORT', '--accept-changes', '--mocks', '--timeout 1h'], printed: /^cancel.*token/ },
   {
     rows: ['plain rewind'], change: (project) => edit(project, 'params = {', '$& zone = param.string {},'),
     args: 'resume -p zone=a', typed: LIMITS, printed: /^rewind/,
@@ -52,7 +52,7 @@ const SITUATIONS = [
       project.write('other.lua', "step('report', function() end)");
       await project.exits(0, 'run', 'other.lua');
     },
-    edition: 4, args: 'resume', printed: /^resume/,
+    args: 'resume', printed: /^resume/,
     typed: [...SESSION, '--rerun read', '--from read', '--limit a', '-P values.json', '-p region=eu', '--update', '--mocks', '--answer last.a=b'],
   },
   { rows: ['repeat'], change: withOtherToken, args: 'resume', typed: ['--step', '--dry-run'], printed: /^resume.*token/ },
@@ -104,8 +104,8 @@ async function serveMocks(t, project) {
 }
 
 /** Returns the output of the situation's command with this option. */
-async function outputWith(t, { steps = STEPS, edition = 3, start = [], change, args, started = [], atTerminal }, option) {
-  const project = new StopProject(t, HEADER.replace('3', edition));
+async function outputWith(t, { steps = STEPS, start = [], change, args, started = [], atTerminal }, option) {
+  const project = new StopProject(t, HEADER);
   project.env.TOKEN = 'first-token';
   project.write('runbook.yaml', 'version: 1\nprofiles: { staging: {} }\n');
   project.write('values.json', '{ "region": "asia" }');

@@ -39,8 +39,8 @@ const START_OPTIONS = ['--profile staging', '-p region=eu', '--limit *'];
 const ONCE_FOR = '--once-for today';
 
 class OddProject extends StopProject {
-  constructor(t, edition) {
-    super(t, `recipe { edition = ${edition} }`);
+  constructor(t) {
+    super(t);
     this.write('runbook.yaml', 'version: 1\nprofiles: { staging: {} }\n');
   }
 
@@ -107,16 +107,13 @@ function mismatches(commands, option, kinds) {
   return wrong.map(({ words, kind }) => `${kind} must ${kinds.includes(kind) ? 'keep' : 'drop'} ${option}: ${words.join(' ')}`);
 }
 
-// Edition 4 has its own answers to a correction.
-const stops = stopTable().filter(({ stopsFrom }) => stopsFrom <= 4).flatMap(({ kind, stopsFrom }) => {
-  const editions = stopsFrom === 4 ? [4] : [3, ...cases[kind].isCorrection ? [4] : []];
-  return editions.map((edition) => ({ ...cases[kind], edition, name: `${kind} in edition ${edition}` }));
-});
+const stops = stopTable().filter(({ stopsUnattended }) => stopsUnattended).map(({ kind }) => kind);
 
 describe('printed commands', { concurrency: 2 }, () => {
-  for (const { name, edition, prepare, skip } of sampled(stops)) {
+  for (const name of sampled(stops)) {
+    const { prepare, skip } = cases[name];
     test(`${name} keeps the options of a session`, { skip }, async (t) => {
-      const project = new OddProject(t, edition);
+      const project = new OddProject(t);
       const args = await prepare(project, true);
       const restore = project.snapshot();
       assert.notDeepEqual(await printedBy(project, args), []);
@@ -133,7 +130,7 @@ describe('printed commands', { concurrency: 2 }, () => {
 
     for (const [title, options] of [['the options of a start', START_OPTIONS], ['--once-for', [ONCE_FOR]]]) {
       test(`${name} keeps ${title}`, { skip }, async (t) => {
-        const project = new OddProject(t, edition);
+        const project = new OddProject(t);
         project.install('start', `[ "$1 $2" != 'run r.lua' ] || { set -f; set -- "$@" ${options.join(' ')}; }\nexec '${runbook}' "$@"`);
         project.program = project.path('bin/start');
         // A rejected start is repeated with what was typed.

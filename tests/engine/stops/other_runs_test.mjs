@@ -9,9 +9,9 @@ const RELEASE = `step('deploy', { undo = function() effect('undo-' .. p.v) end }
   step('check', function() assert(p.v ~= 'bad') end)`;
 
 /** Returns the project, and a function that starts a release and returns its run. */
-function releases(t, edition = 4) {
+function releases(t) {
   const project = new StopProject(t, `local p = recipe {
-    edition = ${edition}, params = { v = param.string {}, stage = param.string { default = 'prod' } },
+    params = { v = param.string {}, stage = param.string { default = 'prod' } },
     lock = function(given) return given.stage end,
   }`);
   project.recipe(RELEASE);
@@ -23,12 +23,12 @@ function releases(t, edition = 4) {
 }
 
 describe('undo', { concurrency: 2 }, () => {
-  test('names the later run in every edition', async (t) => {
-    const { project, release } = releases(t, 3);
+  test('names the later run', async (t) => {
+    const { project, release } = releases(t);
     const [old, later] = [await release('v1'), await release('v2')];
     assert.equal((await project.json('status', old)).later_run, later);
     assert.equal((await project.json('status', later)).later_run, undefined);
-    for (const args of [['status', old], ['undo', old, '--dry-run'], ['undo', old, '--yes']]) {
+    for (const args of [['status', old], ['undo', old, '--dry-run'], ['undo', old, '--yes', '--despite', later]]) {
       assert.ok((await project.exits(0, ...args)).includes(later), args.join(' '));
     }
     assert.deepEqual(project.lines('effects'), ['v1', 'v2', 'undo-v1']);
@@ -65,27 +65,17 @@ describe('undo', { concurrency: 2 }, () => {
 
 describe('resume without a run', { concurrency: 2 }, () => {
   test('keeps its options in the command that names the run', async (t) => {
-    const project = new StopProject(t, 'recipe { edition = 4 }');
+    const project = new StopProject(t);
     const args = await cases.other_run.prepare(project, true);
     assert.match(await project.exits(12, ...args, '--until', 'deploy'), /runbook resume \S+ --until deploy$/m);
   });
 
-  test('follows the edition of the run that it would take', async (t) => {
-    const project = new StopProject(t, 'recipe { edition = 3 }');
-    await cases.other_run.prepare(project, true);
-    project.write('other.lua', "recipe { edition = 4 } step('report', function() end)");
-    await project.exits(0, 'run', 'other.lua');
-    await project.exits(0, 'resume');
+  test('continues after a key', async (t) => {
+    const project = new StopProject(t);
+    const terminal = new TerminalRun(project, await cases.other_run.prepare(project, true));
+    await terminal.shows(/your choice:/);
+    await terminal.answer(/r\.lua/, 'r');
+    await terminal.exits(0);
+    assert.deepEqual(project.lines('effects'), ['build', 'deploy']);
   });
-
-  for (const edition of [3, 4]) {
-    test(`continues after a key in edition ${edition}`, async (t) => {
-      const project = new StopProject(t, `recipe { edition = ${edition} }`);
-      const terminal = new TerminalRun(project, await cases.other_run.prepare(project, true));
-      await terminal.shows(edition === 3 ? /continuing in/ : /your choice:/);
-      await terminal.answer(/r\.lua/, 'r');
-      await terminal.exits(0);
-      assert.deepEqual(project.lines('effects'), ['build', 'deploy']);
-    });
-  }
 });

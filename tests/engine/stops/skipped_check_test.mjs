@@ -7,8 +7,7 @@ import { Project } from '../../support/project.mjs';
 for (const command of ['skip @last check', 'mark @last check done']) {
   test(`the run ends with a warning about the rollback after ${command}`, async (t) => {
     const project = new Project(t);
-    project.write('r.lua', `recipe { edition = 3 }
-      local sh = require('process').sh
+    project.write('r.lua', `local sh = require('process').sh
       step('deploy', function() sh 'echo v2 >version' end)
       on_fail(function() sh 'echo v1 >version' end)
       step('check', function() error 'offline' end)`);

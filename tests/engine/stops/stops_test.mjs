@@ -1,4 +1,4 @@
-// In editions 3 and 4, a stop prints the same commands at a terminal, in a pipe and in CI, and each of them finishes the run.
+// A stop prints the same commands at a terminal, in a pipe and in CI, and each of them finishes the run.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
@@ -42,10 +42,10 @@ async function follow(project, answer) {
   assert.equal((await project.json('status', run)).state, FINAL_STATES[command] ?? 'ok', answer);
 }
 
-async function checkStop(t, row, edition) {
-  const { prepare, answers: expected = [], correct, otherAnswer, isCorrection } = cases[row.kind];
+async function checkStop(t, row) {
+  const { prepare, answers: expected = [], correct, otherAnswer } = cases[row.kind];
   assert.ok(expected.length > 0 || otherAnswer, 'the case has no answer');
-  const project = new StopProject(t, `recipe { edition = ${edition} }`);
+  const project = new StopProject(t);
   const args = await prepare(project, true);
   const restoreStart = project.snapshot();
   const outcomes = [];
@@ -56,9 +56,8 @@ async function checkStop(t, row, edition) {
   // A command that starts the run gives it another ID each time.
   const [terminal, ci, pipe] = outcomes.map(({ states, answers }) => ({ states, answers: answers.map((answer) => answer.replace(RUN_ID, 'RUN')) }));
   assert.deepEqual(ci, pipe);
-  // Before edition 4, unattended sessions have their own answers to a correction.
-  assert.deepEqual(terminal, isCorrection && edition < 4 ? { ...pipe, answers: terminal.answers } : pipe);
-  for (const pattern of expected) for (const { answers } of [terminal, pipe]) assert.match(answers.join('\n'), pattern);
+  assert.deepEqual(terminal, pipe);
+  for (const pattern of expected) assert.match(pipe.answers.join('\n'), pattern);
 
   const restoreStop = project.snapshot();
   for (const answer of outcomes.at(-1).answers) {
@@ -76,10 +75,7 @@ test('every row has a case', () => {
 });
 
 describe('answers', { concurrency: 2 }, () => {
-  for (const row of sampled(rows.filter(({ kind, stopsFrom }) => cases[kind] && stopsFrom <= 4))) {
-    for (const edition of [3, 4].filter((number) => number >= row.stopsFrom)) {
-      const name = `${row.kind} stops edition ${edition} in every mode, and each answer finishes the run`;
-      test(name, { skip: cases[row.kind].skip }, (t) => checkStop(t, row, edition));
-    }
+  for (const row of sampled(rows.filter(({ kind, stopsUnattended }) => cases[kind] && stopsUnattended))) {
+    test(`${row.kind} stops in every mode, and each answer finishes the run`, { skip: cases[row.kind].skip }, (t) => checkStop(t, row));
   }
 });

@@ -11,7 +11,7 @@ step('verify', verify)
 step('deploy', function() effect 'deploy' end)`;
 
 async function failedRelease(t, name, ...flags) {
-  const project = new StopProject(t, "local p = recipe { edition = 3, params = { tag = param.string { default = 'v1' } } }");
+  const project = new StopProject(t, "local p = recipe { params = { tag = param.string { default = 'v1' } } }");
   await project.fails(release(name), ...flags);
   return project;
 }
@@ -31,7 +31,7 @@ test('every answer of a dry run is a dry run', async (t) => {
 });
 
 test('a dry run previews a rewind instead of offering it', async (t) => {
-  const project = new StopProject(t, 'recipe { edition = 3 }');
+  const project = new StopProject(t);
   await project.fails("on_fail(function() effect 'react' end) step('deploy', function() effect 'deploy' end) step('check', verify)");
   const { output } = await project.runbook('resume', '--dry-run');
   assert.doesNotMatch(output, /runbook rewind|then resume/);
@@ -53,7 +53,7 @@ test('after a rewind, the run stops again at the step of its --until', async (t)
 });
 
 test('a rewind keeps the --until of a loop', async (t) => {
-  const project = new StopProject(t, 'recipe { edition = 3 }');
+  const project = new StopProject(t);
   project.recipe("each('copy', { 'a', 'b' }, effect) step('deploy', function() effect 'deploy' end)");
   await project.exits(0, 'run', 'r.lua', '--until', 'copy');
   assert.match(await project.exits(0, 'rewind', '@last', '--to', 'copy', '--yes'), /runbook resume \S+ --until copy\n/);
@@ -70,11 +70,12 @@ test('the default store is named only if RUNBOOK_STATE selects another one', asy
   }
 });
 
-test('the command of a warning keeps --until', async (t) => {
+test('the answer to an edited value keeps --until', async (t) => {
   const project = await failedRelease(t, 'tag', '--until', 'verify');
   project.recipe(release('tag', 'beta'));
-  const output = await project.exits(0, 'resume', '--until', 'verify');
-  const [words] = runbookCommands(/warning: CHANNEL has changed[^]*?(runbook resume .*)/.exec(output)[1]);
+  const output = await project.exits(11, 'resume', '--until', 'verify');
+  assert.match(output, /CHANNEL has changed/);
+  const [words] = commandLines(output).flatMap(runbookCommands);
   assert.deepEqual(valuesOf(words, '--until'), ['verify'], output);
   await project.exits(0, ...words, ...words.includes('--from') ? ['--yes'] : []);
   assert.ok(!project.lines('effects').includes('deploy'));
@@ -91,7 +92,7 @@ test('a step name that resembles a command is not printed as one', async (t) => 
 
 for (const hint of ['End it: runbook cancel @last', 'Do not resume this run. End it: runbook cancel @last']) {
   test(`the command of a hint comes first: ${hint}`, async (t) => {
-    const project = new StopProject(t, 'recipe { edition = 3 }');
+    const project = new StopProject(t);
     project.recipe(`step('check', function() fail { 'the release was withdrawn', hint = '${hint}' } end)`);
     const output = await project.exits(1, 'run', 'r.lua');
     assert.equal(commandLines(output)[0], `runbook cancel ${(await project.json('status')).run}`, output);

@@ -1,4 +1,4 @@
-// Which warnings of a successful run appear in quiet output, which cron sends by mail.
+// Which warnings appear in quiet output, which cron sends by mail.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
@@ -9,7 +9,7 @@ const PACK = "step('pack', function() change 'tar c site | tar t >out' end) step
 const quietly = (project, ...command) => project.exits(0, ...command, '--output', 'quiet');
 const kindsOf = async (project) => JSON.parse(await project.exits(0, 'status', '--output', 'json')).warnings.map(({ kind }) => kind);
 
-async function widenedCheckout(t, edit = ':') {
+async function widenedCheckout(t, edit) {
   const project = await checkout(t, PACK, SITE, '');
   await project.sh('git sparse-checkout set --cone site/a; sleep 0.03');
   await project.failAndCorrect({});
@@ -21,14 +21,14 @@ const CORRECT_RUNS = {
   'setup reads a changed file': {
     kind: 'changed_setup_input',
     text: /warning: \.env has changed since setup read it/,
-    prepare: (t, header) => corrected(t, "setup(function() return fs.read '.env' end) step('use', function() change ':' end)",
-      'sleep 0.05; printf new >.env', { '.env': 'old' }, header),
+    prepare: (t) => corrected(t, "setup(function() return fs.read '.env' end) step('use', function() change ':' end)",
+      'sleep 0.05; printf new >.env', { '.env': 'old' }),
   },
   'a marked call has no decoded value': {
     kind: 'undecoded result',
     text: /warning: order: the result has no value/,
-    async prepare(t, header) {
-      const project = await checkout(t, "step('order', function() require('process').sh { 'kill -9 $$', decode = 'json' } end)", {}, header);
+    async prepare(t) {
+      const project = await checkout(t, "step('order', function() require('process').sh { 'kill -9 $$', decode = 'json' } end)", {});
       await project.exits(11, 'run', 'r.lua');
       await project.exits(0, 'mark', '@last', 'order', 'call-done', '--result', '{"code":0}', '--reason', 'checked');
       return project;
@@ -36,30 +36,24 @@ const CORRECT_RUNS = {
   },
 };
 
-describe('a newer kind of warning', { concurrency: 2 }, () => {
+describe('a warning that a correct run can get', { concurrency: 2 }, () => {
   for (const [name, { kind, text, prepare }] of Object.entries(CORRECT_RUNS)) {
-    test(`is left to status before edition 4: ${name}`, async (t) => {
-      const project = await prepare(t, 'edition = 3');
-      assert.equal(await quietly(project, 'resume'), '');
+    test(`is in quiet output and in status: ${name}`, async (t) => {
+      const project = await prepare(t);
+      assert.match(await quietly(project, 'resume'), text);
       assert.deepEqual(await kindsOf(project), [kind]);
-    });
-
-    test(`is in the quiet output of edition 4: ${name}`, async (t) => {
-      assert.match(await quietly(await prepare(t, 'edition = 4'), 'resume'), text);
     });
   }
 });
 
-test('a completed sparse checkout is left to status, under the kind of other changed files', async (t) => {
-  const project = await widenedCheckout(t);
-  assert.equal(await quietly(project, 'resume'), '');
-  assert.deepEqual(await kindsOf(project), ['changed_command_input']);
-});
-
-test('an edit beside a completed sparse checkout is in quiet output', async (t) => {
-  const project = await widenedCheckout(t, 'echo new >site/a/page');
-  assert.match(await quietly(project, 'resume'), /warning: pack: site\/a\/page has changed/);
-});
+for (const [name, edit, text] of [
+  ['a completed sparse checkout', ':', /RB1227 +site\/b\/page has changed/],
+  ['an edit beside a completed sparse checkout', 'echo new >site/a/page', /RB1227 +site\/a\/page has changed/],
+]) {
+  test(`the stop for ${name} is in quiet output`, async (t) => {
+    assert.match(await (await widenedCheckout(t, edit)).exits(11, 'resume', '--output', 'quiet'), text);
+  });
+}
 
 test("a kind of the project's own is in quiet output", async (t) => {
   const project = await checkout(t, "step('look', require('stock').check)", {

@@ -23,7 +23,6 @@ export default {
   changed_input: {
     prepare: (project, isHarmful) => failAndCorrect(project, isHarmful ? 'a\nc\n' : 'a\nb\n'),
     answers: [/--(from|rerun) read/, /--reuse read/],
-    isCorrection: true,
   },
   changed_command_input: {
     async prepare(project, isHarmful) {
@@ -35,7 +34,6 @@ export default {
       return args;
     },
     answers: [/--(from|rerun) read/, /--reuse read/],
-    isCorrection: true,
   },
   edited_value: {
     async prepare(project, isHarmful) {

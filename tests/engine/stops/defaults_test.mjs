@@ -1,32 +1,65 @@
-// The header field `edition`, and the answers that are given in advance.
+// The stops of a recipe that sets no option, and the answers that are given in advance.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { TerminalRun } from '../../support/terminal_run.mjs';
 import { cases, StopProject } from './cases.mjs';
 
 const CHECK = "step('check', verify)";
 
-for (const [fields, hint] of [['edition = 5, future = true', /upgrade runbook/], ["edition = '2'", /edition = 4/], ['edition = 0', /edition = 4/]]) {
-  test(`${fields} is rejected`, async (t) => {
-    const project = new StopProject(t, `recipe { ${fields} }`);
-    project.recipe(CHECK);
-    const output = await project.exits(3, 'run', 'r.lua');
-    assert.match(output, /supports editions 1 to 4/);
-    assert.match(output, hint);
+const READS = {
+  'fs.copy': "fs.copy('app.conf', 'staged')",
+  'a command': "process.sh { 'cp app.conf staged', idempotent = true }",
+};
+
+/** Fails a recipe without a header in a Git checkout, and commits a correction of the file that `read` has staged. */
+async function correctedCheckout(t, read) {
+  const project = new StopProject(t, '');
+  project.write('app.conf', 'old');
+  await project.commit('app.conf');
+  await project.fails(`step('stage', function() ${read} end) step('deploy', function() verify() fs.copy('staged', 'live') end)`);
+  project.write('app.conf', 'corrected');
+  await project.commit('app.conf');
+  return project;
+}
+
+for (const [name, read] of Object.entries(READS)) {
+  test(`without a header, an unattended resume stops after the correction of a file that ${name} has read`, async (t) => {
+    const project = await correctedCheckout(t, read);
+    assert.match(await project.exits(11, 'resume'), /RB1227[^]*app\.conf has changed/);
+    assert.ok(!project.exists('live'));
+    await project.exits(0, 'resume', '--from', 'stage');
+    assert.equal(project.read('live'), 'corrected');
+  });
+
+  test(`without a header, a terminal asks about the correction of a file that ${name} has read`, async (t) => {
+    const project = await correctedCheckout(t, read);
+    const terminal = new TerminalRun(project, ['resume']);
+    await terminal.answer(/app\.conf has changed/, 'f');
+    await terminal.exits(0);
+    assert.equal(project.read('live'), 'corrected');
   });
 }
 
+test('without a header, a nightly run --continue does not repeat a charge', async (t) => {
+  const project = new StopProject(t, '');
+  await project.fails("step('charge', function() process.sh 'echo charged >>effects; test -e online' end)", '--continue');
+  for (let night = 0; night < 2; night++) assert.match(await project.exits(12, 'run', 'r.lua', '--continue'), /RB1234/);
+  assert.deepEqual(project.lines('effects'), ['charged']);
+});
+
 test('an explicit on_replay wins', async (t) => {
-  const project = new StopProject(t, "recipe { edition = 2, on_replay = 'repeat' }");
+  const project = new StopProject(t, "recipe { on_replay = 'repeat' }");
   await project.exits(0, ...await cases.changed_read.prepare(project, true));
 });
 
-for (const [main, called, code] of [[2, 1, 12], [1, 2, 0]]) {
-  test(`edition ${main} of the main recipe governs a called recipe of edition ${called}`, async (t) => {
-    const project = new StopProject(t, `recipe { edition = ${main} }`);
-    project.write('pay.lua', `recipe { edition = ${called} }\nstep('pay', function() require('process').sh 'test -e online' end)`);
-    await project.fails("run_recipe 'pay.lua'");
-    await project.exits(code, 'run', 'r.lua', '--continue');
+for (const [name, header, code] of [['with a header does not inherit', 'recipe {}', 11], ['without a header inherits', '', 0]]) {
+  test(`a called recipe ${name} its caller's 'reuse'`, async (t) => {
+    const project = new StopProject(t, "recipe { on_replay = 'reuse' }");
+    project.write('load.lua', `${header} local sh = require('process').sh
+      step('load', function() sh { ': >effects', idempotent = true } sh 'echo row >>effects' sh { 'test -e online', reads = true } end)`);
+    await project.exits(code, ...await project.fails("run_recipe 'load.lua'"));
+    assert.deepEqual(project.lines('effects'), ['row']);
   });
 }
 
@@ -55,7 +88,7 @@ test('run --may-change accepts a variable in advance', async (t) => {
 });
 
 test('a changed variable blocks the next value without cancelling the run, and stops a cancel that runs a handler', async (t) => {
-  const project = new StopProject(t, 'recipe { edition = 2 } finally(function() end)');
+  const project = new StopProject(t, 'finally(function() end)');
   await cases.changed_variable.prepare(project, true);
   assert.match(await project.exits(12, 'run', 'r.lua', '--continue', '--once-for', 'tuesday'), /new run was not started/);
   const [, answer] = /runbook (cancel .*)/.exec(await project.exits(12, 'cancel', '@last'));
@@ -106,11 +139,8 @@ test('the run may change its own kubeconfig', async (t) => {
   await project.exits(0, ...await project.fails(`step('log in', function() process.sh 'sed -i s/old/new/ config' end)\n${CHECK}`));
 });
 
-for (const [edition, result] of [[2, 'null'], [3, 'nil'], [4, 'nil']]) {
-  test(`setup returns ${result} for nil in edition ${edition}`, async (t) => {
-    const project = new StopProject(t, `recipe { edition = ${edition} }`);
-    project.recipe(`assert(tostring(setup(function() return nil end)) == '${result}')
-      assert(setup(function() return false end) == false)`);
-    await project.exits(0, 'run', 'r.lua');
-  });
-}
+test('setup returns nil and false unchanged', async (t) => {
+  const project = new StopProject(t);
+  project.recipe('assert(setup(function() return nil end) == nil) assert(setup(function() return false end) == false)');
+  await project.exits(0, 'run', 'r.lua');
+});
