@@ -20,15 +20,32 @@ bool is_started_recipe_step(const StepState& step) {
   return step.attempts > 0 && !is_ending(step.path);
 }
 
+/// Returns whether the replay has reached the step or one around it. It ends at an unfinished step,
+/// which only takes its name.
+bool has_replayed(const Session& session, const StepState& step) {
+  for (std::string_view path = step.path; !path.empty(); path = parent_path(path)) {
+    const StepState* around = session.state().find_step(path);
+    if (session.view.requested.contains(around, path) ||
+        (around != nullptr && session.root.attempt->names.contains(around, path))) {
+      return true;
+    }
+  }
+  return false;
+}
+
 bool has_replayed_all_steps(const Session& session) {
   return std::ranges::all_of(session.state().steps, [&session](const StepState& step) {
-    for (std::string_view path = step.path; !path.empty(); path = parent_path(path)) {
-      if (session.view.has_requested(session.state(), path)) {
-        return true;
-      }
-    }
-    return !is_started_recipe_step(step);
+    return !is_started_recipe_step(step) || has_replayed(session, step);
   });
+}
+
+/// Earlier steps do not count, because an edit may have removed them during the run.
+bool has_replayed_last_step(const Session& session) {
+  const StepState* last = nullptr;
+  for (const StepState& step : session.state().steps) {
+    last = is_started_recipe_step(step) ? &step : last;
+  }
+  return last == nullptr || has_replayed(session, *last);
 }
 
 /// Stops the cancel if the replay has ended before the recorded steps did, because it would miss
@@ -44,7 +61,8 @@ void check_replay(const PreparedRun& run, const RunOptions& options,
   // After a rewind, the remaining results need not fit together, and no edit would help.
   const bool was_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
   const bool is_known = failure && last_error && failure->message == last_error->message;
-  if (!was_rewound && (options.accept_changes || (fails_outside_steps && !is_known))) {
+  const bool lacks_steps = options.accept_changes && !has_replayed_last_step(session);
+  if (!was_rewound && (lacks_steps || (fails_outside_steps && !is_known))) {
     Error error(Code::sources_differ,
                 fmt::format("the cancel cannot find all finally handlers, because the {} recipe {}",
                             options.accept_changes ? "current" : "stored",

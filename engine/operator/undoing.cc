@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
@@ -41,16 +42,23 @@ void check_exceptions(const std::vector<const StepState*>& steps,
   }
 }
 
-[[noreturn]] void refuse_undo(RunOptions options, const std::vector<std::string>& missing) {
+/// `failure` has ended the replay of the recipe.
+[[noreturn]] void refuse_undo(RunOptions options, const std::vector<std::string>& missing,
+                              const std::optional<Error>& failure) {
+  std::string message = fmt::format("nothing was undone: the undo function of {} was not found",
+                                    fmt::join(missing, ", "));
+  std::vector<Advice::Answer> answers;
+  if (failure && failure->path.empty() && !options.accept_changes) {
+    message += ", because the stored recipe fails: " + failure->message;
+    answers.push_back(current_recipe_answer(options));
+  }
   options.except.insert(options.except.end(), missing.begin(), missing.end());
-  Error error = answered_error(
-      Code::undo_missing,
-      fmt::format("nothing was undone: the undo function of {} was not found",
-                  fmt::join(missing, ", ")),
-      {{fmt::format("{}roll back manually, then run",
-                    options.accept_changes ? "restore the recipe's original steps, or " : ""),
-        {repeated_command(options, options.run)}}},
-      Json{{"steps", missing}});
+  answers.push_back(
+      {fmt::format("{}roll back manually, then run",
+                   options.accept_changes ? "restore the recipe's original steps, or " : ""),
+       {repeated_command(options, options.run)}});
+  Error error =
+      answered_error(Code::undo_missing, message, std::move(answers), Json{{"steps", missing}});
   error.path = missing.front();
   throw error;
 }
@@ -104,7 +112,7 @@ Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options) {
     if (failure && options.accept_changes) {
       session.notice("the edited recipe raised an error: " + failure->message);
     }
-    refuse_undo(options, missing);
+    refuse_undo(options, missing, failure);
   }
   co_return undos;
 }

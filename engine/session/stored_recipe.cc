@@ -56,11 +56,14 @@ void record_used_sources(PreparedRun& run) {
   }
 }
 
-void advise_on_failed_recipe(Error& error, const RunOptions& options) {
-  Advice advice{.answers = {{options.accept_changes
-                                 ? "correct the recipe, then run"
+Advice::Answer current_recipe_answer(const RunOptions& options) {
+  return {options.accept_changes ? "correct the recipe, then run"
                                  : "use the current recipe instead of the run's stored copy",
-                             {repeated_command(options, options.run, {{"--accept-changes"}})}}}};
+          {repeated_command(options, options.run, {{"--accept-changes"}})}};
+}
+
+void advise_on_failed_recipe(Error& error, const RunOptions& options) {
+  Advice advice{.answers = {current_recipe_answer(options)}};
   if (options.purpose == Purpose::cancel) {
     advice.answers.push_back({"or cancel without running the finally steps",
                               {CommandLine{"cancel", options.run, {{"--force"}}}}});

@@ -8,29 +8,31 @@ import { COMMIT, GITHUB_JOB } from '../cli/checkouts.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
 const cluster = await startManualCluster({ after });
-const CONTINUE = ['run', 'r.lua', '--continue'];
+const CONTINUE = ['run', 'r.lua', '--continue', '--on', 'prod'];
 
-/** Starts `run --on --continue`, executes the job that it submits, and returns the command's result. */
-async function continueOnCluster(team, project, ...flags) {
-  const command = project.start(runbook, ...CONTINUE, '--on', 'prod', ...flags);
+/** Starts a command, executes the job that it submits, and returns the command's result. */
+async function withJob(team, project, ...args) {
+  const command = project.start(runbook, ...args);
   const [, run, number] = await waitUntil(() => /as job runbook-(\S+)-(\d+)\./.exec(command.output), { process: command });
   await team.job(run, number)().ended;
   return command.ended;
 }
 
-test('--on --continue warns about another commit, withholds its approval, and records the submitting job', async (t) => {
+test('--on --continue stops at another commit, withholds its approval, and records the submitting job', async (t) => {
   const team = cluster.team(t);
   const ci = await team.checkout("effect 'build' gate 'go' effect 'deploy'", { env: GITHUB_JOB });
   await ci.sh(COMMIT);
-  await expectExit(continueOnCluster(team, ci), 10);
+  await expectExit(withJob(team, ci, ...CONTINUE), 10);
   const { run, ci: job } = await ci.status('@last');
   assert.equal(job.actor, 'carol');
 
   await ci.sh(COMMIT);
-  await expectExit(continueOnCluster(team, ci, '--approve', 'go'), 10, /"go" does not apply/, /belongs to commit.*\n +runbook cancel/);
+  await expectExit(ci.runbook(...CONTINUE, '--approve', 'go'), 12, /RB1235.*belongs to commit[^]*runbook cancel[^]*--on prod --accept-changes\n/);
+  await expectExit(withJob(team, ci, 'resume', run, '--on', 'prod', '--accept-changes'), 10);
   assert.deepEqual(team.effects(), ['build']);
   await expectExit(ci.runbook('approve', run, 'go'), 0);
-  await expectExit(continueOnCluster(team, ci), 0, /warning: this run belongs to commit/);
+  await expectExit(withJob(team, ci, ...CONTINUE), 0);
+  assert.deepEqual(team.effects(), ['build', 'deploy']);
 });
 
 test('a checkout at another commit moves a run to the cluster only with --accept-changes', async (t) => {
@@ -54,8 +56,9 @@ test('a run whose job has not started gets only the answers of its submission', 
     const team = cluster.team(t);
     const ci = await team.checkout("gate 'go'");
     await ci.sh(COMMIT);
-    await ci.submit(...flags);
+    const run = await ci.submit(...flags);
     await ci.sh(COMMIT);
-    await expectExit(continueOnCluster(team, ci, '--approve', 'go'), code, /belongs to commit/);
+    await expectExit(ci.runbook(...CONTINUE, '--approve', 'go'), 12, /RB1235.*belongs to commit/);
+    await expectExit(team.job(run, 1)(), code);
   }
 });

@@ -29,7 +29,7 @@ test('a run and its pending job continue after the migration, but only with the 
 
   await migrate();
   await expectExit(alice.start(releasedProgram, 'resume', run, '--detach'), 50, /RB5003/);
-  await expectExit(team.job(run, 2)(), 50, /RB5003/);
+  await expectExit(team.job(run, 2)(), 1, /RB5003/);
   assert.deepEqual(team.effects(), ['a']);
   team.program = runbook;
   await expectExit(team.job(run, 2)(), 10);
@@ -47,7 +47,7 @@ test('after the migration, a schedule ticks only with the new image, and can be 
   await expectExit(tick(team, 1), 0);
 
   await migrate();
-  await expectExit(tick(team, 2), 50, /RB5003/);
+  await expectExit(tick(team, 2), 1, /RB5003/);
   team.program = runbook;
   await expectExit(tick(team, 1), 0, /Nothing to do/);
   assert.deepEqual(team.effects(), ['a']);

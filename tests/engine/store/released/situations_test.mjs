@@ -186,7 +186,7 @@ for (const [name, correction] of Object.entries(CORRECTIONS)) {
       assert.deepEqual(effects(project), CREATED, output);
       await inProject(project, correction);
       project.output = output;
-      await (state === 'ok' ? project.exits(0, 'resume', '--accept-changes') : project.follow(0, '--accept-changes'));
+      await (state === 'ok' ? project.exits(0, 'resume', '--accept-changes') : project.follow(0, '--accept-changes', ...command.slice(2)));
       await assertEnd(project, state, [...CREATED, ...expected]);
     });
   }

@@ -63,11 +63,11 @@ export class StoredProject extends Project {
     return stdout;
   }
 
-  /** Runs the first command that the last output suggests and that matches `pattern`. */
-  follow(expected, pattern) {
+  /** Runs the first command that the last output suggests and that matches `pattern`, with `flags` added. */
+  follow(expected, pattern, ...flags) {
     const command = this.output.match(/(?<=^ +|: )runbook .*/gm)?.find((line) => line.match(pattern));
     assert.ok(command, `no suggestion matches ${pattern}:\n${this.output}`);
-    return this.exits(expected, ...command.match(/'[^']*'|\S+/g).slice(1).map((word) => word.replaceAll("'", '')));
+    return this.exits(expected, ...command.match(/'[^']*'|\S+/g).slice(1).map((word) => word.replaceAll("'", '')), ...flags);
   }
 
   /** Waits for the reaper, which outlives the engine: it stops the command, and then releases its lock and the lease. */
