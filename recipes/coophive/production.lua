@@ -251,7 +251,7 @@ wait_until('the solver has an offer', {
 }, function()
   return offers.exist {
     solver = p.url, provider = people.resource_provider.address, gpu = p.offer_gpu,
-    hint = 'runbook run recipes/coophive/units -p action=restart -p unit=solver; then runbook resume',
+    hint = 'runbook run recipes/coophive/units -p action=restart -p unit=solver; then runbook resume ' .. run_id(),
   }
 end)
 local has_price, problem = pcall(wait_until, 'wait for the job price', { timeout = '2m', every = '5s' }, function()

@@ -338,7 +338,7 @@ local function facts_of(c)
     ('clients are configured in %s, but no client image is set for that region'):format(region),
     hint = ('run the prepare recipe again with -p regions=%s, which copies the image and prints its ID. Add the ID to '
       .. 'amis = { … } in %s/%s/default.nix, then runbook '
-      .. 'resume'):format(region, c.folder, place_of(c.name)), exit = 12,
+      .. 'resume %s'):format(region, c.folder, place_of(c.name), run_id()), exit = 12,
   }
 end
 

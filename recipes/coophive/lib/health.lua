@@ -111,7 +111,7 @@ function health.check_unit(host, name)
   if found ~= 'active' then
     fail {
       ('%s on %s %s'):format(name, host.name, found == 'disconnected' and health.cause(name) or 'is ' .. found),
-      hint = 'runbook run recipes/coophive/units -p action=start; then runbook resume',
+      hint = 'runbook run recipes/coophive/units -p action=start; then runbook resume ' .. run_id(),
     }
   end
 end

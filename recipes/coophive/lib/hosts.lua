@@ -288,7 +288,8 @@ local function has_left(old, new)
   elseif status.active then
     fail {
       ('%s is still running on %s, but is now assigned to %s'):format(old.name, old.host, new),
-      hint = ('runbook run recipes/coophive/units -p action=stop -p unit=%s; then runbook resume'):format(old.name),
+      hint = ('runbook run recipes/coophive/units -p action=stop -p unit=%s; then runbook resume %s')
+        :format(old.name, run_id()),
       exit = 12,
     }
   elseif status.exists then -- it would start again with that machine

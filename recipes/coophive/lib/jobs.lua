@@ -35,7 +35,7 @@ local function ask_solver(path)
   if not answers then
     fail {
       'the solver is not responding: ' .. found.message,
-      hint = 'runbook run recipes/coophive/services; then runbook resume',
+      hint = 'runbook run recipes/coophive/services; then runbook resume ' .. run_id(),
     }
   end
   return found.value
@@ -51,7 +51,7 @@ end
 local function check_connections()
   local disconnection = health.disconnection()
   if disconnection then
-    fail { disconnection, hint = 'runbook run recipes/coophive/services; then runbook resume' }
+    fail { disconnection, hint = 'runbook run recipes/coophive/services; then runbook resume ' .. run_id() }
   end
 end
 
@@ -97,7 +97,7 @@ function jobs.wait_for_turn(p)
         fail {
           ('the deal %s is stuck: it never reached the agreed state, and it is blocking its resource '
             .. 'provider'):format(deal.id),
-          hint = 'runbook run recipes/coophive/services -p restart=solver; then runbook resume',
+          hint = 'runbook run recipes/coophive/services -p restart=solver; then runbook resume ' .. run_id(),
         }
       end
     end

@@ -253,7 +253,7 @@ function node.leave_idle(one)
   if not state or state == 'IDLE' then
     fail {
       ('the state machine of %s did not leave IDLE: %s'):format(one.name, said:match '([^\n]+)\n*$' or 'no output'),
-      hint = ('check the log with: %s; then runbook resume'):format(hints.blockchain_log(one)),
+      hint = ('check the log with: %s; then runbook resume %s'):format(hints.blockchain_log(one), run_id()),
     }
   end
   return state

@@ -118,7 +118,9 @@ test('the daily loop', async (t) => {
     assert.match(await machine.ends('ps -e -o args'), /run cowsay/);
     await machine.does('stop');
     assert.doesNotMatch(await machine.ends('ps -e -o args'), /run cowsay/);
-    assert.match(await machine.ends(`${runbook} resume`, 12), /submits a job[^]*Next:.*\n.*\n +\S*runbook cancel[^]*--rerun 'submit the job'/);
+    const rejected = await machine.ends(`${runbook} resume`, 12);
+    assert.match(rejected, /RB0106/);
+    assert.match(await machine.resumesAsHinted(rejected, 12), /submits a job[^]*Next:.*\n.*\n +\S*runbook cancel[^]*--rerun 'submit the job'/);
   });
 
   await t.test('stop and clean need no Docker', async () => {

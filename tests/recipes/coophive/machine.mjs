@@ -81,6 +81,11 @@ export class Machine extends Programs {
     return ended.output;
   }
 
+  /// Runs the first `runbook resume RUN` that `output` suggests. After a later run has ended, a resume needs the ID.
+  resumesAsHinted(output, exit) {
+    return this.ends(`${runbook} ${/runbook (resume \w{4}-[\w-]+)/.exec(output)[1]}`, exit);
+  }
+
   /// Kills a recipe when it has said something. What the two sessions said:
   async isResumed(name, text) {
     const killed = await this.until(text, this.recipe(name));

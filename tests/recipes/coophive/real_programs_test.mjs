@@ -83,10 +83,11 @@ test('the local stack with the real programs', async (t) => {
 
   await t.test('after a restart of the chain, a job waits for services and then completes', async () => {
     await machine.restartChain();
-    assert.match(await machine.does('run_job', '', 1), /solver lost its connection to the chain[^]*coophive\/services/);
+    const failed = await machine.does('run_job', '', 1);
+    assert.match(failed, /solver lost its connection to the chain[^]*coophive\/services/);
     assert.equal(await dealCount(), 1);
     assert.deepEqual((await machine.does('services')).match(/\S+ is already running/g), ['bacalhau is already running']);
-    assert.match(await machine.ends('runbook resume'), /message: moo/);
+    assert.match(await machine.resumesAsHinted(failed), /message: moo/);
   });
 
   await t.test('an unchanged rerun restarts nothing and orders nothing', async () => {
@@ -105,10 +106,11 @@ test('the local stack with the real programs', async (t) => {
     const output = await machine.ends(`${withoutDocker} ${machine.recipe('services', '-p restart=bacalhau')}`);
     assert.match(output, /warning: jobs will fail until Docker is available/);
     const before = await dealCount();
-    assert.match(await machine.does('run_job', '', 1), /bacalhau could not reach Docker when it started/);
+    const failed = await machine.does('run_job', '', 1);
+    assert.match(failed, /bacalhau could not reach Docker when it started/);
     assert.equal(await dealCount(), before);
     assert.match(await machine.does('services'), /bacalhau could not reach Docker[^\n]*restarting it/);
-    assert.match(await machine.ends('runbook resume'), /message: moo/);
+    assert.match(await machine.resumesAsHinted(failed), /message: moo/);
   });
 
   assert.equal((await machine.does('balances')).match(/ ether +\S+ tokens/g).length, 7);

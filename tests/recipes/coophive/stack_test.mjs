@@ -49,9 +49,10 @@ async function startsAgain(machine) {
 
 async function reconnects(machine) {
   await machine.restartChain();
-  assert.match(await machine.does('run_job', '', 1), /solver lost its connection to the chain/);
+  const failed = await machine.does('run_job', '', 1);
+  assert.match(failed, /solver lost its connection to the chain/);
   assert.equal((await machine.does('services')).match(/is already running/g).length, 1);
-  assert.match(await machine.ends('runbook resume'), /< moo >/);
+  assert.match(await machine.resumesAsHinted(failed), /< moo >/);
 }
 
 async function doesJobs(machine) {

@@ -52,10 +52,11 @@ test('the local stack after an upgrade', async (t) => {
 
   await t.test('a project that the released version tried to boot without Docker', async () => {
     const noDocker = { ...options, env: { ...options.env, DOCKER_HOST: `unix://${machine.folder}/no-daemon` } };
-    assert.equal((await installation.runbook(['run', 'coophive/boot'], noDocker)).exit, 1);
+    const failed = await installation.runbook(['run', 'coophive/boot'], noDocker);
+    assert.equal(failed.exit, 1);
     installation.installCurrent();
     await installation.succeeds(['run', 'coophive/status'], noDocker);
-    await installation.succeeds(['resume', '-p', 'node=anvil'], noDocker);
+    await installation.succeeds(['resume', failed.events[0].run, '-p', 'node=anvil'], noDocker);
     assert.equal(await machine.sent(), 26);
     await installation.succeeds(['run', 'coophive/stop'], noDocker);
     await installation.succeeds(['run', 'coophive/clean', ...APPROVE], noDocker);
