@@ -8,7 +8,9 @@ import { COMMIT, GITHUB_JOB, Repository } from './checkouts.mjs';
 const CONTINUE = ['run', 'r.lua', '--continue'];
 const APPROVE = [...CONTINUE, '--approve', 'go'];
 const BUILD = "local image = step('build', function() return sh('cat VERSION').text end)";
-const DEPLOY = "step('deploy', function() effect(image) end)";
+// Fails while the system is down. A failed effect() would stop the next --continue.
+const PING = "sh { 'test ! -e $RUNBOOK_STATE/../down', reads = true }";
+const DEPLOY = `step('deploy', function() ${PING} effect(image) end)`;
 const VERSION = 'local image = recipe { params = { v = param.string {} } }.v';
 const OTHER_COMMIT = /belongs to commit/;
 
@@ -25,6 +27,8 @@ test('a job that finishes the run of another commit warns in its last lines, the
   await repo.setDown(true);
   await repo.ci(1, ...CONTINUE, '--profile', 'n');
   const second = await repo.commit({ VERSION: 'v2' });
+  assert.match(await repo.ci(12, ...CONTINUE), /RB1235.*belongs to commit/);
+  await repo.ci(1, 'resume', '--accept-changes', '--reuse', 'build');
   assert.match(await repo.ci(1, ...CONTINUE), /belongs to commit.*\n +runbook cancel /);
 
   // The previous session was at the second commit too.
@@ -48,8 +52,8 @@ test('the event stream names the other commit', async (t) => {
   await repo.setDown(true);
   await repo.ci(1, ...CONTINUE);
   await repo.setDown(false);
-  await repo.commit({ VERSION: 'v2' });
-  const { stdout } = await (await repo.checkout()).runbook(...CONTINUE, '-o', 'json');
+  await repo.commit({ NOTES: 'v2' });
+  const { stdout } = await (await repo.checkout()).runbook(...CONTINUE, '--accept-changes', '-o', 'json');
   const warnings = stdout.trim().split('\n').flatMap((line) => JSON.parse(line).warnings ?? []);
   assert.deepEqual(warnings.map(({ kind }) => kind), ['other_commit']);
 });
@@ -68,8 +72,8 @@ test('a job for the commit of the run removes the warning', async (t) => {
   const repo = await repository(t, `${BUILD} ${DEPLOY}`);
   await repo.setDown(true);
   await repo.ci(1, ...CONTINUE);
-  await repo.commit({ VERSION: 'v2' });
-  await repo.ci(1, ...CONTINUE);
+  await repo.commit({ NOTES: 'v2' });
+  await repo.ci(1, ...CONTINUE, '--accept-changes');
   await repo.setDown(false);
   await repo.sh(`git reset -q --hard ${repo.first}`);
   assert.doesNotMatch(await repo.ci(0, ...CONTINUE), OTHER_COMMIT);
@@ -78,8 +82,9 @@ test('a job for the commit of the run removes the warning', async (t) => {
 test('an approval for a new commit does not approve the run of the old one, however often it is repeated', async (t) => {
   const repo = await repository(t, `${BUILD} gate 'go' ${DEPLOY}`);
   await repo.ci(10, ...CONTINUE);
-  await repo.commit({ VERSION: 'v2' });
-  assert.match(await repo.ci(10, ...APPROVE), /"go" does not apply to run/);
+  await repo.commit({ NOTES: 'v2' });
+  await repo.ci(12, ...APPROVE);
+  assert.match(await repo.ci(10, ...APPROVE, '--accept-changes'), /"go" does not apply to run/);
   await repo.job.exits(10, ...APPROVE);
   await repo.ci(10, ...APPROVE);
   assert.deepEqual(repo.effects(), []);
@@ -91,7 +96,8 @@ test('an approval applies at the same commit, in the same directory, and at a co
   await same.ci(0, ...APPROVE);
   await same.exits(10, ...CONTINUE);
   await same.sh(COMMIT);
-  await same.exits(0, ...APPROVE);
+  await same.exits(12, ...APPROVE);
+  await same.exits(0, ...APPROVE, '--accept-changes');
   assert.deepEqual(same.effects(), ['v1', 'v1']);
 
   const bumped = await repository(t, `${BUILD} step('bump', function() sh '${COMMIT}' end) gate 'go' ${DEPLOY}`);
@@ -111,13 +117,14 @@ for (const isResumed of [true, false]) {
   });
 }
 
-test('--once-for warns too if it finishes the run of another commit', async (t) => {
+test('--once-for also stops for the run of another commit, and warns if that is accepted', async (t) => {
   const repo = await repository(t, `${BUILD} ${DEPLOY}`);
   await repo.setDown(true);
   await repo.ci(1, 'run', 'r.lua', '--once-for', '1');
-  await repo.commit({ VERSION: 'v2' });
+  await repo.commit({ NOTES: 'v2' });
   await repo.setDown(false);
-  assert.match(await repo.ci(0, 'run', 'r.lua', '--once-for', '1'), /warning: this run belongs to commit/);
+  assert.match(await repo.ci(12, 'run', 'r.lua', '--once-for', '1'), /RB1235/);
+  assert.match(await repo.ci(0, 'run', 'r.lua', '--once-for', '1', '--accept-changes'), /warning: this run belongs to commit/);
 });
 
 test('an unanswered release blocks the new one, also with --once-for', async (t) => {
@@ -147,7 +154,7 @@ test('a nightly --approve reaches the earlier run, even after a resume without i
 });
 
 test('an earlier run gets --answer only if all fields are as in its own command, and no value is recorded', async (t) => {
-  const repo = await repository(t, `${VERSION} step('dump', function() effect 'dump' end)
+  const repo = await repository(t, `${VERSION} step('dump', function() ${PING} effect 'dump' end)
     local where = ask('where', { region = param.string { default = 'eu' }, token = param.secret {} })
     step('deploy', function() effect(image .. where.region) end)`);
   const token = ['--answer', 'where.token=hunter2hunter2'];

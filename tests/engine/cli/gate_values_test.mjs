@@ -37,7 +37,7 @@ const CHANGES = {
   'a marked result': { change: (project) => project.exits(0, 'mark', '@last', 'read', 'done', '--result', '99', '--reason', 'typo') },
   '--may-change': { params: 'n = param.integer { default = 10 }', amount: 'p.n', flags: ['-p', 'n=99', '--may-change', 'n'] },
   'a parameter that may change': { params: 'n = param.integer { default = 10, may_change = true }', amount: 'p.n', flags: ['-p', 'n=99'] },
-  'a change of AWS_PROFILE': { amount: SETUP, change: (project) => (project.env.AWS_PROFILE = 'prod') },
+  'a change of AWS_PROFILE': { amount: SETUP, change: (project) => (project.env.AWS_PROFILE = 'prod'), flags: ['--may-change', 'AWS_PROFILE'] },
   'an edit': { amount: '10', change: (project) => edit(project, '= 10', '= 99') },
 };
 
@@ -117,7 +117,7 @@ describe('the values of an approval', { concurrency: 2 }, () => {
   });
 
   test('reworded instructions do not repeat a manual step', async (t) => {
-    const project = await approvedPayment(t, { gate: "manual('send', { text = 'Call the bank' })" });
+    const project = await approvedPayment(t, { amount: '10', gate: "manual('send', { text = 'Call the bank' })" });
     edit(project, 'Call', 'Phone');
     await project.exits(0, 'resume');
   });
@@ -126,7 +126,7 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     const project = await approvedPayment(t);
     assert.match(await project.exits(0, 'resume', '--dry-run', ...RERUN), /needs approval/);
     assert.doesNotMatch(await project.exits(0, 'resume', '--dry-run'), /needs approval/);
-    await project.exits(0, 'resume');
+    await project.exits(0, 'resume', '--reuse', 'read');
     assert.deepEqual(project.lines('paid'), ['10']);
   });
 

@@ -69,10 +69,10 @@ test('at a terminal, a mistyped exclusion stops before the loop, and can be corr
   assert.deepEqual([project.exists('web-us'), project.exists('db-primary')], [true, false]);
 });
 
-test('unattended, the exclusion of a removed item only warns, also with JSON output', async (t) => {
+test('unattended, a mistyped exclusion stops too, also with JSON output', async (t) => {
   const project = withRecipe(t, LOOPS);
-  await expectExit(project.runbook('run', 'r.lua', '--limit', '!web-ap', '-o', 'json'), 0, /warning: .*!web-ap.*did you mean/);
-  assert.ok(project.exists('web-eu') && project.exists('web-us'));
+  await expectExit(project.runbook('run', 'r.lua', '--limit', '!web-ap', '-o', 'json'), 2, /RB1224.*!web-ap/);
+  assert.ok(!project.exists('web-eu') && !project.exists('web-us'));
 });
 
 test('exclusions without a comma stop before the loop, and can be corrected', async (t) => {

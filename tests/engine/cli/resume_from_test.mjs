@@ -37,7 +37,7 @@ async function changesNothing(project, code, ...args) {
 
 test('it repeats the step and all later steps, after a confirmation', async (t) => {
   const project = await failed(t);
-  assert.match(await changesNothing(project, 2, ...FROM), /will be repeated:[^]*echo pay[^]*remove --from[^]*add --yes/);
+  assert.match(await changesNothing(project, 2, ...FROM), /will be repeated:[^]*echo pay[^]*--from build --yes[^]*remove --from/);
   assert.match(await project.exits(0, ...FROM, '--yes'), /rewound to build/);
   assert.match(await changesNothing(project, 2, ...FROM, '--yes'), /has already ended[^]*runbook run r.lua[^]*--rerun/);
   assert.deepEqual(project.lines('effects'), REPEATED);

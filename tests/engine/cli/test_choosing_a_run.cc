@@ -76,7 +76,7 @@ TEST_CASE("resume stops if a newer run of the recipe is done, and asks where it 
       "Run " + three.newest() + " of this recipe started later and has finished";
   const Ran script = three.run({"resume", older});
   CHECK(script.exit == 12);
-  CHECK_THAT(script.err, ContainsSubstring(told) && !ContainsSubstring("Resuming run"));
+  CHECK_THAT(script.err, ContainsSubstring(told) && ContainsSubstring("RB1235"));
 
   TerminalProgram terminal({RUNBOOK_BINARY, "resume", older, "--output", "plain", "--state",
                             (three.folder.path() / ".runbook").string()},

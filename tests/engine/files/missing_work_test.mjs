@@ -60,18 +60,18 @@ test('a missing commit and tag stop before any file is restored, so --rerun edit
   assert.deepEqual(ci.done(), ['shop:1', 'next']);
 });
 
-test('a pushed commit must be checked out, and may have successors', async (t) => {
+test('a pushed commit must be checked out, and a successor must be accepted', async (t) => {
   const ci = await waitingRun(t, `${BUMP} shell('push', 'git pack-refs --all; git push -q origin v2') gate 'go'`);
   assert.match(await ci.job(12, ...APPROVE), /commit \w{12}: it is not checked out \(step "bump"\) Next/);
   await ci.clone(`git merge -q v2; ${COMMIT}`);
-  assert.doesNotMatch(await ci.here(0, ...APPROVE), /lacks/);
+  assert.match(await ci.here(12, ...APPROVE), /RB1235/);
+  assert.doesNotMatch(await ci.here(0, ...APPROVE, '--accept-changes', '--reuse', 'bump'), /lacks/);
 });
 
 test('a commit on another branch counts, and a deleted tag does not', async (t) => {
   const ci = await waitingRun(t, `shell('branch', 'git tag old; git checkout -qb side; ${COMMIT}')
     shell('return', 'git checkout -q -; git tag -d old') gate 'go'`, { env: { CI: '' } });
-  assert.match(await ci.job(0, ...APPROVE), /lacked the run's commit \w+ on the branch side $/);
-  assert.deepEqual(await warningKinds(ci), ['missing_edit']);
+  assert.match(await ci.job(12, ...APPROVE), /directory: this checkout lacks the run's commit \w+ on the branch side \(step "branch"\) Next/);
 });
 
 test('a new ignored path is named at the gate, in the last lines and in both summaries', async (t) => {

@@ -16,12 +16,11 @@ const PLACES = {
   'a Nomad job after a local session': { server: 'nomad', resume: '--on prod' },
   'a checkout after a Nomad job': { server: 'nomad', run: '--on prod', resume: '--here' },
 };
-// An unattended resume only warns of an edited constant.
 const CHANGES = {
   'a command\'s file': { step: 'command', edit: 'printf new >app.conf', report: /RB1227/ },
   'a module\'s file': { step: 'file', edit: 'printf new >values.yaml', report: /RB1227/ },
   'a module\'s directory': { step: 'directory', edit: 'printf new >site/page', report: /RB1227/ },
-  'a constant': { step: 'constant', edit: 'sed -i s/old/new/ r.lua', report: /warning: .*VERSION/ },
+  'a constant': { step: 'constant', edit: 'sed -i s/old/new/ r.lua', report: /RB1227 +VERSION/ },
   'nothing': {},
 };
 

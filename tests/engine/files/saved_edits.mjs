@@ -29,7 +29,7 @@ export function testSavedEdits(storeOf) {
 
   test('renamed and rebuilt files survive a gate, and ignored ones are not saved', async (t) => {
     const ci = await create(t, `
-      shell('rename', 'mv app.yaml site.yaml; git mv tool bin; rm -r dist')
+      shell('rename', 'mv app.yaml site.yaml; mv tool bin; rm -r dist')
       shell('build', 'mkdir -p dist/js; echo new >dist/js/2.js; touch cache')
       gate 'go'
       shell('look', 'cat site.yaml bin dist/js/* >$DONE; test ! -e cache; test ! -e app.yaml')`,
@@ -85,7 +85,7 @@ export function testSavedEdits(storeOf) {
     await ci.job(10, 'resume', '--rerun', 'two');
     assert.equal(ci.read('work/app.yaml'), 'shop:1\none\ntwo\n');
     await ci.job(0, 'rewind', '@last', '--to', 'one', '--yes');
-    await ci.job(10, 'resume');
+    await ci.job(10, 'resume', '--accept-changes'); // the discarded edits count as uncommitted changes
     await ci.job(0, ...APPROVE);
     assert.deepEqual(ci.done(), ['shop:1', 'one', 'two']);
   });

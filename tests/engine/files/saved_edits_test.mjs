@@ -7,15 +7,16 @@ import { APPLY, APPROVE, CiJobs, COMMIT, SET_IMAGE } from '../cli/ci_jobs.mjs';
 import { testSavedEdits } from './saved_edits.mjs';
 
 const GATED = `${SET_IMAGE} gate 'go' ${APPLY}`;
-const LACKS = "warning: this working directory lacks the run's edits of";
+const LACKS = "lacks the run's edits of";
 
 testSavedEdits(() => ({}));
 
-test('a file with other content is left alone, with a warning in every output format', async (t) => {
+test('a file with other content stops the resume, and is left alone if it is accepted', async (t) => {
   const ci = await CiJobs.create(t, GATED);
   await ci.job(10, 'run', 'r.lua');
   await ci.sh(`cd origin; echo shop:9 >app.yaml; ${COMMIT}`);
-  assert.match(await ci.job(0, ...APPROVE, '-o', 'quiet'), new RegExp(`${LACKS} app.yaml: the content here is not`));
+  assert.match(await ci.job(12, ...APPROVE, '--accept-changes'), new RegExp(`${LACKS} app.yaml: the content here is not`));
+  assert.match(await ci.here(0, ...APPROVE, '--accept-changes', '--accept-files', '-o', 'quiet'), new RegExp(`warning: .*${LACKS} app.yaml`));
   assert.deepEqual(ci.done(), ['shop:9']);
 });
 
@@ -36,19 +37,11 @@ test('new build outputs leave room for the edit of a tracked file', async (t) =>
   assert.deepEqual(ci.done(), ['1000']);
 });
 
-test('a checkout outside CI is not changed', async (t) => {
-  const ci = await CiJobs.create(t, GATED);
-  await ci.job(10, 'run', 'r.lua');
-  ci.env.CI = 'false';
-  assert.match(await ci.job(0, ...APPROVE), new RegExp(`${LACKS} app.yaml: the run has a copy`));
-  assert.equal(await ci.sh('git -C work status --porcelain'), '');
-});
-
 test('a file that was modified before the run is restored only over that modification', async (t) => {
   const ci = await CiJobs.create(t, GATED, { setup: 'echo 1 >lock' });
   await ci.clone('echo extra >>app.yaml; echo 2 >lock');
   await ci.here(10, 'run', 'r.lua');
-  assert.match(await ci.job(10, 'resume'), new RegExp(`${LACKS} app.yaml: the content`));
+  assert.match(await ci.job(12, 'resume'), new RegExp(`${LACKS} app.yaml: the content`));
   await ci.clone('echo extra >>app.yaml');
   await ci.here(0, ...APPROVE);
   assert.deepEqual([ci.done(), ci.read('work/lock')], [['shop:2', 'extra'], '1\n']);
@@ -61,7 +54,7 @@ test('a runner that resets its checkout, or checks out the commit of an earlier 
   await ci.here(10, 'resume');
   assert.equal(ci.read('work/app.yaml'), 'shop:2\nbig\n');
   await ci.sh(`cd origin; echo shop:2 >app.yaml; ${COMMIT}`);
-  await ci.job(0, ...APPROVE);
+  await ci.job(0, ...APPROVE, '--accept-changes');
   assert.deepEqual(ci.done(), ['shop:2', 'big']);
 });
 
@@ -78,7 +71,8 @@ test("a failed attempt's edit is dropped when another job finishes the step, and
     shell('check', 'test -e $OUTSIDE/up || { echo broken >app.yaml; false; }') gate 'go' ${APPLY}`);
   await ci.job(1, 'run', 'r.lua');
   ci.write('up', '');
-  await ci.job(10, 'resume');
+  assert.match(await ci.job(11, 'resume'), /may have rolled back/);
+  await ci.job(10, 'resume', '--reuse', 'check');
   await ci.job(0, ...APPROVE);
   assert.deepEqual(ci.done(), ['shop:2']);
 });
@@ -97,35 +91,29 @@ test('an edit that a concurrent step finds first is still restored', async (t) =
   assert.deepEqual(ci.done(), ['shop:2']);
 });
 
-test('files beyond the limits get a warning, and the others are restored', async (t) => {
+test('files beyond the limits stop the resume, and the others are restored', async (t) => {
   const ci = await CiJobs.create(t, `shell('grow', 'truncate -s 15M a b; truncate -s 17M huge') shell('more', 'truncate -s 15M c; rm old') ${GATED}`,
     { setup: 'touch a b c huge; truncate -s 17M old' });
   await ci.job(10, 'run', 'r.lua');
-  assert.match(await ci.job(0, ...APPROVE), new RegExp(`${LACKS} c, huge: the run has no copy`));
+  assert.match(await ci.job(12, ...APPROVE), new RegExp(`${LACKS} c, huge: the run has no copy`));
+  await ci.here(0, ...APPROVE, '--accept-files');
   assert.deepEqual([ci.done(), fs.statSync(ci.path('work/b')).size, ci.exists('work/old')], [['shop:2'], 15 << 20, false]);
 });
 
-test('a long loop keeps only its recent edits, and a rewind beyond them warns', async (t) => {
+test('a long loop keeps only its recent edits, and a rewind beyond them stops', async (t) => {
   const ci = await CiJobs.create(t, `for i = 1, 110 do step('s' .. i, function() sh('echo ' .. i .. ' >app.yaml') end) end gate 'go'`);
   await ci.job(10, 'run', 'r.lua');
   assert.equal(await ci.sh('ls store/runs/*/files | wc -l'), '101');
   await ci.job(10, 'resume');
   assert.equal(ci.read('work/app.yaml'), '110\n');
   await ci.job(0, 'rewind', '@last', '--to', 's3', '--yes');
-  assert.match(await ci.job(0, 'resume', '--until', 's3'), new RegExp(`${LACKS} app.yaml: the run has no copy`));
+  assert.match(await ci.job(12, 'resume', '--until', 's3'), new RegExp(`${LACKS} app.yaml: the run has no copy`));
 });
 
 test('a command that was running at a kill gets a warning', async (t) => {
   const ci = await CiJobs.create(t, "shell('edit', 'echo 2 >app.yaml; kill -9 $PPID')");
   await ci.job(null, 'run', 'r.lua');
   assert.match(await ci.job(11, 'resume'), /warning: the previous session was killed during a command of step "edit"/);
-});
-
-test('missing copies get a warning', async (t) => {
-  const ci = await CiJobs.create(t, GATED);
-  await ci.job(10, 'run', 'r.lua');
-  await ci.sh('rm store/runs/*/files/edits-1');
-  assert.match(await ci.job(10, 'resume'), /warning: .* edits of project files: the copies are missing/);
 });
 
 test('the content is private, and not in the journal', async (t) => {
@@ -176,7 +164,7 @@ test('git lists the tracked files once, and only for a step that may change file
     if env 'ACT' == 'yes' then shell('a', 'true') shell('b', 'true') end`);
   await ci.clone();
   ci.install('git', `echo "$*" >>$DONE; exec '${await ci.sh('command -v git')}' "$@"`);
-  for (const [variables, count] of [[{ ACT: 'no' }, 0], [{ ACT: 'yes', CI: '' }, 0], [{ CI: 'true' }, 1]]) {
+  for (const [variables, count] of [[{ ACT: 'no' }, 0], [{ ACT: 'yes', CI: '' }, 1], [{ CI: 'true' }, 2]]) {
     Object.assign(ci.env, variables);
     await ci.here(0, 'run', 'r.lua');
     assert.equal(ci.done().filter((line) => count === 0 || line.includes('--stage')).length, count);

@@ -28,9 +28,9 @@ for (const [place, header, configuration] of [
 
 test('test.run ignores the option', async (t) => {
   const project = new Project(t);
-  project.write('r.lua', "assert(setup(function() end) == nil)");
+  project.write('r.lua', 'assert(setup(function() end) == nil)');
   project.write('r_test.lua', `local test = require 'test'
-    test('setup returns nil', function() assert(test.run('r.lua', { edition = 1 }).state == 'ok') end)`);
+    test('setup returns nil', function() test.equal(test.run('r.lua', { edition = 1 }).error, nil) end)`);
   await project.exits(0, 'test');
 });
 

@@ -23,7 +23,7 @@ function projectWith(t, files, env) {
 const BACKUP = `local p = recipe { name = 'db/backup', lock = function(p) return 'db ' .. p.db end,
   params = { db = param.string {}, level = param.integer { default = 3, env = 'LEVEL' } } }
 finally(function() did('clean ' .. p.db) end)
-on_fail(function() did('alarm ' .. p.db) end)
+on_fail({ reverts = false }, function() did('alarm ' .. p.db) end)
 step('dump', function() did('dump ' .. p.db) output { file = p.db .. '.sql' } end)
 step('upload', function() need 'online' end)
 output { level = p.level }`;
@@ -85,7 +85,7 @@ test('the lock of a child is taken at the call and held until the run ends', asy
     ['dump shop', 'dump blog', 'clean blog', 'other ends', 'clean shop', 'dump shop', 'clean shop', 'other ends']);
 });
 
-test('a child has its own libraries, module cache, files, targets and rule for null', async (t) => {
+test('a child has its own libraries, module cache, files and targets', async (t) => {
   const child = `local counter, json = require 'counter', require 'json'
     counter.count = counter.count + 1
     target('place', function() return counter.name end)
@@ -106,7 +106,7 @@ test('a child has its own libraries, module cache, files, targets and rule for n
   await project.exits(0, 'resume');
   const a = { name: 'a', count: 1, file: 'a/x', folder: 'a', hidden: true };
   assert.deepEqual((await status(project)).outputs,
-    { a, again: a, b: { name: 'b', count: 1, file: 'b/x', folder: 'b', hidden: false }, hidden: true });
+    { a, again: a, b: { name: 'b', count: 1, file: 'b/x', folder: 'b', hidden: true }, hidden: true });
 });
 
 test('each call has its own secrets, and none reaches the store or the output', async (t) => {
@@ -169,6 +169,20 @@ test('mistakes in a call are named before the child starts', async (t) => {
   project.write('main.lua', `run_recipe('db/backup', { db = 'a' }) run_recipe('db/backup', { db = 'b' })`);
   assert.match(await project.exits(1, 'run', 'main.lua', '--fresh'), /"db:backup" is used twice[^]*name = /);
 });
+
+for (const [header, code] of [['recipe {}', 11], ['', 0]]) {
+  test(`a child ${header ? 'with a header does not inherit' : 'without a header inherits'} on_replay`, async (t) => {
+    const project = projectWith(t, {
+      'child.lua': `${header} step('read', function() require('fs').read 'conf' end) step('end', function() need 'ready' end)`,
+      'main.lua': "recipe { on_replay = 'reuse' } run_recipe 'child.lua'",
+    });
+    project.write('conf', 'old');
+    await project.exits(1, 'run', 'main.lua');
+    project.write('conf', 'new');
+    project.write('ready', '');
+    await project.exits(code, 'resume');
+  });
+}
 
 test('a changed argument stops the run once the child has used the old one', async (t) => {
   const project = projectWith(t, { 'recipes/db/backup.lua': BACKUP });

@@ -5,11 +5,11 @@ import test from 'node:test';
 import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
-async function corrected(t, effect = '') {
+async function corrected(t, effect = '', preparation = 'reads = true') {
   const project = new Project(t, { PASS: 'zq81-wrong' });
   project.write('r.lua', `local p = recipe { params = { pass = param.secret { env = 'PASS' }, site = param.string { default = 'a' } } }
     local sh = require('process').sh
-    step('prepare', function() sh { 'true', reads = true } end)
+    step('prepare', function() sh { 'true', ${preparation} } end)
     step('key', function() sh { 'echo $P >>keys', env = { P = p.pass }, ${effect} } end)
     step('sign', function() sh { 'echo $P | grep -q right', env = { P = p.pass } } end)`);
   await project.exits(1, 'run', 'r.lua');
@@ -22,7 +22,7 @@ test('the report names the recipients of the old value, and its command repeats 
   const output = await project.exits(12, 'resume');
   assert.match(output, /passed to "key", and possibly/);
   assert.doesNotMatch(output, /zq81/);
-  await project.exits(0, ...output.match(/runbook (.* --rerun) STEP/)[1].split(' '), 'key');
+  await project.exits(0, ...output.match(/runbook (.* --from key)/)[1].split(' '), '--yes');
   assert.equal(project.read('keys'), 'zq81-wrong\nzq81-right\n');
 });
 
@@ -45,13 +45,13 @@ test('a terminal is not asked with --no-input or in CI', async (t) => {
 });
 
 test('a correction that does not stop the run is reported after a change, but not after reads', async (t) => {
-  const resume = async (effect) => (await corrected(t, effect)).exits(0, 'resume');
+  const resume = async (preparation) => (await corrected(t, 'reads = true', preparation)).exits(0, 'resume');
   assert.match(await resume('idempotent = true'), /new value of pass.*--rerun STEP/);
   assert.doesNotMatch(await resume('reads = true'), /new value/);
 });
 
 test("a note's command names a store that is not the default", async (t) => {
-  const project = await corrected(t, 'idempotent = true');
+  const project = await corrected(t, 'reads = true', 'idempotent = true');
   await project.sh('mv .runbook other');
   assert.match(await project.exits(0, 'resume', '--state', 'other'), /new value of pass.*runbook resume --state other \S+ --rerun STEP/);
 });

@@ -118,7 +118,7 @@ test('show, reports and the web UI show the context, and hints keep a pending --
   assert.deepEqual((await status(project)).next, [`runbook resume ${run}`]);
   delete project.env.AWS_PROFILE;
   await expectExit(project.runbook('resume', '--dry-run'), 0, /AWS_PROFILE was staging/);
-  await resume(project, [], /AWS_PROFILE was staging and is now not set/);
+  await expectExit(project.runbook('resume'), 12, /RB1233.*AWS_PROFILE was staging and is now not set/);
 });
 
 test("later commits and edits are differences, but the run's own are not", async (t) => {

@@ -244,13 +244,13 @@ test('--once-for does not guess the project of a run in a shared state directory
   assert.deepEqual(effects(project), ['pay', 'pay']);
 });
 
-test('a worktree with another version of the recipe warns of the unfinished run', async (t) => {
+test('a worktree with another version of the recipe stops for the unfinished run', async (t) => {
   const project = projectWith(t, "step('check', function() need 'online' end)");
   project.env.RUNBOOK_STATE = project.path('state');
   await project.sh(`cd a; rm -r .git; git init -q; git remote add origin ../origin; git add -A; git -c user.name=a -c user.email=a@b commit -qm a
     git worktree add -q ../b; echo ' -- edited' >>../b/r.lua`);
   await exits(project, 1, 'a', 'run', 'r.lua', '--continue');
-  assert.match(await exits(project, 1, 'b', 'run', 'r.lua', '--continue'), /warning: .*unfinished, and belongs to \S*\/a, another clone/);
+  assert.match(await exits(project, 12, 'b', 'run', 'r.lua', '--continue'), /RB1209.*unfinished, and belongs to \S*\/a, another clone/);
 });
 
 test('a second clone neither repeats nor silently continues a run in a shared state directory', async (t) => {
@@ -267,7 +267,8 @@ test('a second clone neither repeats nor silently continues a run in a shared st
   assert.match(await exits(project, 12, 'b', 'resume'), /at commit aaaaaaa, and not in this clone, which is at bbbbbbb/);
   assert.match(await exits(project, 12, 'b', 'undo', '@last'), /&& runbook undo /);
   await project.sh('mv a renamed');
-  await exits(project, 0, 'b', 'resume');
+  assert.match(await exits(project, 12, 'b', 'resume'), /RB1235/);
+  await exits(project, 0, 'b', 'resume', '--accept-changes');
   assert.deepEqual(effects(project), ['pay']);
 });
 

@@ -24,28 +24,28 @@ test('a failed command has three choices, which include call-done, and status ha
   assert.deepEqual(project.lines('ledger'), ['paid']);
 });
 
-test('without Git, another failure names the step that has read a changed file, after the resume', async (t) => {
+test('without Git, another failure names the step that has read a changed file', async (t) => {
   const project = new InputProject(t, `step('upload', function() process.run { 'cp', '-rT', 'my site', 'remote', idempotent = true } end)
     step('migrate', function() change 'grep new remote/m.sql' end)`, { 'my site/m.sql': 'old' });
   await project.failAndCorrect({});
-  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun/);
+  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun|--from/);
   await project.sh('sleep 0.02; echo new >"my site/m.sql"');
-  const [, rerun] = advice(await project.exits(1, 'resume'));
-  assert.match(rerun, /--rerun upload .*my site\/m.sql has changed/);
-  await project.follow(0, rerun);
+  const output = await project.exits(1, 'resume');
+  assert.match(output, /my site\/m.sql has changed[^]*--from upload/);
+  await project.follow(0, advice(output)[0]);
 });
 
 test('another failure names the step that has listed a directory with a new entry', async (t) => {
   const project = new InputProject(t, "step('list', function() change 'ls sql >all' end) step('s', function() change 'grep b all' end)", { 'sql/a': '' });
   await project.failAndCorrect({});
   await project.sh('sleep 0.02; touch sql/b');
-  await project.follow(0, advice(await project.exits(1, 'resume'))[1]);
+  await project.follow(0, advice(await project.exits(1, 'resume'))[0]);
 });
 
 test('a subcommand is not taken for a directory', async (t) => {
   const steps = "step('root', function() process.sh 'echo req' end) step('s', function() change 'false' end)";
   const project = await new InputProject(t, steps, { 'req/a': 'old' }).failAndCorrect({ 'req/a': 'new' });
-  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun/);
+  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun|--from/);
 });
 
 test('the item that has read the changed file is preferred to a step that has listed its directory', async (t) => {
@@ -54,22 +54,23 @@ test('the item that has read the changed file is preferred to a step that has li
     each('sign', { 'a', 'b' }, function(key) process.sh('grep good ' .. key .. ' >>signed') end)`, { 'req/a.cnf': 'good a', 'req/b.cnf': 'bad' });
   await project.failAndCorrect({});
   await project.sh('sleep 0.02; sed -i "s/bad/good b/" req/b.cnf');
-  const [, rerun] = advice(await project.exits(1, 'resume'));
-  assert.match(rerun, /--rerun request\/b +#.*req\/b.cnf has changed/);
-  await project.follow(0, rerun);
+  const output = await project.exits(1, 'resume');
+  assert.match(output, /req\/b.cnf has changed/);
+  assert.match(advice(output)[0], /--from request\/b +#/);
+  await project.exits(0, 'resume', '--rerun', 'request/b');
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);
 });
 
-test('a rerun that keeps a part of an unfinished item is not recommended', async (t) => {
+test('a rerun stops for the part of an unfinished item that has used the old result', async (t) => {
   const project = await new InputProject(t, `local text = step('read', function() return fs.read 'conf' end)
     each('t', { 'a' }, function()
       step('render', function() change('echo ' .. text .. ' >out') end)
       step('apply', function() change 'grep new out' end)
     end)`).failAndCorrect();
-  assert.doesNotMatch(await project.exits(11, 'resume'), /recommended/);
-  const [, rewind] = advice(await project.exits(1, 'resume', '--rerun', 'read'));
-  assert.match(rewind, /--from t\/a .*needs the new result of read/);
-  await project.follow(0, rewind);
+  await project.exits(11, 'resume');
+  const output = await project.exits(11, 'resume', '--rerun', 'read');
+  assert.match(output, /text has changed since "t\/a\/render" used it/);
+  await project.follow(0, advice(output)[0]);
 });
 
 test('after a kill, the first printed command is not a mark', async (t) => {
@@ -83,7 +84,7 @@ test('after a kill, the first printed command is not a mark', async (t) => {
 
 const REPOSITORY = 'git init -q; git config user.name a; git config user.email a@example.com; git add conf; git commit -qm one';
 
-test('a resume warns of a tag that lacks a later commit, and the printed command moves it', async (t) => {
+test('a resume stops for a tag that lacks a later commit, and after --reuse a printed command moves it', async (t) => {
   const project = new InputProject(t, `step('archive', function() process.sh 'git tag old HEAD~' end)
     step('tag', function() process.sh 'git tag -am v1 v1' end) step('push', verify)`);
   await project.sh(`${REPOSITORY}; git commit -qm two --allow-empty`);
@@ -91,20 +92,21 @@ test('a resume warns of a tag that lacks a later commit, and the printed command
   await project.sh('rm online');
   assert.doesNotMatch(await project.exits(1, 'resume'), /HEAD has moved/);
   await project.sh('touch online; git commit -qam fix');
-  const output = await project.exits(0, 'resume');
-  assert.match(output, /warning: tag: .*the tag v1 [^]*running +push[^]*the tag v1 /);
+  assert.match(await project.exits(11, 'resume'), /"tag" has tagged a commit as v1, but HEAD has moved/);
+  const output = await project.exits(0, 'resume', '--reuse', 'tag');
+  assert.match(output, /running +push[^]*warning: tag: .*the tag v1 /);
   assert.deepEqual((await status(project)).warnings.map((warning) => warning.kind), ['changed_commit', 'outdated_tag']);
   assert.doesNotMatch(await project.follow(0, /git tag -d.*/.exec(output)[0]), /HEAD has moved/);
   assert.equal(await project.sh('git show v1:conf'), 'new');
 });
 
 test('the note about uncommitted files says how to repeat finished steps', async (t) => {
-  const project = new InputProject(t, "each('copy', { 'a' }, function() change 'cp con? out' end) step('s', verify)");
+  const project = new InputProject(t, "each('copy', { 'a' }, function() change 'echo ran >>out' end) step('s', verify)");
   await project.sh(REPOSITORY);
   await project.failAndCorrect();
   const [, command] = /now: conf\). Finished steps .*(runbook .*)STEP/.exec(await project.exits(0, 'resume'));
   await project.follow(0, `${command}copy`);
-  assert.equal(project.read('out'), 'new');
+  assert.deepEqual(project.lines('out'), ['ran', 'ran']);
 });
 
 test('rewind and mark describe a call as the plan does, with secrets masked', async (t) => {

@@ -16,14 +16,14 @@ const CHECK = "step('check', verify)";
 const hosts = (project) => ['a', 'b', 'c'].map((host) => project.read(host));
 const corrected = (t, steps) => new InputProject(t, steps).failAndCorrect();
 
-test('a resume names the file and its steps, and the recommended rerun updates every host', async (t) => {
+test('a resume names the file and its steps, and the recommended command updates every host', async (t) => {
   const project = await corrected(t, CONFIGURE);
   const finding = /conf has changed since "configure\/a", "configure\/b" used it/;
   assert.match(await project.exits(0, 'resume', '--dry-run'), finding);
   await project.exits(11, 'resume');
   const report = await project.exits(11, 'resume');
   assert.match(report, finding);
-  assert.match(advice(report)[0], /--rerun configure +# recommended/);
+  assert.match(advice(report)[0], /--from configure +# recommended/);
   await project.follow(0, advice(report)[0]);
   assert.deepEqual(hosts(project), ['new', 'new', 'new']);
 });
@@ -124,7 +124,7 @@ const UNSAFE = {
 for (const [name, steps] of Object.entries(UNSAFE)) {
   test(`nothing is recommended: ${name}`, async (t) => {
     const commands = advice(await (await corrected(t, `${steps} ${CHECK}`)).exits(11, 'resume')).join('\n');
-    assert.match(commands, /--reuse[^]*--rerun/);
+    assert.match(commands, /--from[^]*--reuse/);
     assert.doesNotMatch(commands, /recommended|^.*--yes/);
   });
 }

@@ -22,7 +22,7 @@ test('the report names the users of the old value, and its command finishes the 
   const project = await failed(t);
   const output = await project.exits(12, 'resume', '-p', 'tag=v 2', '-p', 'site=b');
   assert.match(output, /Finished with the old value: "build"\. A rerun does not undo/);
-  assert.doesNotMatch(await project.follow(0, commands(output).find((line) => line.includes('--rerun'))), /used it|old result|old value/);
+  assert.doesNotMatch(await project.follow(0, commands(output)[0]), /used it|old result|old value/);
   assert.deepEqual([project.read('live'), project.read('orders')], ['app:v 2', 'x\n']);
 });
 
@@ -65,11 +65,11 @@ test('the commands do not name the pipe of a process substitution', async (t) =>
   assert.doesNotMatch(commands(output).join(), /dev\/fd/);
 });
 
-test('a command that repeats a payment is not the first', async (t) => {
+test('the first command does not repeat a payment without a confirmation', async (t) => {
   const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
-  assert.doesNotMatch(commands(output)[0], /--rerun/);
-  assert.match(output, /Repeats "pay" \(not idempotent\)\.\n.*--rerun pay\n[^]*a new run may repeat "pay"/);
+  await project.follow(2, commands(output)[0]);
+  assert.match(output, /repeats "pay" \(not idempotent\)\.\n.*--from pay\n[^]*a new run may repeat "pay"/);
   await project.follow(0, commands(output).at(-1));
 });
 
@@ -186,7 +186,7 @@ const EDITS = {
 };
 
 async function edited(t, edit) {
-  const project = await failed(t, `${RENDER} step('deploy', function() change('echo ' .. p.tag .. ' $(cat out) >live') end)`, { conf: 'old' }, 4);
+  const project = await failed(t, `${RENDER} step('deploy', function() change('echo ' .. p.tag .. ' $(cat out) >live') end)`, { conf: 'old' });
   await project.sh(`rm online; runbook cancel @last; git init -q; git add conf r.lua; ${COMMIT}`);
   await project.failAndCorrect({});
   await project.sh(edit);

@@ -102,11 +102,11 @@ describe('a resume asks nothing', { concurrency: 2 }, () => {
   }
 });
 
-test('the recommended rerun applies the correction, and restoring the file also answers', async (t) => {
+test('the recommended command applies the correction, and restoring the file also answers', async (t) => {
   const project = await corrected(t, COPY);
   assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since "copy" read it/);
   const commands = advice(await project.exits(11, 'resume'));
-  assert.match(commands[0], /--rerun copy +# recommended/);
+  assert.match(commands[0], /--from copy +# recommended/);
   await project.follow(0, commands[0]);
   assert.equal(project.read('out'), 'new');
 

@@ -46,10 +46,10 @@ describe('a kept step that has run git is named before the resume acts, and at i
   }
 });
 
-test("a step after the run's outdated tag is left to the warning about that tag", async (t) => {
+test("a step after the run's outdated tag is left to the stop for that tag", async (t) => {
   const project = await corrected(t, `step('tag', function() change 'git tag -f v1' end) ${reading('git log v1 --format=%s')}`, FIX);
-  const output = await project.exits(0, 'resume');
-  assert.match(output, /the tag v1/);
+  const output = await project.exits(11, 'resume');
+  assert.match(output, /has tagged a commit as v1/);
   assert.doesNotMatch(output, OLD_HISTORY);
 });
 

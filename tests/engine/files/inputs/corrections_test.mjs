@@ -158,6 +158,11 @@ async function follow({ project, work }, command, { correction, approvals }) {
     assert.doesNotMatch(/RB1227 .*/.exec(output)[0], /filter/);
     return false;
   }
+  if (code === 11 && correction.list?.endsWith('d 1\n')) {
+    assert.match(command, /asks again if the new list affects that work/);
+    assert.match(output, /RB1227 +the recipe now has "s\d\/d" before/);
+    return false;
+  }
   if (code === 11 && correction.list?.startsWith('A')) {
     assert.match(output, /no longer has "s\d\/a"/);
     return false;

@@ -13,10 +13,9 @@ const EDIT = "sed -i s/8080/8081/ $(find . -name '*.lua')";
 const put = (value, name = 's') => `step('${name}', function() change('printf %s ' .. ${value} .. ' >out') end)`;
 const PORT = `local PORT = 8080\n${put('PORT')}`;
 const LIBRARY = { 'lib/settings.lua': "return { port = 8080, host = 'a' }" };
-const repair = (output) => output.match(/(?<=To apply the change:\s+)runbook .*/g).at(-1);
 const assertSilent = (output) => assert.doesNotMatch(output, /has changed since|the code of|old result|could not compare/);
 
-describe('an unattended resume warns, and its command repairs the finished run', { concurrency: 2 }, () => {
+describe('an unattended resume stops, and its first command applies the edit', { concurrency: 2 }, () => {
   const CASES = {
     'a constant': [PORT, 'PORT'],
     'a nested field': [`local S = { db = { port = 8080 } }\n${put('S.db.port')}`, 'S.db.port'],
@@ -53,11 +52,11 @@ describe('an unattended resume warns, and its command repairs the finished run',
   for (const [name, [steps, variable, files]] of Object.entries(CASES)) {
     test(name, async (t) => {
       const project = await corrected(t, steps, EDIT, files);
-      const output = await project.exits(0, 'resume');
-      assert.ok(output.includes(`warning: ${variable} has changed since "`), output);
+      const output = await project.exits(11, 'resume');
+      assert.ok(output.includes(`${variable} has changed since "`), output);
       assert.doesNotMatch(output, /8081 |to 8081/);
-      assert.equal(project.read('out'), '8080');
-      assertSilent(await project.follow(0, repair(output)));
+      assert.notEqual(project.read('out'), '8081');
+      assertSilent(await project.applyChange(output));
       assert.equal(project.read('out'), '8081');
       assertSilent(await project.exits(0, 'status'));
     });
@@ -84,7 +83,7 @@ describe('no finding', { concurrency: 2 }, () => {
     'the code of a skipped item': ["each('l', { 'a', 'b' }, function(key) if key == 'a' then skip 'no' end log '8080' verify() end)"],
     'a step that the operator has skipped': ["local N = 8080 step('s', function() log(N) verify() end)", `runbook skip @last s --reason no; ${EDIT}`],
     'recorded values': [`local v = uuid() .. now() .. random(9) .. env('NONE', 'x') -- 8080\n${put('v')}`],
-    "on_replay = 'reuse'": ["local N = 8080 step('s', { on_replay = 'reuse', inputs = N }, function() log(N) end)"],
+    "on_replay = 'reuse'": ["local N = 8080 step('s', { on_replay = 'reuse' }, function() log(N) end)"],
   };
   for (const [name, [steps, edit = EDIT, files]] of Object.entries(CASES)) {
     test(name, async (t) => {
@@ -103,15 +102,14 @@ test('a handle is compared by its own options', async (t) => {
   const handle = (name) => `local ${name} = require('vault').server { address = 'http://127.0.0.1:${server.address().port}', timeout = '1m' }
     step('use ${name}', function() assert(${name}) end)`;
   const project = await corrected(t, `${handle('a')}\n${handle('b')}`, "sed -i '/local b/s/1m/2m/' r.lua");
-  assert.match(await project.exits(0, 'resume'), /warning: b.options.timeout has changed since "use b" used it\./);
+  assert.match(await project.exits(11, 'resume'), /RB1227 +b.options.timeout has changed since "use b" used it\n/);
 });
 
-test('the warning lasts until the edit is reverted or accepted', async (t) => {
+test('the stop lasts until the edit is reverted or accepted', async (t) => {
   const project = await corrected(t, PORT, `${EDIT}; rm online`);
-  for (const flags of [['--dry-run'], [], []]) {
-    assert.match(await project.exits(1, 'resume', ...flags), /PORT has changed[^]*--rerun s/);
-  }
-  assert.match(JSON.stringify((await status(project)).warnings), /PORT has changed/);
+  assert.match(await project.exits(1, 'resume', '--dry-run'), /PORT has changed[^]*--rerun s/);
+  await project.exits(11, 'resume');
+  assert.match(await project.exits(11, 'resume'), /PORT has changed/);
   await project.sh('git checkout -q r.lua');
   assertSilent(await project.exits(1, 'resume'));
   await project.sh(EDIT);
@@ -120,7 +118,7 @@ test('the warning lasts until the edit is reverted or accepted', async (t) => {
   await project.sh('echo -- >>r.lua');
   assertSilent(await project.exits(1, 'resume') + JSON.stringify(await status(project)));
   await project.sh('sed -i s/8081/8082/ r.lua');
-  assert.match(await project.exits(1, 'resume'), /PORT has changed/);
+  assert.match(await project.exits(11, 'resume'), /PORT has changed/);
 });
 
 test('a terminal shows both values, and asks', async (t) => {

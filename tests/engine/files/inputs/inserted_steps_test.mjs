@@ -14,7 +14,7 @@ const PACK = "step('pack', function() process.sh { 'touch out; cp out live', ide
 const child = (steps) => ({ 'child.lua': `local process = require 'process'\n${steps}` });
 const FINDING = /the recipe now has/;
 
-describe("the warning's command repairs the run, and does not repeat the new step", { concurrency: 2 }, () => {
+describe('a resume stops, and its first command runs the new step once', { concurrency: 2 }, () => {
   const CASES = {
     'a step': [disabled(NEW) + PACK],
     'a loop': [`${disabled(`each('new', { 'a' }, ${ADD})`)} each('l', { 'a' }, function() ${PACK} end)`],
@@ -28,10 +28,10 @@ describe("the warning's command repairs the run, and does not repeat the new ste
   for (const [name, [steps, files]] of Object.entries(CASES)) {
     test(name, async (t) => {
       const project = await corrected(t, `${steps}\nstep('ship', function() verify() change 'cp live shipped' end)`, EDIT, files);
-      assert.match(await project.exits(0, 'resume'), FINDING);
+      const report = await project.exits(11, 'resume');
+      assert.match(report, FINDING);
       assert.equal(project.read('shipped'), '');
-      const [, command] = /To apply the change: (.*)/.exec(await project.exits(0, 'status'));
-      assert.doesNotMatch(await project.follow(0, command), /the recipe now has|keep their results/);
+      assert.doesNotMatch(await project.applyChange(report), /the recipe now has|keep their results/);
       assert.equal(project.read('shipped'), 'x');
       assert.doesNotMatch(await project.exits(0, 'status'), FINDING);
     });
@@ -52,23 +52,15 @@ describe('no finding', { concurrency: 2 }, () => {
   }
 });
 
-test('the warning lasts until --reuse', async (t) => {
+test('the stop lasts until --reuse', async (t) => {
   const project = await corrected(t, disabled(NEW) + PACK, `${EDIT}; rm online`);
   for (const flags of [['--dry-run'], [], []]) {
-    assert.match(await project.exits(flags.length ? 0 : 1, 'resume', ...flags), /has "new" before "pack"[^]*--rerun pack/);
+    assert.match(await project.exits(flags.length ? 0 : 11, 'resume', ...flags), /has "new" before "pack"[^]*--(rerun|from) pack/);
   }
-  const { warnings, next, run } = await status(project);
-  assert.match(JSON.stringify(warnings), FINDING);
-  assert.equal(next[0], `runbook resume ${run}`);
+  assert.match((await status(project)).next[0], /--from pack$/);
   await project.exits(1, 'resume', '--reuse', 'pack');
   await project.sh('echo -- >>r.lua');
   assert.doesNotMatch(await project.exits(1, 'resume') + await project.exits(0, 'status'), FINDING);
-});
-
-test('the warning ends if the new step has only checked something', async (t) => {
-  const project = await corrected(t, disabled("step('new', function() verify() end)") + PACK, EDIT);
-  assert.match(await project.exits(0, 'resume'), FINDING);
-  assert.doesNotMatch(await project.exits(0, 'status'), FINDING);
 });
 
 test('a parameter can enable the step', async (t) => {
@@ -76,7 +68,7 @@ test('a parameter can enable the step', async (t) => {
     'params = { on = param.boolean { default = false } }');
   await project.sh("sed -i '1s/^/local p = /' r.lua");
   await project.failAndCorrect({});
-  assert.match(await project.exits(0, 'resume', '-p', 'on=true', '--may-change', 'on'), FINDING);
+  assert.match(await project.exits(11, 'resume', '-p', 'on=true', '--may-change', 'on'), FINDING);
 });
 
 for (const [key, content] of [['f', 'x'], ['u', '']]) {

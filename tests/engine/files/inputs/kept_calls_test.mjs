@@ -16,17 +16,17 @@ const FILES = {
 function M.load(file) require('process').sh('cat >>live <' .. file) end
 return M`,
 };
-const corrected = (t, call, header) =>
-  new InputProject(t, `step('load', function() ${call} verify() end)`, FILES, header).failAndCorrect();
+const corrected = (t, call) =>
+  new InputProject(t, `step('load', function() ${call} verify() end)`, FILES).failAndCorrect();
 
 for (const [name, call] of Object.entries(CALLS)) {
-  for (const [flag, expected] of [['--reuse', 'old'], ['--rerun', 'oldnew']]) {
+  for (const [flag, expected] of [['--reuse', 'old'], ['--from', 'oldnew']]) {
     test(`a resume stops before it keeps ${name}, and ${flag} answers`, async (t) => {
       const project = await corrected(t, call);
       await project.exits(11, 'resume');
       const report = await project.exits(11, 'resume');
       assert.match(report, /conf has changed since the finished/);
-      await project.follow(0, advice(report).find((line) => line.includes(flag)));
+      await (flag === '--from' ? project.applyChange(report) : project.follow(0, advice(report).find((line) => line.includes(flag))));
       assert.equal(project.read('live'), expected);
     });
   }
@@ -34,7 +34,7 @@ for (const [name, call] of Object.entries(CALLS)) {
 
 test('--reuse holds until the file changes again', async (t) => {
   const project = await corrected(t, `${LOAD} verify() fail 'later'`);
-  await project.follow(1, advice(await project.exits(11, 'resume'))[0]);
+  await project.follow(1, advice(await project.exits(11, 'resume'))[1]);
   await project.exits(1, 'resume');
   project.write('conf', 'newer');
   await project.exits(11, 'resume');

@@ -21,15 +21,12 @@ const EDIT = 'sed -i s/8080/8081/ r.lua';
 
 const waiting = async (t, kind) => (await checkout(t, release(kind))).failAndCorrect({ conf: 'new' }, 10);
 
-test('the printed rerun refreshes what the gate shows, and JSON keeps its command', async (t) => {
+test('the first command refreshes what the gate shows', async (t) => {
   const project = await waiting(t);
-  const rerun = advice(await project.exits(11, 'resume'))[1];
-  assert.match(rerun, /--rerun build --rerun diff +# repeats "build", "diff"\./);
-  assert.match((await status(project)).next[1], /--rerun build$/);
-  const output = await project.follow(10, rerun);
+  const [first] = advice(await project.exits(11, 'resume'));
+  const output = await project.follow(10, /runbook resume .*--yes/.exec(await project.follow(2, first))[0]);
   assert.match(output, /to new/);
   assert.doesNotMatch(output, /may be outdated/);
-  assert.equal(project.read('db'), 'x\n');
 });
 
 for (const kind of ['reads', 'idempotent']) {
@@ -60,18 +57,9 @@ test('a retried item does not outdate the other items', async (t) => {
   assert.doesNotMatch(await project.exits(10, 'resume'), /may be outdated/);
 });
 
-test("the warning's command applies an edit to the finished run, through its later steps", async (t) => {
-  const project = await corrected(t, UPLOAD, EDIT);
-  await project.exits(0, 'resume');
-  const [, command] = /The following command also repeats the later steps.* To apply the change: (.*)/.exec(await project.exits(0, 'status'));
-  assert.match(command, /# repeats "upload" \(not idempotent\)/);
-  assert.doesNotMatch(await project.follow(0, command), /keep their results|has changed since|--rerun STEP/);
-  assert.equal(project.read('live'), '8081');
-});
-
 test('the command for the steps that a rerun has kept works after the run has succeeded', async (t) => {
   const project = await corrected(t, UPLOAD, EDIT);
-  const [, command] = /later steps keep their results.*(runbook .*)/.exec(await project.exits(0, 'resume', '--rerun', 'build'));
+  const [, command] = /"upload" finished before "build" ran again.*(runbook .*)/.exec(await project.exits(0, 'resume', '--rerun', 'build'));
   assert.match(command, /--rerun upload +# repeats "upload"/);
   await project.follow(0, command);
   assert.equal(project.read('live'), '8081');

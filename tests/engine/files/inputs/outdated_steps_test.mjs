@@ -30,55 +30,54 @@ test('a paid item whose key was corrected is not paid again unasked', async (t) 
   assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/ada"/);
 });
 
-describe('unattended and with a doubt, --reuse is first and nothing is recommended', { concurrency: 2 }, () => {
+describe('with a doubt, --from is first and nothing is recommended', { concurrency: 2 }, () => {
   const CASES = {
-    'later work': [`${BUILD} ${UPLOAD}`, /2 upload\n/, ['--reuse build', '--rerun build', '--from build']],
-    'a later payment': [`${BUILD} ${PAY}`, /2 pay \(not idempotent\)/, ['--reuse build', '--rerun build', '--from build --yes']],
-    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /3 upload/, ['--reuse build', '--rerun build', '--from build --yes']],
+    'a later payment': [`${BUILD} ${PAY}`, /"build", "pay" \(not idempotent\)$/, ['--from build', '--reuse build']],
+    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /"pay" \(not idempotent\), "upload"$/, ['--from build', '--reuse build']],
     'an outdated payment': [
-      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /pay \(outdated, not idempotent\)/,
-      ['--reuse build --reuse pay', '--rerun build --reuse pay', '--rerun build --rerun pay'],
+      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /"pay" \(not idempotent\)/, ['--from build', '--reuse build --reuse pay'],
     ],
-    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /the undo of "build"/, ['--reuse build', '--rerun build']],
+    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /the undo of "build"/, ['--from build', '--reuse build']],
     'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /"build" may overwrite a backup/],
-    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /overwrite a backup[^]*calls of "outer"/],
+    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /calls of "outer"; "outer" may overwrite a backup/],
     'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /overwrite a backup/],
-    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /"migrate" failed/, ['--reuse build', '--rerun build']],
     'a finished call of the failed step': [
-      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\).\n.*--from/,
-      ['--reuse build', '--rerun build', '--from build --yes'],
+      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\)/, ['--from build', '--reuse build'],
     ],
     'a backup of the listed items': [
       "local keys = step('back up', function() change 'cat conf' return { 'a' } end) each('migrate', keys, function() change ':' end)",
-      /2 migrate[^]*overwrite a backup/,
-    ],
-    'items that the result does not list': [
-      "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) each('put', { 'a', 'b' }, function() change ':' end)",
-      /2 put\n/, ['--reuse read', '--rerun read', '--from read'],
+      /"migrate"; "back up" may overwrite a backup/,
     ],
   };
   for (const [name, [steps, doubt, expected]] of Object.entries(CASES)) {
     test(name, async (t) => {
       const report = await (await corrected(t, steps)).exits(11, 'resume');
-      assert.match(report, doubt);
       assert.match(report, /Next: choose one/);
       assert.doesNotMatch(report, /recommended/i);
-      assert.match(flags(advice(report))[0], /^--reuse/);
-      if (expected) assert.deepEqual(flags(advice(report)).slice(0, -1), expected);
+      const commands = advice(report);
+      assert.match(commands[0], doubt);
+      assert.match(flags(commands)[0], /^--from/);
+      if (expected) assert.deepEqual(flags(commands), expected);
     });
   }
 });
 
-describe('the rerun is recommended', { concurrency: 2 }, () => {
+describe('the repetition is recommended', { concurrency: 2 }, () => {
   const CASES = {
-    'for the items of a loop': ["each('put', { 'a', 'b' }, function() change 'cat conf' end)", '--rerun put'],
-    'for one item': ["each('put', { 'conf', 'r.lua' }, function(file) change('cat ' .. file) end)", '--rerun put/conf'],
-    'after earlier work': [`step('pay', function() process.sh 'echo >>paid' end) ${BUILD}`, '--rerun build'],
+    'for the items of a loop': ["each('put', { 'a', 'b' }, function() change 'cat conf' end)", '--from put'],
+    'for one item': ["each('put', { 'conf', 'r.lua' }, function(file) change('cat ' .. file) end)", '--from put/conf'],
+    'after earlier work': [`step('pay', function() process.sh 'echo >>paid' end) ${BUILD}`, '--from build'],
     'for a check without a result': [`step('lint', function() process.sh { 'cat conf', reads = true } end) step('pay', function() process.sh ':' end)`, '--rerun lint'],
-    'with the wait that checked the work': [`${BUILD} wait_until('up', { timeout = '1m' }, function() return true end)`, '--rerun build --rerun up'],
+    'with the wait that checked the work': [`${BUILD} wait_until('up', { timeout = '1m' }, function() return true end)`, '--from build'],
     'with later steps, if nothing has been changed': [
       "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) step('parse', function() return text end)",
-      '--rerun read --rerun parse',
+      '--from read',
+    ],
+    'with later idempotent work': [`${BUILD} ${UPLOAD}`, '--from build'],
+    'before a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, '--rerun build'],
+    'with items that the result does not list': [
+      "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) each('put', { 'a', 'b' }, function() change ':' end)",
+      '--from read',
     ],
   };
   for (const [name, [steps, expected]] of Object.entries(CASES)) {
@@ -214,7 +213,7 @@ test('a step is outdated even if 1,000 other changes come first', async (t) => {
     step('check', verify)`, Object.fromEntries([['z', ''], ...Array.from({ length: 1010 }, (_, i) => [`a/${i}`, ''])]));
   await project.failAndCorrect({});
   await project.sh('echo new | tee a/* z');
-  assert.match(advice(await project.exits(11, 'resume'))[0], /--reuse first --reuse last/);
+  assert.match(advice(await project.exits(11, 'resume'))[1], /--reuse first --reuse last/);
 });
 
 test('a declared input may be named through a link to the project', async (t) => {
@@ -226,16 +225,10 @@ test('a declared input may be named through a link to the project', async (t) =>
   assert.match(await project.exits(11, 'resume'), /conf has changed/);
 });
 
-test('a partial rerun says that the later work keeps the old content', async (t) => {
-  const project = await corrected(t, `${BUILD}\n${PAY}\n${UPLOAD}`);
-  const answers = advice(await project.exits(11, 'resume'));
-  assert.match(answers[1], /# repeats "build". The others keep the old content; add --rerun/);
-});
-
 test('a failure after --reuse offers to apply the change after all', async (t) => {
   const project = await checkout(t, `${BUILD}\n${UPLOAD}\nstep('test', function() change 'grep new live && test -e ready' end)`);
   await project.failAndCorrect();
-  const [reuse] = advice(await project.exits(11, 'resume'));
+  const [, reuse] = advice(await project.exits(11, 'resume'));
   const [, rewind] = advice(await project.follow(1, reuse));
   assert.match(rewind, /resume .*--from build.*--reuse left out/);
   assert.doesNotMatch(await project.follow(1, rewind), /--reuse left out/);

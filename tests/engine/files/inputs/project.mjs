@@ -1,6 +1,7 @@
 // A project whose run fails, and in which a test types the printed commands.
 import assert from 'node:assert/strict';
 
+import { advice } from '../../../support/advice.mjs';
 import { Project, runbook } from '../../../support/project.mjs';
 
 // `verify()` fails until the file `online` exists.
@@ -8,7 +9,7 @@ const PRELUDE = `local fs, process = require 'fs', require 'process'
 local function change(script, input) process.sh { script, idempotent = true, stdin_file = input } end
 local function verify() assert(fs.exists 'online', 'offline') end`;
 
-export { advice } from '../../../support/advice.mjs';
+export { advice };
 
 export class InputProject extends Project {
   constructor(t, steps, files = { conf: 'old' }, header = '') {
@@ -40,5 +41,11 @@ export class InputProject extends Project {
     const ended = await this.type(line);
     assert.equal(ended.code, code, `${line}\n${ended.output}`);
     return ended.output;
+  }
+
+  /** Types the report's first command, and confirms its repetitions. */
+  applyChange(report) {
+    const [first] = advice(report);
+    return this.follow(0, first.includes('--from') ? first.replace('  #', ' --yes #') : first);
   }
 }
