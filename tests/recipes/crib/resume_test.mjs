@@ -55,13 +55,13 @@ test('killed runs resume without a question, and have the same side effects', as
   for (const { name, resumes } of recipes) t.diagnostic(`${name}: ${resumes} interrupted runs resumed`);
 });
 
-test('a configuration that is corrected after setConfig stops the resume, and a rerun sends it', () => inProject(async (project) => {
+test('a configuration that is corrected after setConfig stops the resume, and the suggested command sends it', () => inProject(async (project) => {
   const correct = readFileSync(join(project.cwd, 'ocr_config.json'), 'utf8');
   project.write('ocr_config.json', correct.replace('DeltaGraceMillis', 'DeltaGraceMilis'));
   await project.run(0, ...CONTRACTS, '--until', 'set the OCR3 configuration');
   project.write('ocr_config.json', correct);
-  assert.match((await project.run(11, 'resume')).output, /--rerun 'set the OCR3 configuration'/);
-  await project.run(0, 'resume', '--rerun', 'set the OCR3 configuration');
+  assert.match((await project.run(11, 'resume')).output, /--from 'set the OCR3 configuration'/);
+  await project.run(0, 'resume', '--from', 'set the OCR3 configuration', '--yes');
   assert.match((await project.run(0, ...CONTRACTS)).output, /nothing to do/);
   assert.equal(await project.transactionCount(), 9, '2 contracts, 3 configurations and 4 payments');
 }));

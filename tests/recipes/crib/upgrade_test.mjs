@@ -84,6 +84,26 @@ test('01, 02 and 04 under a parent recipe', async (t) => {
   assert.equal((await checkUpgrade(t, [['parent.lua']], { around, kills: killCount(2) })).transactions, 7);
 });
 
+// Version 0.7.0 chose its behaviour by the project's edition.
+for (const edition of [1, 4]) {
+  for (const ending of ['resume', 'cancel']) {
+    test(`${ending} of an unfinished 01 of edition ${edition} repeats no transaction`, (t) => Project.with({}, async (project) => {
+      const installation = new Installation(t);
+      const command = ['run', ...recipe('01_deploy_contracts', JUNE)];
+      project.write('runbook.yaml', `version: 1\nedition: ${edition}\n`);
+      await installation.succeeds([...command, '--until', 'set the OCR3 configuration'], project.options);
+      assert.equal(await project.transactionCount(), 3);
+      installation.installCurrent();
+      await installation.succeeds([ending, '@last'], project.options);
+      if (ending === 'cancel') {
+        await installation.succeeds(['undo', '@last', '--yes'], project.options);
+        await installation.succeeds(command, project.options);
+      }
+      assert.equal(await project.transactionCount(), 7, '2 contracts, 1 configuration and 4 payments');
+    }));
+  }
+}
+
 test('05 and provision', async (t) => {
   const commands = [recipe('05_capabilities_registry', REGISTRY), recipe('provision', { ...OCTOBER, ...VERIFIERS })];
   assert.equal((await checkUpgrade(t, commands, { options: { nodes: 10 } })).transactions, 20);

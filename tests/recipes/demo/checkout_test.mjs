@@ -30,7 +30,7 @@ test('the default demo fits into 100 lines, shows lines of the shipped recipe, a
   assert.ok(output.includes(`$ runbook run ${recipe.replace(/\.lua$/, '')} `), output);
   assert.match(calls, /deploy 'forwarder'/);
   assert.match(output, /running +deploy the forwarder contract\n(?:(?!.* ok ).*\n)*\$ kill -9 /);
-  const [, step] = /step\('(.+)', function/.exec(definition);
+  const [, step] = /step\('(.+?)', /.exec(definition);
   assert.ok(output.split('$ runbook resume')[1].includes(` ${step} `), `the resume shows the step "${step}":\n${output}`);
   machine.assertClean();
 });
