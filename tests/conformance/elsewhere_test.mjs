@@ -155,7 +155,8 @@ test('the clean index of a fresh clone does not prove that git.commit is done', 
     echo new > file; ln -s ../../../bin/effect .git/hooks/pre-commit`);
   await project.interrupt();
   await project.sh('rm -rf a');
-  await project.expect(EXIT_UNKNOWN, 'b');
+  assert.match(await project.expect(12, 'b'), /RB1225.*staged changes of file/);
+  await project.expect(EXIT_UNKNOWN, 'b', 'resume @last --no-input --accept-files');
 });
 
 test('a payment settles by itself in a fresh checkout, also under a local step probe', async (t) => {

@@ -46,20 +46,22 @@ end)`,
   assert.equal(code, 0, output);
 });
 
-test('a retry may declare a secret from a new temporary file', async (t) => {
+test('a new attempt may declare a secret from a new temporary file', async (t) => {
   const project = new Project(t);
   project.write(
     'recipe.lua',
     `local fs, process = require 'fs', require 'process'
-step('act', { retry = { attempts = 2, initial = '1ms' } }, function()
+step('act', function()
   local file = fs.temp() .. '/token'
   process.sh { 'printf %s-%s new token >"$FILE"', env = { FILE = file }, idempotent = true }
   process.sh { 'echo done >>ledger', env = { TOKEN = secret('token', { file = file }) } }
-  if not fs.exists 'tried' then fs.write('tried', '') fail { 'busy', transient = true } end
+  process.sh { 'test -e online', reads = true }
 end)`,
   );
-  const { code, output } = await project.runbook('run', 'recipe.lua', '--no-input');
-  assert.equal(code, 0, output);
+  await project.exits(1, 'run', 'recipe.lua');
+  project.write('online', '');
+  assert.match(await project.exits(11, 'resume'), /RB1227.*fs\.temp/s);
+  await project.exits(0, 'resume', '--repeat', 'act');
   assert.deepEqual(project.lines('ledger'), ['done']);
 });
 

@@ -49,19 +49,21 @@ const SETTINGS = [
   ['HARDHAT_CONFIG', 'hardhat.compile {', `config = 'hardhat.config.js'`],
   ['SOPS_AGE_RECIPIENTS', `sops.encrypt { 'out.json', '{}',`, `age = 'age1x'`],
 ];
+/** The other settings stop an unattended run. */
+const ONLY_WARN = ['TF_CLI_ARGS_apply', 'HELM_KUBEASUSER', 'DEVSPACE_DEPLOY_FLAGS', 'SOPS_AGE_RECIPIENTS'];
 
 test('each ignored setting is reported once, unless the recipe sets the option', async (t) => {
   const address = await serve(t, '["eu","us"]');
-  async function warnings(variable, call) {
+  async function reports(code, variable, call) {
     const project = projectWith(t, `local address = '${address}'
       step('call', function()
         for _ = 1, 2 do pcall(function() ${call.replace(/^\w+/, `require('$&')`)} } end) end
       end)`, { [variable]: 'staging' });
-    return (await project.exits(0, 'run', 'r.lua', '-o', 'quiet')).split('\n').filter((line) => line.includes(variable));
+    return (await project.exits(code, 'run', 'r.lua', '-o', 'quiet')).split('\n').filter((line) => line.includes(variable));
   }
   for (const [variable, call, option] of SETTINGS) {
-    assert.equal((await warnings(variable, call)).length, 1, variable);
-    if (option) assert.deepEqual(await warnings(variable, `${call} ${option}`), []);
+    assert.equal((await reports(ONLY_WARN.includes(variable) ? 0 : 12, variable, call)).length, 1, variable);
+    if (option) assert.deepEqual(await reports(0, variable, `${call} ${option}`), []);
   }
 });
 
@@ -119,12 +121,15 @@ test('at a terminal, resume, undo and cancel ask until a changed variable is con
   assert.deepEqual(project.lines('ledger'), ['staging', 'production']);
 });
 
-test('the question names the original value of a variable that an unattended resume has changed', async (t) => {
-  const project = projectWith(t, `step('export', function() end) step('delete', function() fs.read 'unlocked' end)`, { PGDATABASE: 'a' });
+test('the question names the original value of a variable that has changed before the first step', async (t) => {
+  const steps = `step('export', function() end) step('delete', function() fs.read 'unlocked' end)`;
+  const project = projectWith(t, `fail 'a mistake' ${steps}`, { PGDATABASE: 'a' });
   await project.exits(1, 'run', 'r.lua');
+  project.write('r.lua', project.read('r.lua').replace(`fail 'a mistake'`, ''));
   project.env.PGDATABASE = 'b';
   await project.exits(1, 'resume');
   project.env.PGDATABASE = 'a';
+  assert.match(await project.exits(12, 'resume'), /RB1233.*when\s+the\s+run\s+started:\s+a/s);
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/When the run started, PGDATABASE was a\./, 'n');
   await terminal.exits(12);

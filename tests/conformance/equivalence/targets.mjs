@@ -35,7 +35,7 @@ function configMap(tool, row) {
       direct: `${direct} ${flags}`,
       recipe: `local cluster = require('${tool}').cluster { ${options} }\nstep('change', function() cluster:${call} end)`,
       state: () => project.sh(`kubectl get configmaps -A --field-selector metadata.name=${id} -o 'jsonpath={.items[*].metadata.namespace}'`),
-      warns: row.warns,
+      fails: row.fails,
     };
   };
 }
@@ -46,20 +46,20 @@ kind: Preference
 defaults: [{command: apply, options: [{name: namespace, default: OTHER}]}]`;
 
 const POD = { isInPod: true, select: 'kubectl config unset contexts.admin.namespace' };
-const POD_WARNING = /the pod selects the namespace "\S+-other".*"default"/;
+const POD_ERROR = /the pod selects the namespace "\S+-other".*"default"/;
 
 export const kubernetes = {
   'kubectl: use-context': configMap('kubectl', { select: 'kubectl config use-context other' }),
   'kubectl: KUBECONFIG': configMap('kubectl', SECOND_KUBECONFIG),
   'kubectl: the context option': configMap('kubectl', { flags: '--context other', options: `context = 'other'` }),
-  'kubectl: kuberc': configMap('kubectl', { select: `echo '${KUBERC}' >.kube/kuberc`, warns: /kuberc selects the namespace "\S+-other"/ }),
-  'kubectl: in a pod': configMap('kubectl', { ...POD, warns: POD_WARNING }),
+  'kubectl: kuberc': configMap('kubectl', { select: `echo '${KUBERC}' >.kube/kuberc`, fails: /kuberc selects the namespace "\S+-other"/ }),
+  'kubectl: in a pod': configMap('kubectl', { ...POD, fails: POD_ERROR }),
   'kubectl: in a pod, with a namespace in the context': configMap('kubectl', { ...POD, select: 'kubectl config set-context admin --namespace default' }),
-  'helm: in a pod': configMap('helm', { ...POD, warns: POD_WARNING }),
+  'helm: in a pod': configMap('helm', { ...POD, fails: POD_ERROR }),
   'helm: use-context': configMap('helm', { select: 'kubectl config use-context other' }),
   'helm: KUBECONFIG': configMap('helm', SECOND_KUBECONFIG),
-  'helm: HELM_KUBECONTEXT': configMap('helm', { env: { HELM_KUBECONTEXT: 'other' }, warns: /HELM_KUBECONTEXT selects the context "other".*"admin"/ }),
-  'helm: HELM_NAMESPACE': configMap('helm', { env: { HELM_NAMESPACE: 'OTHER' }, warns: /HELM_NAMESPACE selects the namespace "(\S+)-other".*"\1"/ }),
+  'helm: HELM_KUBECONTEXT': configMap('helm', { env: { HELM_KUBECONTEXT: 'other' }, fails: /HELM_KUBECONTEXT selects the context "other".*"admin"/ }),
+  'helm: HELM_NAMESPACE': configMap('helm', { env: { HELM_NAMESPACE: 'OTHER' }, fails: /HELM_NAMESPACE selects the namespace "(\S+)-other".*"\1"/ }),
   'helm: variables that agree with the kubeconfig': configMap('helm', {
     select: 'kubectl config use-context other',
     env: { HELM_KUBECONTEXT: 'other', HELM_NAMESPACE: 'OTHER' },
@@ -82,7 +82,7 @@ function output(row) {
         local planned = step('plan', function() return infra:plan() end)
         step('apply', function() infra:apply(planned) end)`,
       state: () => states.map((file) => JSON.parse(project.read(file)).outputs.size.value),
-      warns: row.warns,
+      fails: row.fails,
     };
   };
 }
@@ -90,13 +90,13 @@ function output(row) {
 const STAGING = /selects the workspace "staging".*"default"/;
 
 export const terraform = {
-  'terraform: TF_WORKSPACE': output({ env: { TF_WORKSPACE: 'staging' }, warns: STAGING }),
-  'terraform: TF_WORKSPACE in the env option': output({ before: 'export TF_WORKSPACE=staging', options: `env = { TF_WORKSPACE = 'staging' }`, warns: STAGING }),
+  'terraform: TF_WORKSPACE': output({ env: { TF_WORKSPACE: 'staging' }, fails: STAGING }),
+  'terraform: TF_WORKSPACE in the env option': output({ before: 'export TF_WORKSPACE=staging', options: `env = { TF_WORKSPACE = 'staging' }`, fails: STAGING }),
   'terraform: TF_WORKSPACE as the workspace option': output({ env: { TF_WORKSPACE: 'staging' }, options: `workspace = env 'TF_WORKSPACE'` }),
-  'terraform: workspace select': output({ select: 'terraform workspace select staging', warns: STAGING }),
-  'terraform: workspace select with TF_DATA_DIR': output({ select: 'TF_DATA_DIR=data terraform workspace select staging', env: { TF_DATA_DIR: 'data' }, warns: STAGING }),
+  'terraform: workspace select': output({ select: 'terraform workspace select staging', fails: STAGING }),
+  'terraform: workspace select with TF_DATA_DIR': output({ select: 'TF_DATA_DIR=data terraform workspace select staging', env: { TF_DATA_DIR: 'data' }, fails: STAGING }),
   'terraform: TF_WORKSPACE overrides workspace select': output({ select: 'terraform workspace select staging', env: { TF_WORKSPACE: 'default' } }),
-  'terraform: TF_CLI_ARGS_plan': output({ env: { TF_CLI_ARGS_plan: '-var-file=large.tfvars' }, warns: /ignores TF_CLI_ARGS_plan/ }),
+  'terraform: TF_CLI_ARGS_plan': output({ env: { TF_CLI_ARGS_plan: '-var-file=large.tfvars' }, fails: /ignores TF_CLI_ARGS_plan/ }),
   'terraform: TF_VAR_size': output({ env: { TF_VAR_size: 'large' } }),
 };
 
@@ -126,12 +126,13 @@ function job(row) {
         step('run', function() cluster:run_job 'job.hcl' end)`,
       state: async () => (await (await api(`jobs?namespace=*&meta=true&prefix=${id}`)).json()).map((found) => [found.Namespace, found.Meta]),
       warns: row.warns,
+      fails: row.fails,
     };
   };
 }
 
 export const nomad = {
-  'nomad: NOMAD_NAMESPACE': job({ env: { NOMAD_NAMESPACE: 'OTHER' }, warns: /NOMAD_NAMESPACE selects the namespace "\S+-other".*"default"/ }),
+  'nomad: NOMAD_NAMESPACE': job({ env: { NOMAD_NAMESPACE: 'OTHER' }, fails: /NOMAD_NAMESPACE selects the namespace "\S+-other".*"default"/ }),
   'nomad: an option overrides its variable': job({ env: { NOMAD_NAMESPACE: 'OTHER' }, flags: '-namespace default', options: `namespace = 'default'` }),
   'nomad: the namespace in the job file': job({ stanza: 'namespace = "OTHER"' }),
   'nomad: NOMAD_REGION names the only region': job({ env: { NOMAD_REGION: 'global' } }),

@@ -131,7 +131,7 @@ step('final', function()
   process.sh 'deploy'
   if not pcall(verify) then process.sh 'roll back' fail { 'rolled back', final = true } end
 end)
-step('decided', { on_replay = 'repeat' }, function()
+step('decided', { on_replay = 'reuse' }, function()
   process.sh 'pay'
   if not pcall(verify) then process.sh 'alert' fail 'unconfirmed' end
 end)

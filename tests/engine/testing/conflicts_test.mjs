@@ -17,19 +17,19 @@ end)`);
   return project.runbook('test', ...flags);
 }
 
-test('a doubled change fails, and is blamed on its conflict', async (t) => {
-  const recipe = `step('s', function() fs.write('other', '') ${APPEND} end)`;
+test("a change that on_replay = 'repeat' doubles fails the test", async (t) => {
+  const recipe = `step('s', { on_replay = 'repeat' }, function() fs.write('other', '') ${APPEND} end)`;
   const { code, output } = await runTest(t, { recipe }, '--crash', '--cut', '2');
   assert.equal(code, 1, output);
-  assert.match(output, /files\.v: expected[^]*conflict: step "s": .*fs\.read at r\.lua:2.*\(--cut 2\)/);
+  assert.match(output, /files\.v: expected[^]*in step "s": 2 times instead of 1[^]*--cut 2/);
   assert.doesNotMatch(output, /idempotent/);
 });
 
 test('a different result of the interrupted step is printed', async (t) => {
-  const recipe = "step('s', function() local old = fs.read 'v' fs.write('v', '2') return old end)";
+  const recipe = "step('s', function() return process.sh { 'test -e a && echo kept || { touch a; echo made; }', idempotent = true }.text end)";
   const { code, output } = await runTest(t, { recipe }, '--crash', '--cut', '1');
   assert.equal(code, 0, output);
-  assert.match(output, /conflict: step "s"[^]*warning: steps\.s\.result: expected "1", found "2"/);
+  assert.match(output, /warning: steps\.s\.result: expected "made", found "kept"/);
 });
 
 for (const [answer, body] of Object.entries({ reuse: APPEND, repeat: "if not fs.exists 'a' then fs.write('a', '') end" })) {

@@ -161,7 +161,8 @@ void ChainProject::write_recipe(const std::string& recipe, const std::string& na
 }
 
 std::string ChainProject::last_run() {
-  return Json::parse(type({"status", "@last", "--output", "json"}).out).at("run");
+  return Json::parse(run_runbook({"status", "@last", "--output", "json"}, path(), environment_).out)
+      .at("run");
 }
 
 void ChainProject::use_url(std::string url) {

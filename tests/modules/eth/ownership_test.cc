@@ -307,17 +307,11 @@ TEST_CASE("An abandoned payment that moves to another step is not repeated while
   REQUIRE(run.type({"mark", "@last", "release", "failed", "--reason", "lost"}).exit == 0);
   run.project.write_recipe(pay_step(to) + "if false then step('release', function() end) end\n");
   CHECK_THAT(run.project.type({"resume", "--same", "pay"}).err, ContainsSubstring("RB1211"));
-  int looks = 0;
-  const Ran resumed = run.project.type({"resume", "--rerun", "pay"}, [&] {
-    // The empty transfer waits long enough for a premature payment to replace it.
-    if (pool_of(run.node) != run.old && ++looks > 50) {
-      mine_without(run.node, run.old);
-    }
-  });
+  const Ran resumed = run.type({"resume", "--rerun", "pay"});
   INFO(resumed.err);
   CHECK(resumed.exit == 0);
   CHECK(balance_of(run.node, to) == Bigint(7));
-  CHECK(count_of(run.node, run.sender.address) == 2);
+  CHECK(count_of(run.node, run.sender.address) == 1);  // the payment keeps its nonce
 }
 
 TEST_CASE("A new run does not adopt the payment that a rerun has already made", "[chain]") {

@@ -35,7 +35,7 @@ test('a resume names an uploaded file that has changed', async (t) => {
   project.write('conf', 'old');
   await project.exits(1, 'run', 'r.lua');
   project.write('conf', 'new');
-  assert.match(await project.exits(1, 'resume'), /conf has changed since "work\/upload" used it/);
+  assert.match(await project.exits(11, 'resume'), /conf has changed since "work\/upload" used it/);
 });
 
 test('accepting a host key manually is suggested only without the host_key option', async (t) => {
