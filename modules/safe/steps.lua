@@ -68,7 +68,7 @@ end
 local function reserve_step(flow, name, decisions)
   local account, options = flow.account, flow.options
   local retry = { attempts = 100, max = '5s', on = { 'RB2002' } }
-  return step(name, { inputs = flow.calls, retry = retry, on_replay = 'repeat' }, function()
+  return step(name, { retry = retry, on_replay = 'repeat' }, function()
     local proposal = flow.safe.reserve(handles.over(decisions, {
       account = account.name, calls = flow.calls, token = uuid(), path = flow.path, safe_tx_gas = options.safe_tx_gas,
       file = options.file or account.options.file, nonce = options.nonce,
