@@ -62,7 +62,8 @@ for (const { command, hasBegun, effects, firstRepeat } of CASES) {
       let again = await project.runbook(...(isTyped ? command : ['resume']));
       if (isTyped && again.code === 11) {  // both flags reject an open call, which a resume probes
         again = await project.runbook('resume');
-        if (again.code === 143) again = await project.runbook(...command);  // it has finished the cancel
+        const hasFinishedCancel = again.code === 0 && (await runs(project))[0].state === 'cancelled';
+        if (hasFinishedCancel) again = await project.runbook(...command);
       }
       assert.equal(again.code, 0, `point ${point}\n${killed.output}\n${again.output}`);
     } else {
