@@ -37,8 +37,7 @@ struct LoaderHost {
   std::function<std::optional<std::string>(const std::string& path)> source;
   /// Told once of the recipe, and of each library that is loaded. May be empty.
   std::function<void(const std::string& path, const std::string& content)> loaded;
-  /// Lets null fields read as nil, unless the recipe or a library of it compares with `data.null`.
-  bool hides_null_fields = true;
+  bool hides_null_fields = true;      ///< they read as nil; false in runs of version 0.1.0
   bool shows_mentioned_null = false;  ///< see OldRunRules
   /// The globals of a called recipe, which must outlive the loader. Null: the sandbox's.
   Environment* environment = nullptr;

@@ -8,7 +8,7 @@
 
 namespace runbook {
 
-/// A session object: the Lua memory limit .
+/// A session object: the Lua memory limit.
 struct ParseLimit {
   std::size_t bytes = kNoParseLimit;
 };

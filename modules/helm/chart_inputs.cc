@@ -77,7 +77,6 @@ std::vector<std::filesystem::path> chart_inputs(const std::filesystem::path& roo
   if (!fs::exists(chart / "Chart.yaml", absent)) {
     return {chart};
   }
-
   const bool is_root = fs::equivalent(chart, root, absent);  // which is never an input
   if (!is_root && uses_chart_files(chart, with_linked_directories(root, {chart / "templates"}))) {
     return with_linked_directories(root, {chart});

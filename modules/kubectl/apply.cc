@@ -181,7 +181,7 @@ void add_chosen(const Call& call, tool::Command& command) {
 }
 
 /// `object` and `kind` do not restrict manifests, so more may be deleted than the recipe intends.
-void restrict_manifests(Call& call, tool::Command& command) {
+void restrict_manifests(const Call& call, tool::Command& command) {
   if (call.has("object") || call.has("kind")) {
     refuse(Code::option_invalid, "kubectl delete: manifests cannot be combined with object or kind",
            "to delete only some objects of the manifests, set the selector option alone");

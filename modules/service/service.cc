@@ -24,7 +24,7 @@ using std::chrono::milliseconds;
 
 constexpr std::size_t kLinesInError = 20;
 /// The grace that service.start was given, however short.
-constexpr std::chrono::milliseconds kGraceOfStart = own_grace(std::chrono::milliseconds{1});
+constexpr milliseconds kGraceOfStart = own_grace(milliseconds{1});
 
 Services& services_of(Call& call) {
   RB_CHECK(call.host().services != nullptr);

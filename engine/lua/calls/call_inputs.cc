@@ -34,8 +34,7 @@ std::string directory_of_call(const Json& options) {
 }
 
 void add_input_paths(std::vector<std::string>& paths, const Option& option, const Json& options,
-                     const SessionSettings& settings, const std::string& path) {
-  const std::filesystem::path& root = settings.root;
+                     const std::filesystem::path& root, const std::string& path) {
   if (option.expand_input == nullptr) {
     paths.push_back(path);
     return;
@@ -45,8 +44,8 @@ void add_input_paths(std::vector<std::string>& paths, const Option& option, cons
   }
 }
 
-std::vector<std::string> declared_inputs(const SessionSettings& settings, const Function& function,
-                                         const Json& options) {
+std::vector<std::string> declared_inputs(const std::filesystem::path& root,
+                                         const Function& function, const Json& options) {
   std::vector<std::string> paths;
   for (const Option& option : function.options) {
     const auto value = option.is_input ? options.find(option.name) : options.end();
@@ -56,10 +55,9 @@ std::vector<std::string> declared_inputs(const SessionSettings& settings, const 
     for (const Json& item : *value) {  // a string is its own only item
       const auto* path = item.get_ptr<const std::string*>();
       if (path != nullptr && path->starts_with('/')) {
-        add_input_paths(paths, option, options, settings, *path);
+        add_input_paths(paths, option, options, root, *path);
       } else if (path != nullptr && path->find("://") == std::string::npos) {
-        add_input_paths(paths, option, options, settings,
-                        join_path(directory_of_call(options), *path));
+        add_input_paths(paths, option, options, root, join_path(directory_of_call(options), *path));
       }
     }
   }
@@ -135,7 +133,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
   const Attempt& attempt = *scope.attempt;
   if (scope.mode == Mode::look && !scope.in_step() && is_in_recipe_setup(L) &&
       !reads_no_input(L, session, attempt, primitive, options)) {
-    for (const std::string& path : declared_inputs(session.settings, function, options)) {
+    for (const std::string& path : declared_inputs(session.settings.root, function, options)) {
       track_setup_input(session, path);
     }
   }
@@ -157,7 +155,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
     call.may_generate = options.contains("keep") || function.name == "random";
   }
   if (!reads_no_input(L, session, attempt, primitive, options)) {
-    call.inputs = declared_inputs(session.settings, function, options);
+    call.inputs = declared_inputs(session.settings.root, function, options);
     if (function.listed_patterns != nullptr) {
       call.patterns = function.listed_patterns(session.settings.root, options);
     }

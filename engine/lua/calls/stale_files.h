@@ -15,8 +15,8 @@ class StaleFiles {
 
   /// Records the file that a finished call has left stale, or has written again.
   void update(const Function& function, const Json& options, const Json& result);
-  /// Throws Error(output_incomplete) if the call reads a stale file. Only warns
-  /// if the file is only among a command's arguments.
+  /// Throws Error(output_incomplete) if the call reads a stale file. Only warns if the file is
+  /// merely among a command's arguments.
   void check(const Primitive& primitive, const Json& options);
 
  private:
