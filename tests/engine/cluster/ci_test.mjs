@@ -31,7 +31,7 @@ test('--on --continue stops at another commit, withholds its approval, and recor
   await expectExit(withJob(team, ci, 'resume', run, '--on', 'prod', '--accept-changes'), 10);
   assert.deepEqual(team.effects(), ['build']);
   await expectExit(ci.runbook('approve', run, 'go'), 0);
-  await expectExit(withJob(team, ci, ...CONTINUE), 0);
+  await expectExit(withJob(team, ci, 'resume', run), 0);
   assert.deepEqual(team.effects(), ['build', 'deploy']);
 });
 

@@ -8,18 +8,18 @@ const cluster = await startManualCluster({ after });
 const COMMIT = 'git -c user.name=a -c user.email=a@b commit -qam change';
 
 // keeps: the run continues with the original value. names: it prints the difference, and then uses the new value.
-// stops: it prints the difference, and executes nothing.
+// stops: it prints the difference, and executes nothing. drops: a resume has only the options that it is given.
 const COLUMNS = ['shell', 'checkout', 'web', 'jobAfterAnswer', 'jobAfterResume'];
 const TABLE = {
   nothing:             ['keeps', 'keeps', 'keeps', 'keeps', 'keeps'],
   parameter:           ['keeps', 'keeps', 'keeps', 'keeps', 'keeps'],
   changeableParameter: ['names', 'names', 'stops', 'keeps', 'names'],
-  variable:            ['names', 'names', 'stops', 'keeps', 'keeps'],
+  variable:            ['stops', 'stops', 'stops', 'keeps', 'keeps'],
   recipe:              ['names', 'stops', 'stops', 'keeps', 'names'],
-  modifiedFile:        ['names', 'names', 'stops', 'keeps', 'keeps'],
-  committedFile:       ['names', 'names', 'stops', 'keeps', 'names'],
-  clusterSetting:      ['keeps', 'keeps', 'stops', 'stops', 'names'],
-  option:              ['names', 'names', 'keeps', 'keeps', 'names'],
+  modifiedFile:        ['names', 'stops', 'stops', 'keeps', 'keeps'],
+  committedFile:       ['names', 'stops', 'stops', 'keeps', 'names'],
+  clusterSetting:      ['keeps', 'stops', 'stops', 'stops', 'names'],
+  option:              ['drops', 'drops', 'keeps', 'keeps', 'drops'],
 };
 
 // `env` and `script` change the project that continues the run, and `jobFlags` make a resume send the change to the cluster.
@@ -30,10 +30,10 @@ const CHANGES = {
   changeableParameter: { env: { DB: 'new' }, jobFlags: ['-p', 'db=new'], message: /parameter db was old/ },
   variable: { env: { AWS_PROFILE: 'new' }, message: /AWS_PROFILE was old and is now new/ },
   recipe: { script: 'sed -i s/recipe-old/recipe-new/ r.lua', jobFlags: ['--update'], message: /r\.lua has changed|now: r\.lua|changed files r\.lua/ },
-  modifiedFile: { script: 'echo new >app.yaml', message: /now: app\.yaml/ },
-  committedFile: { script: `echo new >app.yaml; ${COMMIT}`, jobFlags: ['--update'], message: /Git commit was/ },
-  clusterSetting: { script: 'sed -i s/setting-old/setting-new/ runbook.yaml', message: /cluster setting env|now: runbook\.yaml/ },
-  option: { startFlags: ['--until', 'deploy'], lastStep: 'new', message: /--until was deploy/ },
+  modifiedFile: { script: 'echo new >app.yaml', message: /(now:|uncommitted changes of) app\.yaml/ },
+  committedFile: { script: `echo new >app.yaml; ${COMMIT}`, jobFlags: ['--update'], message: /Git commit was|last ran at commit/ },
+  clusterSetting: { script: 'sed -i s/setting-old/setting-new/ runbook.yaml', message: /cluster setting env|(now:|uncommitted changes of) runbook\.yaml/ },
+  option: { startFlags: ['--until', 'deploy'], lastStep: 'new' },
 };
 
 /** Each way returns the text that the user sees. */
@@ -82,8 +82,8 @@ async function checkCell(t, way, change, expected) {
   const shown = await way.proceed({ team, project, run, change });
 
   const effects = team.effects().join('\n');
-  assert.match(effects, { keeps: /^deploy\nold old old recipe-old old setting-old(\nlast)?$/, names: /new/, stops: /^$/ }[expected], `${effects}\n${shown}`);
-  if (expected !== 'keeps') assert.match(shown.split(/running +deploy/)[0], change.message);
+  assert.match(effects, { keeps: /^deploy\nold old old recipe-old old setting-old(\nlast)?$/, names: /new/, drops: /new$/, stops: /^$/ }[expected], `${effects}\n${shown}`);
+  if (['names', 'stops'].includes(expected)) assert.match(shown.split(/running +deploy/)[0], change.message);
   if (expected === 'names') assert.match(shown, /running +deploy/);
   if (change === CHANGES.nothing) assert.doesNotMatch(shown, /is now|has changed|uncommitted/);
 }

@@ -8,6 +8,8 @@ import { expectExit, startManualCluster } from './manual_cluster.mjs';
 
 const SUBMIT = ['run', 'r.lua', '--on', 'prod', '--detach'];
 const SCHEDULE = ['run', 'r.lua', '--on', 'prod', '--schedule', '@daily', '--print'];
+// Only the checkouts have KUBECONFIG.
+const HERE = ['--here', '--may-change', 'KUBECONFIG'];
 const TERRAFORM = "local function unused() return require 'terraform' end";
 const KEY = "output { address = step('key', function() return require('eth').random_key({ path = 'keys/treasury.key' }).address end) }";
 
@@ -170,15 +172,18 @@ describe('project files on a cluster', () => {
     assert.deepEqual(team.node.lines('seen'), ['onetwo', 'onetwo']);
   });
 
-  test("an update of an edited file, and a resume in a checkout, warn that they lack the command's edit", async (t) => {
+  test("an update of an edited file, and a resume in a checkout, stop because they lack the command's edit", async (t) => {
     const { alice, run, job, resume } = await submitted(t, "effect('edit', 'echo step | tee a b') gate 'go' effect('look', 'grep mine a && grep step b') gate 'end'",
       { files: { a: 'git', b: 'git' } });
     await job(10);
     alice.write('a', 'mine');
     await resume('--update', '--approve', 'go');
-    await job(10, /warning: .* lacks the run's edits of a: /);
-    await expectExit(alice.runbook('resume', run, '--here'), 10, /warning: .* lacks the run's edits of b: the run has a copy/);
-    assert.equal(alice.read('b'), 'git');
+    await job(12, /RB1225[^]* lacks the run's edits of a: /);
+    await resume('--approve', 'go', '--accept-files');
+    await job(10);
+    await expectExit(alice.runbook('resume', run, ...HERE), 12, /RB1225[^]* lacks the run's edits of a: /);
+    await expectExit(alice.runbook('resume', run, ...HERE, '--accept-files'), 10, /restored the run's edits of b/);
+    assert.deepEqual([alice.read('a'), alice.read('b')], ['mine', 'step\n']);
   });
 
   test('the CA file of the database is not named among the untracked files', async (t) => {
@@ -225,7 +230,7 @@ describe('project files on a cluster', () => {
     assert.doesNotMatch((await job(12, /RB1225/, /keys\/large is missing/)).output, /copy the files from/);
   });
 
-  test('a rejected resume --here keeps --here, and offers to restore a deletion', async (t) => {
+  test('a rejected resume --here keeps --here, and an accepted one restores a deletion', async (t) => {
     const { alice, run, job } = await submitted(t, "step('clean', function() fs.remove 'old' end) gate 'go'", { files: { old: 'git' } });
     await job(10);
     async function rejected(...patterns) {
@@ -236,8 +241,7 @@ describe('project files on a cluster', () => {
     alice.write('r.lua', `${recipe} log 'edited'`);
     await rejected(/RB1226/);
     alice.write('r.lua', recipe);
-    await rejected(/RB1225/, /--here --restore-files/);
-    await expectExit(alice.runbook('resume', run, '--here', '--restore-files', '--approve', 'go'), 0);
+    await expectExit(alice.runbook('resume', run, ...HERE, '--approve', 'go'), 0);
     assert.ok(!alice.exists('old'));
   });
 
@@ -246,7 +250,7 @@ describe('project files on a cluster', () => {
     await job(10);
     await expectExit(alice.runbook('resume', run, '--here'), 12, /runbook files \S+ --download/);
     await expectExit(alice.runbook('files', run, '--download'), 0);
-    await expectExit(alice.runbook('resume', run, '--here', '--approve', 'go'), 0);
+    await expectExit(alice.runbook('resume', run, ...HERE, '--approve', 'go'), 0);
   });
 
   for (const workspace of ['ephemeral', 'volume']) {

@@ -29,7 +29,7 @@ async function failed(t, { isLocal = false } = {}) {
 
 test('the submitter of --from checks and rewinds, and a restarted job does not rewind again', async (t) => {
   const { team, project, run } = await failed(t);
-  await expectExit(project.runbook('resume', '--from', 'pay', '--detach'), 2, /add --yes/);
+  await expectExit(project.runbook('resume', '--from', 'pay', '--detach'), 2, /needs confirmation[^]*--from pay --yes/);
   await expectExit(project.runbook(...FROM, '-p', 'site=b'), 12, /RB0108/);
   assert.doesNotMatch(await project.exits(0, 'show', run, '-o', 'json'), /run\.rewound/);
   await expectExit(project.runbook(...FROM), 0, /rewound to pay/);
@@ -118,18 +118,16 @@ test('a restart says why it keeps a run whose lock only the job can compute', as
 
 test('after a committed fix, a job names the step that holds the old commit', async (t) => {
   const team = cluster.team(t);
-  const project = await team.checkout(`recipe {}
-    step('commit', function() return require('process').sh { 'cat ${team.node.path('head')}', reads = true }.text end)
+  const project = await team.checkout(`step('commit', function() return require('process').sh { 'cat ${team.node.path('head')}', reads = true }.text end)
     gate 'go'`);
   const commit = () => project.sh(`git -c user.name=a -c user.email=a@b commit -qm x --allow-empty; git rev-parse HEAD >${team.node.path('head')}`);
   await commit();
   const run = await project.submit();
   await expectExit(team.job(run, 1)(), 10);
   await commit();
-  for (const [job, flags, warnings] of [[2, [], 0], [3, ['--update'], 1], [4, ['--from', 'commit'], 0]]) {
+  for (const [job, flags, code, ...patterns] of [[2, [], 10], [3, ['--update'], 11, /RB1227 +"commit" has \w+ in its result/], [4, ['--from', 'commit'], 10]]) {
     await expectExit(project.runbook('resume', '--detach', ...flags), 0);
-    await expectExit(team.job(run, job)(), 10);
-    assert.equal(((await project.status(run)).warnings ?? []).filter(({ kind }) => kind === 'outdated_commit').length, warnings);
+    await expectExit(team.job(run, job)(), code, ...patterns);
   }
 });
 
@@ -195,16 +193,15 @@ for (const [name, args, code, pattern, added, effects] of [
 
 test('a job compares an edited constant with the sources in PostgreSQL, and its command repairs the run', async (t) => {
   const team = cluster.team(t);
-  const project = await team.checkout(`recipe {}
-    local PORT = 'port-a'
+  const project = await team.checkout(`local PORT = 'port-a'
     step('deploy', function() fs.write('${team.node.path('live')}', PORT) end)
     gate 'go'`);
   const run = await project.submit();
   await expectExit(team.job(run, 1)(), 10);
   await project.sh('sed -i s/port-a/port-b/ r.lua');
   await project.exits(0, 'resume', '--update', '--detach');
-  await expectExit(team.job(run, 2)(), 10, /PORT has changed since "deploy" used it/);
-  const [, command] = /To apply the change: runbook (.*)/.exec(await project.exits(0, 'status'));
+  await expectExit(team.job(run, 2)(), 11, /PORT has changed since "deploy" used it/);
+  const [, command] = /applies the change.*\n +runbook (.*)/.exec(await project.exits(0, 'status'));
   await project.exits(0, ...command.split(' '), '--detach');
   await expectExit(team.job(run, 3)(), 10);
   assert.equal(team.node.read('live'), 'port-b');

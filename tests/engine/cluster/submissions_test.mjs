@@ -446,7 +446,7 @@ describe('submissions', () => {
     await expectExit(alice.runbook('resume', '--on', 'prod', '--detach'), 0);
     await expectExit(team.job(run, 1)(), 12, /made is missing/);
     await alice.sh('git add made');
-    await expectExit(alice.runbook('resume', '--update', '--detach', '--approve', 'go'), 0, /added +made/);
+    await expectExit(alice.runbook('resume', '--update', '--detach', '--approve', 'go', '--may-change', 'KUBECONFIG'), 0, /added +made/);
     await expectExit(team.job(run, 2)(), 0);
   });
 

@@ -224,7 +224,8 @@ test('two spellings of a lock conflict', async (t) => {
   await shared.exits(0, 'resume', '--approve', 'go');
   await move(local);
   local.env.RUNBOOK_STATE = db.url();
-  await local.exits(0, 'resume', '--approve', 'go');
+  assert.match(await local.exits(12, 'resume', '--approve', 'go'), new RegExp(`RB1235.*older than the successful run ${theirs}`));
+  await local.exits(0, 'resume', '--approve', 'go', '--accept-changes');
   await local.exits(0, 'doctor');
 });
 

@@ -89,7 +89,8 @@ for (const hasInstanceId of [true, false]) {
     const run = await interruptPayment(alice, chains[0]);
     await exits(0, bob.runbook('run', 'r.lua', '--fresh'));
     assert.deepEqual([await chains[1].count(), chains[1].sent.length, await bob.paid()], [1, 1, 1000]);
-    await exits(0, alice.runbook('resume', run));
+    await exits(12, alice.runbook('resume', run), /RB1235.*older than the successful run/);
+    await exits(0, alice.runbook('resume', run, '--accept-changes'));
     assert.deepEqual([await chains[0].count(), new Set(chains[0].sent).size, await alice.paid()], [1, 1, 1000]);
   });
 
@@ -158,7 +159,7 @@ test('a signed transaction that cannot be decrypted gives RB5010 only where its 
 
   await exits(0, host('desk', 'bob', 0).runbook('run', 'r.lua', '--fresh'));
   assert.deepEqual([await chain.count(), await alice.paid()], [2, 1000]);
-  await exits(0, keyless.runbook('resume', run));
+  await exits(0, keyless.runbook('resume', run, '--accept-changes'));
   await exits(0, stranger.runbook('resume'));
   assert.deepEqual([await chain.count(), await alice.paid(), await stranger.paid()], [3, 1000, 1000]);
 });
