@@ -73,7 +73,7 @@ const PROTECT = 'mv external.yaml compose.yaml';
 const REQUIRE_VARIABLE = "echo 'services: {db: {hostname: \"${HOST:?}\"}}' >compose.override.yaml";
 const WITHOUT_HOOK = { services: { db: { ...SERVICE, volumes: ['db:/db'] } } };
 /** The project was started with another file than the one that Compose finds now. */
-const otherFile = (content) => ({ ...WITHOUT_HOOK, change: `mv compose.yaml used.yaml; echo '${content}' >compose.yaml`, before: 'COMPOSE_FILE=used.yaml' });
+const otherFile = (content) => ({ ...WITHOUT_HOOK, change: `mv compose.yaml used.yaml; echo '${content}' >compose.yaml` });
 
 export const docker = {
   'compose: down keeps an external volume, and runs hooks': down({ change: PROTECT }),
@@ -85,7 +85,7 @@ export const docker = {
   'compose: down without a file': down({ change: 'rm compose.yaml', before: 'COMPOSE_PROJECT_NAME=$(basename $PWD | tr A-Z a-z)' }),
   'compose: down lacks a variable': down({ change: REQUIRE_VARIABLE, before: 'HOST=db', fails: /has no value/ }),
   'compose: down beside another file': down(otherFile('services: {db: {image: box}}')),
-  'compose: down beside an invalid file': down({ ...otherFile('services: ['), fails: /RB0612/ }),
+  'compose: down beside an invalid file': down({ ...otherFile('services: ['), before: 'COMPOSE_FILE=used.yaml', fails: /RB0612/ }),
   'compose: down keeps an external volume without hooks': down({ ...WITHOUT_HOOK, change: 'mv override.yaml compose.override.yaml' }),
   'compose: run with down': down({ change: PROTECT, call: `run { 'down', '-v' }`, fails: /call compose.down/ }),
   'docker: an inherited variable changes': inheritedVariable('--env=TAG', true),
