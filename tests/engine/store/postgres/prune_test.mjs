@@ -65,12 +65,12 @@ test('keeps blobs while a run is executing elsewhere; the next prune deletes the
 });
 
 test('keeps a run that is locked or changed after it was selected', async (t) => {
-  const [alice, , locked, undone, idle] = await withJobs(t, db, 'raced', 'a', 'b', 'c', 'd');
+  const [alice, , locked, undone, idle, last] = await withJobs(t, db, 'raced', 'a', 'b', 'c', 'd');
   const proxied = await db.proxy();
   const selected = proxied.faults.dropAcknowledgement(/SELECT payloads\[1\]/).then(() => proxied.faults.blackHole());
   const pruned = sharedProject(t, proxied, 'raced', 'bob').prune('--keep', '1');
   assert.ok(await Promise.race([selected.then(() => true), pruned.then(() => false)]), 'prune did not send the expected query');
-  await alice.exits(0, 'undo', undone, '--yes');
+  await alice.exits(0, 'undo', undone, '--despite', last, '--yes');
   await db.sql(`UPDATE runbook.run_lease SET owner = 'x', expires = now() + '1 hour' WHERE run = '${locked}'`);
   proxied.faults.dropAcknowledgement(/prune_runs/);
   proxied.faults.heal();

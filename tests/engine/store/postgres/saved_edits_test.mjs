@@ -21,9 +21,9 @@ test('a CI job continues a run from a workstation, and the database has no reada
   assert.deepEqual(ci.done(), ['hsifdrows']);
 });
 
-test('without the team key nothing is saved, and the next job names the file', async (t) => {
+test('without the team key nothing is saved, and the next job stops and names the file', async (t) => {
   const ci = await CiJobs.create(t, `${SET_IMAGE} gate 'go'`, { env: store() });
   delete ci.env.RUNBOOK_STATE_KEY;
   await ci.job(10, 'run', 'r.lua');
-  assert.match(await ci.job(0, ...APPROVE), /uncommitted changes are different \(before: app\.yaml/);
+  assert.match(await ci.job(12, ...APPROVE), /RB1225.*app\.yaml is different/);
 });

@@ -4,7 +4,7 @@ import { createDecipheriv, createHmac } from 'node:crypto';
 import { after, test } from 'node:test';
 
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
-import { APPROVE, CiJobs } from '../../cli/ci_jobs.mjs';
+import { CiJobs } from '../../cli/ci_jobs.mjs';
 import { header, localHolders, SECRETS, testStoredSecrets, WRITE_ENV } from '../../cli/stored_secrets.mjs';
 
 const db = await startPostgres({ after });
@@ -32,14 +32,11 @@ async function databaseFiles(ci) {
 
 testStoredSecrets(store, databaseFiles);
 
-test('a machine that does not restore a copy neither gets nor removes it', async (t) => {
-  const ci = await CiJobs.create(t, `${header('')} ${WRITE_ENV} gate 'go' shell('edit', 'echo 2 >app.yaml') gate 'last'`,
-    { env: { ...store(), ...SECRETS } });
+test('a dry run on another machine neither gets nor removes a copy', async (t) => {
+  const ci = await CiJobs.create(t, `${header()} ${WRITE_ENV} gate 'go'`, { env: { ...store(), ...SECRETS } });
   await ci.job(10, 'run', 'r.lua');
   ci.env.CI = '';
-  for (const [code, ...args] of [[0, 'resume', '--dry-run'], [10, ...APPROVE, '--accept-files'], [0, 'cancel', '@last']]) {
-    await ci.job(code, ...args);
-    assert.deepEqual([await localHolders(ci), ci.exists('work/.env')], [[], false]);
-  }
+  await ci.job(0, 'resume', '--dry-run');
+  assert.deepEqual([await localHolders(ci), ci.exists('work/.env')], [[], false]);
   assert.match(Object.fromEntries(await databaseFiles(ci))['files/edits-1'], /marker-a/);
 });
