@@ -364,10 +364,10 @@ Suggestions steps_after_failure(const RunState& state, const std::string& run) {
   }
   const Suggestions marks = marks_with_result(state, run);
   steps.insert(steps.begin(), marks.begin(), marks.end());
-  if (state.cancel || is_being_undone(state)) {
-    steps.push_back(Suggestion{state.cancel ? "cancel" : "undo", run,
-                               "continues with a corrected recipe instead of its stored copy"}
-                        .with("--accept-changes"));
+  if (is_being_undone(state)) {
+    steps.push_back(
+        Suggestion{"undo", run, "continues with a corrected recipe instead of its stored copy"}
+            .with("--accept-changes"));
   }
   if (failed != nullptr && is_of_recipe) {
     add_alternatives(steps, state, run, *failed);

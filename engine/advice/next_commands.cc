@@ -1,6 +1,7 @@
 #include "engine/advice/next_commands.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "engine/advice/after_failure.h"
@@ -38,10 +39,19 @@ Suggestion may_change(Suggestion command, const std::vector<std::string>& names)
 }
 
 Suggestions steps_for_cancelled(const RunState& state, const std::string& run, RunPhase phase) {
+  const Suggestion corrected =
+      Suggestion{"cancel", run, "continues with a corrected recipe instead of its stored copy"}
+          .with("--accept-changes");
+  if (phase == RunPhase::failed && Error::from_json(state.error).code == Code::sources_differ) {
+    return {corrected};
+  }
   const StepState* failed = phase == RunPhase::failed ? failed_step(state) : nullptr;
   const bool has_failed_handler = failed != nullptr && is_under(failed->path, "finally");
-  Suggestions steps = has_failed_handler ? steps_for_failed(*failed, run) : Suggestions();
-  steps.insert(steps.begin(), {"resume", run, "continues the cancellation"});
+  Suggestions steps{{"resume", run, "continues the cancellation"}};
+  if (has_failed_handler) {
+    steps.push_back(corrected);
+    std::ranges::move(steps_for_failed(*failed, run), std::back_inserter(steps));
+  }
   return steps;
 }
 

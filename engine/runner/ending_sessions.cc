@@ -20,6 +20,7 @@ Task<void> RunningSession::cancel_run() {
   const bool replays_first =
       options_.accept_changes || !targets_->changed_variables(differences_, options_).empty();
   if (replays_first) {
+    co_await wait_for_dead_commands();
     co_await replay_for_cancel(*run_, options_, last_error);
     if (!options_.force && has_handler_to_run(*run_)) {
       co_await targets_->confirm_variables(differences_, options_);
@@ -49,6 +50,7 @@ Task<void> RunningSession::cancel_run() {
 
 // An undo that is refused leaves no trace: the run may be one that is done.
 Task<void> RunningSession::undo_run() {
+  co_await wait_for_dead_commands();
   std::vector<Undo> undos = co_await plan_undo(*run_, options_);
   begin();
   listen();

@@ -229,12 +229,20 @@ void RunningSession::listen() {
   }
 }
 
-/// Nothing that a dead session started may act while this one does.
-Task<void> RunningSession::wait_for_dead_session() {
+/// Must precede this session's first command, such as one in `setup`, or it would wait for itself.
+Task<void> RunningSession::wait_for_dead_commands() {
+  if (std::exchange(has_waited_for_commands_, true)) {
+    co_return;
+  }
   std::function<void(const std::string&)> waiting = [this](const std::string& holder) {
     context_.reporter.notice("waiting: " + holder);
   };
   co_await parts_.reaper.wait_for_dead_session(parts_.loop, waiting, parts_.session.root.cancel);
+}
+
+/// Nothing that a dead session started may act while this one does.
+Task<void> RunningSession::wait_for_dead_session() {
+  co_await wait_for_dead_commands();
   co_await wait_for_lost_sessions(parts_, options_);
 }
 

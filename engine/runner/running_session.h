@@ -55,6 +55,7 @@ class RunningSession {
   Task<void> undo_run();
   void begin();
   void listen();
+  Task<void> wait_for_dead_commands();
   Task<void> wait_for_dead_session();
   Task<std::vector<Notice>> replace_others();
   Task<void> end();
@@ -81,6 +82,7 @@ class RunningSession {
   std::vector<ReplacedCall> replaced_calls_;
   std::vector<ContextDifference> differences_;
   SessionResult result_;
+  bool has_waited_for_commands_ = false;
 };
 
 }  // namespace runbook

@@ -61,8 +61,10 @@ RunState state_after_comparison(const PreparedRun& run, RunOptions options) {
   allow_changes(header, state, options);
   copy.inputs = resumed_inputs(header, options, state, copy.parts.vault);
   if (options.call_answers == nullptr) {
-    copy.parts.session.inputs.set_baseline(find_file_baseline(
-        *store, state, options, is_other_directory(options, state), change.files.run_files()));
+    // Only the real store has the keys for a cluster job's files.
+    copy.parts.session.inputs.set_baseline(find_file_baseline(run.context.store, state, options,
+                                                              is_other_directory(options, state),
+                                                              change.files.run_files()));
   }
   establish_context(copy, options, false);
   record_start(copy.parts, copy.opened, options, copy.inputs, copy.session_context);

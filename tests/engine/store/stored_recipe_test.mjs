@@ -32,7 +32,7 @@ test('a finally handler with a mistake runs once it is corrected, and the others
   edit(project, RECIPE);
   await cancel(project, 1);
   assert.deepEqual(project.lines('effects'), ['lock', 'open', 'close']);
-  await cancel(project, 0, '--accept-changes');
+  await project.follow(0, '--accept-changes');
   assert.deepEqual([project.lines('effects'), await state(project)], [['lock', 'open', 'close', 'unlock'], 'cancelled']);
 });
 
@@ -104,3 +104,11 @@ for (const flags of ['', '--accept-changes']) {
     assert.deepEqual([project.lines('effects'), await state(project)], [['old', 'lock', 'open', 'close', 'unlock'], 'cancelled']);
   });
 }
+
+test('a cancel and an undo do not wait for their own command in setup', async (t) => {
+  const setup = "setup(function() return require('process').run { 'true', reads = true }.code end)";
+  const project = await unfinishedRun(t, `${setup} step('add', { undo = function() effect 'remove' end }, function() effect 'add' end) ${LOCK} gate 'go'`);
+  await cancel(project, 0, '--accept-changes');
+  await project.exits(0, 'runbook undo @last --yes');
+  assert.deepEqual(project.lines('effects'), ['add', 'lock', 'unlock', 'remove']);
+});

@@ -113,7 +113,7 @@ test('a finally with a call that is now rejected runs after a correction', async
   const project = await restore(t, 'rejected_finally');
   await stops(project, 1, /RB0306.*--no-checkout/, ...CANCEL);
   await inProject(project, `sed -i "s/'--no-checkout'//" r.lua`);
-  await project.exits(0, ...CANCEL, '--accept-changes');
+  await project.follow(0, '--accept-changes');
   await assertEnd(project, 'cancelled', ['lock', 'unlock']);
 });
 
