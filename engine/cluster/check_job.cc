@@ -35,7 +35,7 @@ constexpr int kCheckAttempts = 3;
 CheckJobResult inspect_check_job(const ClusterLauncher& launcher, const std::string& name) {
   const Json found = launcher.call("inspect", {{"name", name}});
   CheckJobResult result{.status = job_status_of(found), .remedy = found.value("remedy", Json())};
-  result.is_too_old = result.status.output.find("has no option --in-job") != std::string::npos;
+
   std::istringstream lines(result.status.output);
   for (std::string line; std::getline(lines, line) && !lines.eof();) {
     if (line.starts_with(kCheckReportPrefix)) {
@@ -61,7 +61,7 @@ Task<void> wait_for_check_job(const ClusterContext& context, const ClusterLaunch
     if (!has_check_failed(result)) {
       last_healthy = now;
     }
-    if (!result.report.is_null() || result.is_too_old || now - last_healthy >= kCheckSettleTime ||
+    if (!result.report.is_null() || now - last_healthy >= kCheckSettleTime ||
         now >= (result.status.state == "running" ? deadline + kCheckRunTime : deadline)) {
       loop.stop();
       co_return;

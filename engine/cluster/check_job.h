@@ -11,7 +11,6 @@ struct CheckJobResult {
   JobStatus status{};
   Json report = Json::value_t::null;  ///< what the job has passed to send_check_report(), or null
   Json remedy = Json::value_t::null;  ///< of the launcher's `inspect`, or null
-  bool is_too_old = false;            ///< the job's runbook does not know the command
 };
 
 /// Submits a job that runs `runbook doctor --in-job REQUEST`, waits until it has reported or cannot

@@ -112,9 +112,7 @@ Finding failed_request_finding(const ClusterSettings& cluster, const Error& erro
 
 Finding failed_job_finding(const ClusterSettings& cluster, const CheckJobResult& result) {
   const JobStatus& status = result.status;
-  if (result.is_too_old) {
-    return old_image_finding(cluster.name, "an older runbook", JobRequest::program_version());
-  }
+
   if (result.remedy.is_object()) {
     return {Is::wrong, string_field(result.remedy, "check"), status.reason,
             string_field(result.remedy, "fix")};

@@ -28,7 +28,12 @@ constexpr std::size_t kLongestReportedText = 600;  // see send_check_report()
 Finding job_version_finding(const JobExpectations& expected) {
   const std::string own = JobRequest::program_version();
   if (version_numbers(own) < version_numbers(expected.version)) {
-    return old_image_finding(expected.cluster, "runbook " + own, expected.version);
+    return {
+        Is::wrong, "image",
+        fmt::format("the job has runbook {}, but you have {}", own, expected.version),
+        fmt::format("build an image with your version, and set clusters.{}.image to it; without "
+                    "an image, upgrade runbook on the Nomad clients",
+                    expected.cluster)};
   }
   return {Is::ok, "image", "runbook " + own, ""};
 }
@@ -113,14 +118,6 @@ void check_job_key(const JobExpectations& expected, std::vector<Finding>& findin
 }
 
 }  // namespace
-
-Finding old_image_finding(std::string_view cluster, std::string_view found,
-                          std::string_view needed) {
-  return {Is::wrong, "image", fmt::format("the job has {}, but you have {}", found, needed),
-          fmt::format("build an image with your version, and set clusters.{}.image to it; without "
-                      "an image, upgrade runbook on the Nomad clients",
-                      cluster)};
-}
 
 std::vector<Finding> check_inside_job(const Project& project, const JobExpectations& expected) {
   const char* workspace = std::getenv("RUNBOOK_WORKSPACE");

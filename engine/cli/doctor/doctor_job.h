@@ -25,9 +25,6 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(JobExpectations, cluster, versio
                                                 run)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Finding, state, what, text, hint)
 
-Finding old_image_finding(std::string_view cluster, std::string_view found,
-                          std::string_view needed);
-
 /// Implements --in-job. Writes nothing to the database. Throws Error(usage) outside a job.
 std::vector<Finding> check_inside_job(const Project& project, const JobExpectations& expected);
 

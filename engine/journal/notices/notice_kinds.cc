@@ -167,7 +167,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"fee limit", until_repeated},
     {"inherited variables", until_repeated},
     {"literal_mask", until_repeated},
-    {"lost_pod", until_repeated},
     {"no terminal", until_repeated, kNotInQuiet},
     {"open stdout", until_repeated},
     {"outdated_crds", until_repeated},
