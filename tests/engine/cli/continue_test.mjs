@@ -76,7 +76,7 @@ test('a job for the commit of the run removes the warning', async (t) => {
   await repo.ci(1, ...CONTINUE, '--accept-changes');
   await repo.setDown(false);
   await repo.sh(`git reset -q --hard ${repo.first}`);
-  assert.doesNotMatch(await repo.ci(0, ...CONTINUE), OTHER_COMMIT);
+  assert.doesNotMatch(await repo.ci(0, ...CONTINUE, '--accept-changes'), OTHER_COMMIT);
 });
 
 test('an approval for a new commit does not approve the run of the old one, however often it is repeated', async (t) => {

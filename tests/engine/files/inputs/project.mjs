@@ -44,8 +44,8 @@ export class InputProject extends Project {
   }
 
   /** Types the report's first command, and confirms its repetitions. */
-  applyChange(report) {
-    const [first] = advice(report);
-    return this.follow(0, first.includes('--from') ? first.replace('  #', ' --yes #') : first);
+  applyChange(report, flags = []) {
+    const [first] = advice(report)[0].split('  #');
+    return this.follow(0, [first, ...first.includes('--from') ? ['--yes'] : [], ...flags].join(' '));
   }
 }

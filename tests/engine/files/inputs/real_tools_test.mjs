@@ -6,7 +6,6 @@ import { describe, test } from 'node:test';
 
 import { cache, top } from '../../../support/project.mjs';
 import { checkout, COMMIT } from './checkout.mjs';
-import { advice } from './project.mjs';
 
 // `warm` precedes the run. `noise` changes state, logs, data and credentials. `result` prints "old" or "new".
 const TOOLS = {
@@ -110,7 +109,7 @@ for (const [name, tool] of Object.entries(TOOLS)) {
         await project.sh(`sed -i s/old/new/ ${tool.source}`);
         const report = await project.exits(11, 'resume');
         assert.ok(report.includes(`${tool.source} has changed since "work"`), report);
-        await project.follow(0, advice(report).find((line) => line.includes('--rerun')).replace(/#.*/, (stop.flags ?? []).join(' ')));
+        await project.applyChange(report, stop.flags);
         assert.match(await project.sh(tool.result), /new/);
       });
 
