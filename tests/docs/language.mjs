@@ -62,10 +62,8 @@ function factLine({ label, text }) {
   return `- ${label === 'call' ? 'Call' : 'Type'}: \`${text.split(' · ').join('`, `')}\`\n`;
 }
 
-/** Omits obsolete options, which only docs/compatibility.md and `runbook explain` describe. */
 function entryTable(title, entries) {
-  const current = entries.filter(({ description }) => !description.startsWith('obsolete:'));
-  const rows = current.map(({ name, type, description }) => [`\`${name}\``, `\`${type}\``, prose(description)].map(inCell));
+  const rows = entries.map(({ name, type, description }) => [`\`${name}\``, `\`${type}\``, prose(description)].map(inCell));
   return table([TABLES[title], 'Type', 'Description'], rows);
 }
 
