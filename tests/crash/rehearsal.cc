@@ -144,6 +144,7 @@ RunReport Rehearsal::drive_with(Store& store, const Cut& cut) {
   options.recipe = recipe_.file;
   options.run = run_;
   options.rerun = std::exchange(rerun_, {});
+  options.reuse = std::exchange(reuse_, {});
   options.purpose = purpose_ == Purpose::cancel && state().cancel ? Purpose::run : purpose_;
   options.cancel_on_failure = cancels_on_failure_;
   // A session that is to be cut must not stop earlier to ask.
@@ -188,7 +189,11 @@ bool Rehearsal::settle() {
       answer_questions();
       return true;
     case 11:
-      settle_unknown(report.error->path);
+      if (report.error->code == Code::replay_conflict) {
+        reuse_.push_back(report.error->path);  // no recipe reverts its own work
+      } else {
+        settle_unknown(report.error->path);
+      }
       return true;
     case 12:
       if (!changes_hosts() || report.error->code != Code::service_gone) {

@@ -100,6 +100,7 @@ class Rehearsal {
   std::string run_;
   std::optional<RunState> state_;  ///< cached by state()
   std::vector<std::string> rerun_;
+  std::vector<std::string> reuse_;
   bool has_denied_ = false;  ///< what is "denied at first"
   bool was_cut_ = false;
   bool confirms_host_gone_ = recipe_.assumes_host_gone;

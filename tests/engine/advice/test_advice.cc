@@ -29,7 +29,6 @@ struct Mishap {
   std::string ledger;      ///< the effects in the end
   std::string value = "";  ///< for a question
   std::string after = "";  ///< typed after a line that only prepares the resume
-  int exit = 0;            ///< in the end
 };
 
 const std::string kResume = "runbook resume r.lua";
@@ -198,8 +197,7 @@ const std::vector<Mishap> kMishaps = {
                "step('a', function() work 'a' fail 'no' end)",
      .cause = kRun + "; runbook cancel @last",
      .mend = "touch ready",
-     .ledger = "a\nb\n",
-     .exit = 143},
+     .ledger = "a\nb\n"},
     {.name = "an undo fails",
      .recipe =
          "step('a', { undo = function() check 'ready' work 'b' end }, function() work 'a' end)",
@@ -241,6 +239,6 @@ TEST_CASE("the first line under Next helps, and no effect happens twice", "[cli]
     typed = type(folder.path(), mishap.after);
   }
   INFO(mishap.after << "\n" << typed.err);
-  CHECK(typed.exit == mishap.exit);
+  CHECK(typed.exit == 0);
   CHECK(folder.read("ledger") == mishap.ledger);
 }

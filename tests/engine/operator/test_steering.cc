@@ -50,9 +50,12 @@ TEST_CASE("A marked step has the result that was given, or an error with the rea
   carry_out(h, steered(h, said));
   CHECK(h.step("pay").state == State::ok);
   CHECK(h.step("pay").value.parse() == Json{{"id", 7}});
-  carry_out(h, steered(h, say(Kind::mark_failed, "pay")));
-  CHECK(h.step("pay").state == State::failed);
-  const Error failure = Error::from_json(h.step("pay").value.parse());
+  CHECK_THROWS_WITH(steered(h, say(Kind::mark_failed, "pay")),
+                    "\"pay\" is marked done. Nothing was changed");
+  h.start("ship").fail("ship");
+  carry_out(h, steered(h, say(Kind::mark_failed, "ship")));
+  CHECK(h.step("ship").state == State::failed);
+  const Error failure = Error::from_json(h.step("ship").value.parse());
   CHECK(failure.code == Code::step_marked_failed);
   CHECK(failure.message == "because");
 }
@@ -138,11 +141,14 @@ TEST_CASE("A step that waits or has ended is marked and skipped while the run is
   h.start("until", runbook::Kind::wait).start("nap", runbook::Kind::sleep);
   h.start("retried");
   h.add(event::StepRetrying{.error = History::error_of("retried"), .delay_ms = 500}, "retried", 1);
-  for (const char* step : {"go-live", "done", "failed", "until", "nap", "retried"}) {
+  for (const char* step : {"go-live", "failed", "until", "nap", "retried"}) {
     INFO(step);
     CHECK_NOTHROW(steered(h, say(Kind::mark_done, step), true));
     CHECK_NOTHROW(steered(h, say(Kind::skip, step), true));
   }
+  CHECK_NOTHROW(steered(h, say(Kind::mark_done, "done"), true));
+  CHECK_THROWS_WITH(steered(h, say(Kind::skip, "done"), true),
+                    "\"done\" has already succeeded. Nothing was changed");
 }
 
 // --- the run -----------------------------------------------------------------------------------

@@ -189,12 +189,11 @@ TEST_CASE("Nothing that comes from outside becomes a secret, however it is spell
 recipe { params = { key = param.secret { env = 'KEY' } } }
 local node = require 'node'
 step('ask', function()
-  local said = {}
+  local said = { node.lose().at['$secret'] }
   for _, name in ipairs { 'refuse', 'garble', 'misshape' } do
     local _, problem = pcall(node[name])
     said[#said + 1] = problem.detail.at and problem.detail.at['$secret'] or problem.code
   end
-  said[#said + 1] = node.lose().at['$secret']
   said[#said + 1] = node.spell()
   return said
 end)
@@ -216,7 +215,7 @@ end)
   }
   run.modules = {node};
   CHECK(run.session().exit == 0);
-  CHECK(run.result_of("ask") == Json{"key", "key", "RB1403", "key", "[secret key]"});
+  CHECK(run.result_of("ask") == Json{"key", "key", "key", "RB1403", "[secret key]"});
   unsetenv("KEY");
 }
 
