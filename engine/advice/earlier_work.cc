@@ -216,7 +216,7 @@ Suggestions marks_with_result(const RunState& state, const std::string& run) {
 
 void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
                                  const std::string& run) {
-  Suggestions answers = answers_for_changed_inputs(state, run);
+  const Suggestions answers = answers_for_changed_inputs(state, run);
   if (answers.empty()) {
     add_rewind_to_reused_step(steps, state, run);
     return;
@@ -224,20 +224,13 @@ void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
   const OutdatedSteps work(state);
   const InputChange& change = work.changes().front();
   const Suggestion resume = continuation(state, run);
-  for (Suggestion& answer : answers) {
-    if (answer.command == "resume") {
-      answer.options = resume.with(answer.options).options;
-      answer = with_repeated_work(state, answer);
-    }
-  }
-  answers.front().meaning += fmt::format(" ({})", change.text());
-  // The failure may have another cause, so no answer is recommended.
-  bool is_first = std::exchange(answers.front().is_recommended, false);
-  if (is_first && !work.later().empty() && change.cause != InputChange::Cause::declared) {
-    answers.front().meaning += "; a finished item whose key has changed runs again";
-    is_first = false;
-  }
-  steps.insert(is_first ? steps.begin() : steps.end(), answers.begin(), answers.end());
+  Suggestion answer = answers.front();
+  answer.options = resume.with(answer.options).options;
+  answer = with_repeated_work(state, answer);
+  answer.meaning += fmt::format(" ({})", change.text());
+  // The failure may have another cause, so the answer is not recommended.
+  const bool is_first = std::exchange(answer.is_recommended, false);
+  steps.insert(is_first ? steps.begin() : steps.end(), answer);
 }
 
 }  // namespace runbook

@@ -1,20 +1,17 @@
 #include "engine/advice/input_answers.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <iterator>
 #include <map>
 #include <set>
 #include <string_view>
 #include <utility>
 
-#include "engine/advice/conflict_answers.h"
 #include "engine/advice/earlier_work.h"
 #include "engine/advice/gate_evidence.h"
 #include "engine/advice/outdated_work.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
-#include "engine/advice/suggested_commands.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/result_users.h"
@@ -49,26 +46,19 @@ class InputAdvisor {
     const auto is_certain = [](const InputChange& change) {
       return change.evidence == ChangeEvidence::certain;
     };
+    const auto is_repeatable = [this](const StepState* step) { return work_.is_repeatable(*step); };
     return !work_.has_doubt() ||
            (work_.has_only_read() && std::ranges::all_of(work_.changes(), is_certain) &&
-            repeatable(everything()).size() == everything().size());
+            std::ranges::all_of(everything(), is_repeatable));
   }
 
   Suggestions answers(const std::string& run) const {
     if (work_.outdated().empty()) {
       return {};
     }
-    if (is_recommended()) {
-      return {complete_rerun(run, work_.has_doubt())};
-    }
-    const Steps safe = repeatable(work_.outdated());
-    Suggestions found;
-    add_choice(found, run, "--rerun", safe, {});
-    add_choice(found, run, "--rerun-with-later-steps", safe, repeatable(work_.later()));
-    add_choice(found, run, "--rerun-all-outdated-steps", work_.outdated(), {});
-    add_choice(found, run, "--rerun-everything", work_.outdated(), work_.later());
-    found.front().name = "--rerun";
-    return found;
+    Suggestion answer = complete_rerun(run, work_.has_doubt());
+    answer.is_recommended = is_recommended();
+    return {answer};
   }
 
   /// Names a loop instead of its items if that discards nothing more.
@@ -150,11 +140,6 @@ class InputAdvisor {
   }
 
  private:
-  Steps repeatable(Steps steps) const {
-    std::erase_if(steps, [this](const StepState* step) { return !work_.is_repeatable(*step); });
-    return steps;
-  }
-
   /// Starting a step over loses its result, its calls, and the evidence of its replay conflicts.
   bool has_work_to_keep(const StepState& step) const {
     if (step.state == State::pending || has_result(step.state)) {
@@ -172,27 +157,6 @@ class InputAdvisor {
            std::ranges::none_of(repeated, [outer](const StepState* other) {
              return is_under(other->path, outer->path);
            });
-  }
-
-  void add_choice(Suggestions& found, const std::string& run, const char* name,
-                  const Steps& outdated, Steps later) const {
-    constexpr std::size_t kMostOptions = 20;
-    if (outdated.empty()) {
-      return;
-    }
-    std::erase_if(later, [&](const StepState* step) { return step->index < outdated[0]->index; });
-    const Steps steps = in_run_order(outdated, later);
-    Suggestion answer{
-        .command = "resume", .run = run, .options = rerun_options(steps), .name = name};
-    answer.keeps_outdated_work = steps.size() < everything().size();
-    if (answer.options.size() > kMostOptions && steps.size() == everything().size()) {
-      answer = rewind_suggestion(state_, run, std::string(path_segments(steps[0]->path).front()),
-                                 "resets the outdated and later steps");
-      answer.name = name;
-    }
-    if (std::ranges::none_of(found, [&](const auto& one) { return one.is_same_command(answer); })) {
-      found.push_back(std::move(answer));
-    }
   }
 
   const RunState& state_;

@@ -10,8 +10,8 @@
 
 namespace runbook {
 
-/// Returns the resumes with --rerun, for all outdated steps together; none if there are none.
-/// Either there is one, which is recommended, or several. with_repeated_work() completes them.
+/// Returns one resume with --rerun for all outdated steps; none if there are none.
+/// with_change_applied_first() replaces it with the answers that are shown.
 Suggestions answers_for_changed_inputs(const RunState& state, const std::string& run);
 inline bool is_correcting(const Suggestion& answer) {
   return !answer.name.empty();

@@ -29,7 +29,6 @@ struct Suggestion {
   bool is_recommended = false;  ///< among the answers to a stop
   bool is_choice = false;       ///< runbook cannot tell whether this answer or another is right
   std::string name{};           ///< of an answer, if its first option does not distinguish it
-  bool keeps_outdated_work = false;  ///< it corrects only some of the steps that may need it
   bool overwrites_files = false;
   bool repeats_failed_command = false;  ///< `meaning` says so
   std::string condition{};              ///< precedes the meaning
@@ -59,14 +58,12 @@ struct Suggestion {
   }
   /// For a prompt or a form, which gives the answer and continues the run.
   [[nodiscard]] std::string answer_meaning() const {
-    return (is_recommended ? "recommended: " : "") + condition + repeated + meaning +
-           (keeps_outdated_work ? ". The others keep the old content" : "");
+    return (is_recommended ? "recommended: " : "") + condition + repeated + meaning;
   }
   [[nodiscard]] std::string shown_meaning() const {
     return answer_meaning() + (command == "rewind" ? "; then resume" : "") +
            (preparation.empty() ? ""
-                                : "; first run `" + preparation + "`, and delete any pushed tag") +
-           (keeps_outdated_work ? "; add --rerun for each that needs the change" : "");
+                                : "; first run `" + preparation + "`, and delete any pushed tag");
   }
   [[nodiscard]] bool has(std::string_view flag) const {
     return std::ranges::any_of(options, [flag](const Option& option) {

@@ -3,13 +3,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <utility>
 
 #include "engine/base/duration.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/step/dry_run.h"

@@ -2,19 +2,15 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/journal/records/edited_values.h"
-#include "engine/step/fingerprint.h"
 #include "engine/step/replay/edited_code.h"
 #include "engine/step/step_events.h"
 
 namespace runbook {
-namespace {}  // namespace
 
 Error recorded_error(const Session& session, const StepState& step) {
   Error error = Error::from_json(session.vault.from_references(step.value.parse()));

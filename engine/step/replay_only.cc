@@ -36,9 +36,9 @@ Task<void> look_for_undos(Session& session, const Scope& outer, std::string path
   }
 }
 
-/// The replay follows the run as far as it ever got, because the later steps may
-/// have undo functions or be followed by a `finally`. Returns the record with which the recipe once
-/// continued after this step, if its present one would end the replay; else null.
+/// The replay follows the run as far as it ever got, because the later steps may have undo
+/// functions or be followed by a `finally`. Returns the record with which the recipe once continued
+/// after this step, if its present one would end the replay; else null.
 const StepState* record_to_continue_with(const RunState& state, const std::string& path) {
   const StepState* step = state.find_step(path);
   const auto has_continued = [](const StepState& record) {

@@ -10,8 +10,8 @@ namespace runbook {
 
 struct RetryPolicy;
 
-/// Returns the backoff after attempt number `failed`. A Retry-After in the error
-/// extends it, up to the policy's maximum.
+/// Returns the backoff after attempt number `failed`. A Retry-After in the error extends it, up
+/// to the policy's maximum.
 std::chrono::milliseconds retry_delay(const RetryPolicy& policy, int failed, const Error& error);
 
 /// Returns whether another attempt may end otherwise. False for mistakes of the recipe, for what is

@@ -7,7 +7,6 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/valid_text.h"
-#include "engine/step/fingerprint.h"
 
 namespace runbook {
 namespace {

@@ -32,7 +32,7 @@ class ConcurrentWrites {
 
   /// Notes a call that reads or replaces a file's content. Returns null unless an item replaces it.
   std::shared_ptr<ItemWrite> add_call(const Attempt& attempt, const CallSpec& spec);
-  /// Warns or throws Error(file_unwritable) if the write is based on an outdated read.
+  /// Throws Error(file_unwritable) if the write is based on an outdated read.
   void check(const ItemWrite& write);
   void finish(const ItemWrite& write, const Json& result);
 

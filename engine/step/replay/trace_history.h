@@ -1,7 +1,6 @@
 #pragma once
 // Facts about a step's earlier attempts that decide a conflict, or the recommended answer to it.
 
-#include <map>
 #include <string>
 #include <vector>
 

@@ -2,7 +2,6 @@
 // What is printed when a step has failed: which, where in the recipe, why, the command and its last
 // lines, the log, and what to type next.
 
-#include <functional>
 #include <string>
 
 #include "engine/base/error.h"
