@@ -42,7 +42,7 @@ Suggestions steps_for_cancelled(const RunState& state, const std::string& run, R
   const Suggestion corrected =
       Suggestion{"cancel", run, "continues with a corrected recipe instead of its stored copy"}
           .with("--accept-changes");
-  if (phase == RunPhase::failed && Error::from_json(state.error).code == Code::sources_differ) {
+  if (phase == RunPhase::failed && Error::from_json(state.error).code == Code::finally_missing) {
     return {corrected};
   }
   const StepState* failed = phase == RunPhase::failed ? failed_step(state) : nullptr;

@@ -174,8 +174,6 @@ void apply_request(RunOptions& options, const RunState& state, const StateKeys& 
     return std::ranges::find(submission.reruns, step) != submission.reruns.end();
   });
   if (submission.sessions > 0) {  // the operator confirmed these for the state at that time
-    // Without its --reuse, an unattended job would repeat the call. It asks again instead.
-    options.is_attended = options.is_attended || !options.reuse.empty();
     expire_session_options(options);
   }
   if (is_job_session(state.session)) {

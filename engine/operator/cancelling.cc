@@ -63,7 +63,7 @@ void check_replay(const PreparedRun& run, const RunOptions& options,
   const bool is_known = failure && last_error && failure->message == last_error->message;
   const bool lacks_steps = options.accept_changes && !has_replayed_last_step(session);
   if (!was_rewound && (lacks_steps || (fails_outside_steps && !is_known))) {
-    Error error(Code::sources_differ,
+    Error error(Code::finally_missing,
                 fmt::format("the cancel cannot find all finally handlers, because the {} recipe {}",
                             options.accept_changes ? "current" : "stored",
                             fails_outside_steps ? "fails: " + failure->message
@@ -142,7 +142,7 @@ Task<void> replay_for_cancel(PreparedRun& run, const RunOptions& options,
         std::ranges::none_of(session.state().steps, is_started_recipe_step) ||
         (last_error && last_error->path.empty() && last_error->message == stop.error.message &&
          has_replayed_all_steps(session));
-    if (stop.error.code == Code::sources_differ || stop.phase != RunPhase::failed ||
+    if (stop.error.code == Code::finally_missing || stop.phase != RunPhase::failed ||
         !is_end_of_run) {
       throw;
     }

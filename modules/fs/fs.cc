@@ -247,7 +247,8 @@ Function temp_function() {
           .effect = Effect::idempotent,
           .summary =
               "Creates a private temporary directory inside the run's directory. A new attempt of "
-              "the step gets the same path if finished work has used it.",
+              "the step gets the same path; with on_replay = 'repeat', only if finished work has "
+              "used it.",
           .options = {},
           .returns = {"string", "the directory's absolute path"},
           .errors = {Code::file_unwritable},

@@ -237,6 +237,10 @@ prove_upgrade_bitte() { with_tools node --test tests/recipes/bitte/upgrade_test.
 prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_repairs() { node --test tests/engine/store/released/repaired_payments_test.mjs; }
+prove_upgrade_payments() {
+  export RUNBOOK_RELEASED=c8d54039 # version 0.6.0
+  sh tests/real/setup.sh released && node --test tests/engine/store/released/closed_payments_test.mjs
+}
 prove_upgrade_calls() { offline node tests/conformance/released_calls_test.mjs; }
 prove_upgrade_root() {
   node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released

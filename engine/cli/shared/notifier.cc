@@ -15,7 +15,6 @@
 
 #include "engine/advice/correction_answers.h"
 #include "engine/advice/next_commands.h"
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/id.h"

@@ -23,9 +23,7 @@ constexpr Answers kInputAnswers{
      {Answer::cancel}}};
 constexpr std::string_view kInputPrevention =
     "set on_replay = 'reuse', but only on a step that never needs such a change";
-constexpr Answers kFileAnswers{{{Answer::other, "`--restore-files`"},
-                                {Answer::other, "`--rerun`"},
-                                {Answer::other, "`--accept-files`"}}};
+constexpr Answers kFileAnswers{{{Answer::other, "`--rerun`"}, {Answer::other, "`--accept-files`"}}};
 
 constexpr auto kStopTable = std::to_array<StopRow>({
     {.kind = StopKind::repeated_change,

@@ -105,7 +105,7 @@ void OutputCheck::load(SharedStore* shared, bool has_moved) {
 
 void OutputCheck::load_edits(SharedStore* shared) {
   const RecordedEdits recorded = recorded_edits(state_, options_.rerun);
-  if (recorded.last == 0) {
+  if (recorded.last == 0 && !is_compared_) {  // run_files() also needs the edits before a rewind
     return;
   }
   const std::string& run = run_.opened.id;

@@ -231,10 +231,9 @@ class RunActionReader {
     if (!form_.has(field)) {
       return {};
     }
-    const Suggestions all = conflict_answers(run_.state, run_.id, conflict);
-    Suggestions answers =
-        with_change_applied_first(run_.state, all);  // as the form has described them
-    append(answers, all);
+    // The answers as the form has described them.
+    const Suggestions answers =
+        with_change_applied_first(run_.state, conflict_answers(run_.state, run_.id, conflict));
     const auto answer = std::ranges::find(answers, form_.text(field), answer_name);
     if (answer == answers.end() || answer_options(run_.state, *answer).empty()) {
       reject(400, "the conflict has no such answer");

@@ -85,7 +85,7 @@ export function testSavedEdits(storeOf) {
     await ci.job(10, 'resume', '--rerun', 'two');
     assert.equal(ci.read('work/app.yaml'), 'shop:1\none\ntwo\n');
     await ci.job(0, 'rewind', '@last', '--to', 'one', '--yes');
-    await ci.job(10, 'resume', '--accept-changes'); // the discarded edits count as uncommitted changes
+    await ci.job(10, 'resume');
     await ci.job(0, ...APPROVE);
     assert.deepEqual(ci.done(), ['shop:1', 'one', 'two']);
   });
