@@ -49,7 +49,8 @@ Suggestions steps_for_cancelled(const RunState& state, const std::string& run, R
   const bool has_failed_handler = failed != nullptr && is_under(failed->path, "finally");
   Suggestions steps{{"resume", run, "continues the cancellation"}};
   if (has_failed_handler) {
-    steps.push_back(corrected);
+    const bool fails_again = Error::from_json(state.error).detail.contains("replayed");
+    steps.insert(fails_again ? steps.begin() : steps.end(), corrected);
     std::ranges::move(steps_for_failed(*failed, run), std::back_inserter(steps));
   }
   return steps;

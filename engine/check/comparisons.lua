@@ -27,11 +27,13 @@ local function check_codes(program)
   end
 end
 
---- Reports fields that are compared with `data.null`, because a null field reads as nil.
+--- Reports fields that are compared with `data.null`, because a null field reads as nil. A field to which the
+--- program itself assigns `data.null` keeps that value.
 local function check_nulls(program)
   local data = program.modules.data
   for _, comparison in ipairs(program.nulls) do
-    if data and shapes.root(comparison.owner) == shapes.root(data) then
+    if data and shapes.root(comparison.owner) == shapes.root(data)
+      and shapes.root(comparison.shape) ~= shapes.root(shapes.field(data, 'null')) then
       program:report(comparison.file, comparison.tree, 'RB0206',
         'a null field reads as nil, and never equals data.null; use data.is_null(VALUE)')
     end

@@ -166,9 +166,9 @@ local function field_name(tree)
 end
 
 --- Notes a comparison of a named field with `OWNER.null`.
-local function note_null_comparison(walker, field, null)
+local function note_null_comparison(walker, field, null, shape)
   if field_name(field) and field_name(null) == 'null' then
-    walker.program:note('nulls', { owner = null.base, tree = field[2], file = walker.file })
+    walker.program:note('nulls', { owner = null.base, shape = shape, tree = field[2], file = walker.file })
   end
 end
 
@@ -184,8 +184,8 @@ function expressions.Op(walker, tree)
   elseif operator == 'concat' then
     return { text = true, loose = true }
   elseif COMPARES[operator] then
-    note_null_comparison(walker, tree[2], tree[3])
-    note_null_comparison(walker, tree[3], tree[2])
+    note_null_comparison(walker, tree[2], tree[3], left)
+    note_null_comparison(walker, tree[3], tree[2], right)
     local word = tree[3].tag == 'String' and tree[3] or tree[2].tag == 'String' and tree[2]
     if word then
       walker.program:note('comparisons', { shape = word == tree[3] and left or right, tree = word, file = walker.file })

@@ -48,37 +48,6 @@ bool has_replayed_last_step(const Session& session) {
   return last == nullptr || has_replayed(session, *last);
 }
 
-/// Stops the cancel if the replay has ended before the recorded steps did, because it would miss
-/// the finally handlers that the recipe registers later.
-void check_replay(const PreparedRun& run, const RunOptions& options,
-                  const std::optional<Error>& failure, const std::optional<Error>& last_error) {
-  const Session& session = run.parts.session;
-  const RunState& state = session.state();
-  if (!cancel_needs_recipe(run.opened, state) || has_replayed_all_steps(session)) {
-    return;
-  }
-  const bool fails_outside_steps = failure && failure->path.empty();
-  // After a rewind, the remaining results need not fit together, and no edit would help.
-  const bool was_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
-  const bool is_known = failure && last_error && failure->message == last_error->message;
-  const bool lacks_steps = options.accept_changes && !has_replayed_last_step(session);
-  if (!was_rewound && (lacks_steps || (fails_outside_steps && !is_known))) {
-    Error error(Code::finally_missing,
-                fmt::format("the cancel cannot find all finally handlers, because the {} recipe {}",
-                            options.accept_changes ? "current" : "stored",
-                            fails_outside_steps ? "fails: " + failure->message
-                                                : "does not have the steps of this run"));
-    advise_on_failed_recipe(error, options);
-    throw SessionStop(RunPhase::failed, std::move(error));
-  }
-  if (fails_outside_steps) {
-    session.warn(
-        "failed_replay",
-        fmt::format("the replay of the recipe has failed, so no later finally handler runs: {}",
-                    failure->message));
-  }
-}
-
 }  // namespace
 
 void request_cancel(EngineParts& parts) {
@@ -131,12 +100,42 @@ std::optional<Error> last_recipe_error(const RunState& state) {
   return Error::from_json(state.error);
 }
 
+void check_finally_replay(const PreparedRun& run, const RunOptions& options,
+                          const std::optional<Error>& failure,
+                          const std::optional<Error>& last_error) {
+  const Session& session = run.parts.session;
+  const RunState& state = session.state();
+  if (!cancel_needs_recipe(run.opened, state) || has_replayed_all_steps(session)) {
+    return;
+  }
+  const bool fails_outside_steps = failure && failure->path.empty();
+  // After a rewind, the remaining results need not fit together, and no edit would help.
+  const bool was_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
+  const bool is_known = failure && last_error && failure->message == last_error->message;
+  const bool lacks_steps = options.accept_changes && !has_replayed_last_step(session);
+  if (!was_rewound && (lacks_steps || (fails_outside_steps && !is_known))) {
+    Error error(Code::finally_missing,
+                fmt::format("cannot find all finally handlers, because the {} recipe {}",
+                            options.accept_changes ? "current" : "stored",
+                            fails_outside_steps ? "fails: " + failure->message
+                                                : "does not have the steps of this run"));
+    advise_on_failed_recipe(error, options);
+    throw SessionStop(RunPhase::failed, std::move(error));
+  }
+  if (fails_outside_steps) {
+    session.warn(
+        "failed_replay",
+        fmt::format("the replay of the recipe has failed, so no later finally handler runs: {}",
+                    failure->message));
+  }
+}
+
 Task<void> replay_for_cancel(PreparedRun& run, const RunOptions& options,
                              const std::optional<Error>& last_error) {
   const Session& session = run.parts.session;
   try {
     const std::optional<Error> failure = co_await replay_stored_recipe(run);
-    check_replay(run, options, failure, last_error);
+    check_finally_replay(run, options, failure, last_error);
   } catch (const SessionStop& stop) {
     const bool is_end_of_run =
         std::ranges::none_of(session.state().steps, is_started_recipe_step) ||

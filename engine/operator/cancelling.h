@@ -35,6 +35,12 @@ bool is_cancelled(const RunState& state);
 /// Returns the error that ended the latest session, if that session executed the recipe.
 std::optional<Error> last_recipe_error(const RunState& state);
 
+/// Throws SessionStop if the replay of a cancel or an undo has ended before the recorded steps did,
+/// because it would miss the finally handlers that the recipe registers later.
+void check_finally_replay(const PreparedRun& run, const RunOptions& options,
+                          const std::optional<Error>& failure,
+                          const std::optional<Error>& last_error);
+
 /// Replays the recipe to collect its finally functions. If a read outside steps fails, such as in
 /// `setup`, the later ones cannot be found, so this throws SessionStop. It only warns if no step
 /// has started, or if the run itself stopped there with `last_error` and started no step after it.

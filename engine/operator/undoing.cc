@@ -18,6 +18,7 @@
 #include "engine/journal/rewind.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/undo_order.h"
+#include "engine/operator/cancelling.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
@@ -113,6 +114,9 @@ Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options) {
       session.notice("the edited recipe raised an error: " + failure->message);
     }
     refuse_undo(options, missing, failure);
+  }
+  if (!state.finished && !state.is_reopened_by_undo) {  // otherwise the handlers have run
+    check_finally_replay(run, options, failure, last_recipe_error(state));
   }
   co_return undos;
 }

@@ -1,6 +1,5 @@
 // Steps whose new attempt has a conflict. The resume stops, and --reuse leaves the files `reused`.
 // With --repeat, it ends with `repeatedExit` (default: 0), and leaves the files `repeated`.
-import assert from 'node:assert/strict';
 
 import { sampledTest as test } from '../../support/share.mjs';
 import { asks, assertFiles, create, exits, failAndRepair, reuseAll } from './session.mjs';

@@ -31,6 +31,7 @@ for (const expression of [
   'other.null ~= row.next',
   'data.is_null(row.next)',
   '{ next = data.null }',
+  '(function() local own = { last = data.null } return own.last == data.null end)()',
   '(function() for _, value in pairs(row) do return value == data.null end end)()',
 ]) {
   test(`${expression} is accepted`, async (t) => {

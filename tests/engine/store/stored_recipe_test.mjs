@@ -112,3 +112,14 @@ test('a cancel and an undo do not wait for their own command in setup', async (t
   await project.exits(0, 'runbook undo @last --yes');
   assert.deepEqual(project.lines('effects'), ['add', 'lock', 'unlock', 'remove']);
 });
+
+test('an undo with --except stops if a failure of the recipe hides a handler', async (t) => {
+  const add = "step('add', { undo = function() effect 'remove' end }, function() effect 'add' end)";
+  const project = await unfinishedRun(t, `${LOCK} ${add} ${TUNNEL} gate 'go'`);
+  const undo = 'runbook undo @last --yes --except add --accept-changes';
+  edit(project, `${LOCK} error 'mistake' ${add} ${TUNNEL} gate 'go'`);
+  assert.match(await project.exits(12, undo), /RB1228/);
+  edit(project, `${LOCK} ${add} ${TUNNEL} gate 'go'`);
+  await project.exits(0, undo);
+  assert.deepEqual(project.lines('effects'), ['lock', 'add', 'open', 'close', 'unlock']);
+});
