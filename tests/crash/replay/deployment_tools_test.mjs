@@ -91,9 +91,11 @@ test('kubectl and helm', async (suite) => {
     await startOver(project, await asks(project, 'rollback'));
     assert.equal(await kubectl(IMAGE), 'v2');
   });
-  await scenario('rollout_undo of an apply that is repeated does not', OLD + step('s', `deploy 'v2' ${UNDO}`), null, async (project, kubectl) => {
+  await scenario('a resume can repeat an apply after its rollout_undo', OLD + step('s', `deploy 'v2' ${UNDO}`), null, async (project, kubectl) => {
     await failAndRepair(project);
-    await exits(project, 0, 'resume');
+    await asks(project, 'rollback');
+    await asks(project, 'repeated_change', 'resume --reuse s');
+    await exits(project, 0, 'resume --repeat s');
     assert.equal(await kubectl(IMAGE), 'v2');
   });
 
@@ -156,7 +158,8 @@ test('nomad', async (suite) => {
       project.write(`${tag}.json`, JSON.stringify({ Job: { ID: project.id, Type: 'batch', TaskGroups } }));
     }
     await failAndRepair(project);
-    assert.match((await asks(project, 'rollback')).report, /nomad.*revert .* may have rolled back/);
+    await asks(project, 'changed_read');
+    assert.match((await asks(project, 'rollback', 'resume --repeat s')).report, /nomad.*revert .* may have rolled back/);
   });
 
   await suite.test('a plan whose job was registered is kept', async (t) => {

@@ -76,7 +76,8 @@ safeTest('a reservation that was never published is superseded, and a published 
   project.recipe({ file: 'recipe.lua/batch.json' });
   await project.run(1, '--fresh');
   project.recipe({ file: 'batch.json' });
-  assert.match(await project.resume(1), /file, nonce or safe_tx_gas has changed/);
+  assert.match(await project.resume(11), /the code of "change\/reserve" has changed/);
+  assert.match(await project.resume(1, '--reuse', 'change/reserve'), /file, nonce or safe_tx_gas has changed/);
   await project.resume(10, '--rerun', 'change');
   assert.equal(JSON.parse(project.read('batch.json')).transactions.length, 1);
   project.recipe();
@@ -99,14 +100,15 @@ safeTest('changed calls never get the outcome of the earlier ones', async (proje
   await project.run(10);
   await project.execute();
   project.recipe({ calls: BATCH, after: `gate 'finish'` });
-  assert.match(await project.resume(1), /the calls have changed.*--rerun change /);
+  assert.match(await project.resume(11), /the code of "change\/reserve", "change\/publish" has changed/);
+  assert.match(await project.resume(1, '--reuse', 'change/reserve', '--reuse', 'change/publish'), /the calls have changed.*--rerun change /);
   assert.match(await project.resume(1, '--rerun', 'change/reserve'), mixed);
   await project.resume(10, '--rerun', 'change');
   assert.deepEqual(project.nonces(), [0, 1]);
   await project.execute();
   await project.resume(10);
   project.recipe({ calls: `{ to = '${COUNTER}' }`, after: `gate 'finish'` });
-  assert.match(await project.resume(1, '--rerun', 'change/reserve', '--rerun', 'change/publish'), mixed);
+  assert.match(await project.resume(1, '--rerun', 'change/reserve', '--rerun', 'change/publish', '--reuse', 'change/result'), mixed);
   await project.expect(0, 'cancel', '@last');
 });
 
@@ -279,7 +281,7 @@ safeTest('a Builder file has no hash, and is recognized at any nonce and with an
   project.recipe({ calls: BATCH, file: 'out/batch.json' });
   const output = await project.run(10);
   assert.match(output, /can be executed twice/);
-  assert.doesNotMatch(output, /hash|(?<!genesis.{3})0x\w{64}/i);
+  assert.doesNotMatch(output, /hash|(?<!genesis=)0x\w{64}/i);
   const { version, chainId, createdAt, meta, transactions } = JSON.parse(project.read('out/batch.json'));
   assert.deepEqual([version, chainId, typeof createdAt, meta.createdFromSafeAddress], ['1.0', '31337', 'number', safe.address]);
   assert.deepEqual(transactions[1], { to: COUNTER, value: '0', data: '0xabcdef' });
