@@ -32,7 +32,6 @@ void OldRunRules::add_session(Sequence start, const Json& options) {
   setup_returns_null |= first_edition < 3;
   undoes_latest_only |= first_edition < 4 && options.contains("undo");
   unguarded_sessions.add_session(start, edition < 2);
-  implicit_waivers.add_session(start, edition < 3);
   unrecorded_secrets.add_session(start, edition < 4);
 }
 

@@ -33,8 +33,6 @@ struct OldRunRules {
   /// These sessions continued beside a newer run without asking, and may not have recorded their
   /// edits of tracked files.
   SessionRange unguarded_sessions{};
-  /// These sessions recorded a deployment as waived without `on_replay = 'reuse'`.
-  SessionRange implicit_waivers{};
   /// These sessions did not record which secrets their steps used.
   SessionRange unrecorded_secrets{};
 

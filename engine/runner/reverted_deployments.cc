@@ -72,17 +72,8 @@ OutdatedWork reverted_finding(Session& session, const DeploymentHistory& history
                       : fmt::format("{} was reverted to its state before step \"{}\"",
                                     last.value.name, reverted),
       .rewind_to = last.value.is_partial && reverted != last.scope ? reverted : ""};
-  const bool is_waived = last.value.is_waived &&
-                         !session.state().old_rules.implicit_waivers.contains(last.value.sequence);
-  const auto accept = [&session, conflict, last, is_waived] {
-    if (is_waived) {  // no operator has seen it
-      session.warn(stop_name(conflict.kind), ForeignText{conflict.text}, conflict.step);
-    }
-    stop_checking_deployment(session, last.key);
-  };
   return {.conflict = conflict,
-          .on_replay = is_waived ? OnReplay::reuse : OnReplay::ask,
-          .accept = accept};
+          .accept = [&session, key = last.key] { stop_checking_deployment(session, key); }};
 }
 
 }  // namespace

@@ -186,9 +186,6 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     thrown = std::current_exception();
   }
   const bool is_traced = attempt.replay && attempt.replay->must_end(!thrown);
-  if (thrown) {
-    RollbackWatch::of(session).note_failed_step(attempt);
-  }
   if (is_traced || thrown) {
     thrown = co_await end_replay(attempt, thrown);
   }

@@ -6,7 +6,7 @@ local error, pcall, require, unknowns = error, pcall, require, capture.unknowns
 local MOST_UNKNOWN_RESULTS = 1000
 
 local host, replaced = {}, {}
-local scope, on_replay, item_path = native.scope, nil, ''
+local scope, item_path = native.scope, ''
 local unknown_results, has_guessed, is_over = 0, false, false
 
 local function finish(reason)
@@ -63,13 +63,13 @@ local function count_unknown_result()
 end
 
 --- Calls `fn` in the scope `path`, and returns as pcall does.
-local function enter(path, policy, fn, ...)
-  local outer, outer_policy = scope, on_replay
+local function enter(path, fn, ...)
+  local outer = scope
   local function leave(...)
-    scope, on_replay = outer, outer_policy
+    scope = outer
     return unless_over(...)
   end
-  scope, on_replay = path, policy
+  scope = path
   return leave(pcall(fn, ...))
 end
 
@@ -81,14 +81,13 @@ local function raising(ok, ...)
 end
 
 --- Returns 'ok' and the step's result, or 'failed' or 'tolerated' and its error.
-local function request(path, options, snapshot, fn, ...)
-  local policy = options and options.on_replay or on_replay
+local function request(path, snapshot, fn, ...)
   local is_wanted, has_wanted_steps = native.wanted(path)
-  if is_wanted and fn and native.report(path, snapshot(), policy) then
+  if is_wanted and fn and native.report(path, snapshot()) then
     finish 'done'
   end
   if has_wanted_steps and fn then
-    enter(path, policy, fn, ...) -- after an error, its remaining steps are reported as not compared
+    enter(path, fn, ...) -- after an error, its remaining steps are reported as not compared
   end
   local status, value = native.result(path)
   if status == 'changing' then
@@ -102,7 +101,7 @@ end
 function host.step(name, options, fn)
   local path = native.path(scope, name)
   native.reach(path, item_path, options and options.renamed_from)
-  local status, value, is_pending = request(path, options, function()
+  local status, value, is_pending = request(path, function()
     return capture.snapshot(fn)
   end, fn)
   if is_pending then
@@ -117,10 +116,10 @@ function host.question(_, name, _, options)
 end
 
 function host.group(name, fn)
-  return raising(enter(native.path(scope, name), on_replay, fn))
+  return raising(enter(native.path(scope, name), fn))
 end
 
-function host.fan_out(name, options, _, _, keys, items, fn, renamed_from, rollout)
+function host.fan_out(name, _, _, _, keys, items, fn, renamed_from, rollout)
   local loop = native.path(scope, name)
   local results, tolerated, failure, shared = {}, {}, nil, nil
   local uses_item = fn and capture.has_parameters(fn)
@@ -130,7 +129,7 @@ function host.fan_out(name, options, _, _, keys, items, fn, renamed_from, rollou
     local item = items[index]
     item_path = native.path(loop, key, true)
     native.reach(item_path, item_path, renamed_from)
-    local status, value = request(item_path, options, function()
+    local status, value = request(item_path, function()
       shared = fn and shared or capture.snapshot(fn or item)
       return native.node('item', { '*', shared, 'item', capture.snapshot(uses_item and item) })
     end, fn or item, item, key)
@@ -142,7 +141,7 @@ function host.fan_out(name, options, _, _, keys, items, fn, renamed_from, rollou
   end
   item_path = outer_item
   for _, path in ipairs(rollout and rollout.check and native.children(loop, false) or {}) do
-    request(path, options, function() return capture.snapshot(rollout.check) end, rollout.check, opaque())
+    request(path, function() return capture.snapshot(rollout.check) end, rollout.check, opaque())
   end
   raising(not failure, failure)
   return results, rollout and tolerated
@@ -164,14 +163,13 @@ function host.run_recipe(recipe, parameters, options)
     path = native.path(scope, (tostring(recipe):match '[^/]*$':gsub('%.lua$', '')))
   end
   native.reach(path, item_path, options and options.renamed_from)
-  if native.wanted(path) and native.report(path, capture.snapshot(parameters), on_replay) then
+  if native.wanted(path) and native.report(path, capture.snapshot(parameters)) then
     finish 'done'
   end
   return outputs or unknown(native.pending)
 end
 
-function host.recipe(header)
-  on_replay = header.on_replay or on_replay
+function host.recipe()
   return native.parameters
 end
 
@@ -266,7 +264,7 @@ end
 
 -- A library that a step requires is stored only if the step got that far.
 function capture.require(name)
-  local ok, module = enter('(library)', on_replay, replaced.require, name)
+  local ok, module = enter('(library)', replaced.require, name)
   return ok and module or unknown(native.pending)
 end
 

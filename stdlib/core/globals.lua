@@ -53,7 +53,7 @@ end
 ---   repeat the call, or fail the step
 --- @field on_replay? 'reuse'|'repeat'|'ask' if a new attempt conflicts with an earlier one: use the earlier result,
 ---   make the call again, or let the operator decide (default: as in the enclosing step or the recipe's header).
----   'reuse' also keeps the step's work after a changed input, a rollback or a reverted deployment
+---   'reuse' also keeps the step's work after a change of a file that Git does not track
 --- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
 --- @field reads? boolean true if the whole step is read-only; each attempt then repeats its commands
 

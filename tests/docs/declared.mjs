@@ -137,7 +137,7 @@ export function stopTable() {
 const ON_REPLAY = {
   Ignored: undefined,
   Decides: "`'reuse'` or `'repeat'` answers in advance",
-  "'reuse' continues": "`'reuse'` turns the check off",
+  "'reuse' accepts untracked files": "`'reuse'` accepts a change of a file that Git does not track",
 };
 
 /** The paragraph and list that open a stop's section in docs/stops.md. */

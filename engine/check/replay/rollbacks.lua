@@ -13,7 +13,6 @@ local MODULE_ROLLBACKS = { ['helm.rollback'] = true, ['kubectl.rollout_undo'] = 
 local ADVICE = [[
 End the run after a rollback:
   if not ok then step('roll back', …) fail { 'rolled back', final = true } end]]
-local UNLESS_REPORT = "\nIf the call only reports the failure, set on_replay to 'reuse'."
 
 local M = {}
 
@@ -60,11 +59,7 @@ function M.note_raise(trace, name)
     if change and reaction and dependence == 'falsy' then
       local message = ('a resume does not repeat %s on line %d, which %s may have rolled back'):format(
         change.name, change.call.tree.line, reaction.name)
-      if MODULE_ROLLBACKS[reaction.name] then
-        trace.program:warn(reaction.call.file, reaction.call.tree, message, ADVICE)
-      elseif not reaction.step.decision or reaction.step.decision == 'repeat' then
-        trace.program:warn(reaction.call.file, reaction.call.tree, message, ADVICE .. UNLESS_REPORT)
-      end
+      trace.program:warn(reaction.call.file, reaction.call.tree, message, ADVICE)
     end
   end
 end

@@ -74,7 +74,8 @@ std::string answers_text(const StopRow& row) {
 }
 
 std::string stop_text(const StopRow& row) {
-  constexpr std::array<std::string_view, 3> kPolicy{"Ignored", "'reuse' continues", "Decides"};
+  constexpr std::array<std::string_view, 3> kPolicy{"Ignored", "'reuse' accepts untracked files",
+                                                    "Decides"};
   return fmt::format(
       "\n{}: {}, exit code {}\n  Condition: {}\n  Answers: {}\n  Unattended: {}\n  on_replay: {}\n",
       row.name, row.code ? code_text(*row.code) : "no error",

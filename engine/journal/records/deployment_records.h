@@ -17,11 +17,10 @@ struct ContentChange {
   std::string after{};
   bool is_once = true;
   bool is_partial = false;
-  bool is_waived = false;  ///< see waives_checks()
-  Sequence sequence = 0;   ///< the journal's last event when the change finished
+  Sequence sequence = 0;  ///< the journal's last event when the change finished
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ContentChange, name, system, primitive, options, before, after,
-                                   is_once, is_partial, is_waived, sequence)
+                                   is_once, is_partial, sequence)
 
 /// The facts that stay true when a step starts over.
 struct DeploymentStatus {

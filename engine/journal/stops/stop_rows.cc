@@ -22,7 +22,7 @@ constexpr Answers kInputAnswers{
      {Answer::update_inputs},
      {Answer::cancel}}};
 constexpr std::string_view kInputPrevention =
-    "set on_replay = 'reuse', but only on a step that never needs such a change";
+    "if the step reads live data that Git does not track, set on_replay = 'reuse' on it";
 constexpr Answers kFileAnswers{{{Answer::other, "`--rerun`"}, {Answer::other, "`--accept-files`"}}};
 
 constexpr auto kStopTable = std::to_array<StopRow>({
@@ -109,15 +109,13 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .prevention = "load the file in one transaction, and set on_replay = 'repeat' on this step"},
     {.kind = StopKind::rollback,
      .name = "rollback",
-     .on_replay = Policy::waives,
      .condition = "A side effect after a failure may have rolled back a finished change",
      .answers = {{{Answer::cancel, "if the change was rolled back: "},
                   {Answer::reuse,
                    "if nothing was rolled back: continues without repeating the change"},
                   {Answer::start_over, "to make the change again: "}}},
      .prevention = "end a rollback with fail { 'rolled back', final = true }. If the calls only "
-                   "report the failure, write on_fail({ reverts = false }, fn), or set on_replay = "
-                   "'reuse'"},
+                   "report the failure, write on_fail({ reverts = false }, fn)"},
     {.kind = StopKind::module_rollback,
      .name = "module_rollback",
      .condition = "The run has rolled back its own deployment with a module's function. JSON "
@@ -125,7 +123,6 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .answers = {{{Answer::cancel}, {Answer::start_over}}}},
     {.kind = StopKind::reverted_deployment,
      .name = "reverted_deployment",
-     .on_replay = Policy::waives,
      .is_about_finished_work = true,
      .condition = "A Helm release, Nomad job or Kubernetes workload that the run has deployed is "
                   "gone, or is again as it was before",
@@ -133,7 +130,7 @@ constexpr auto kStopTable = std::to_array<StopRow>({
                    "if the remaining steps do not need it: continues without deploying it again"},
                   {Answer::start_over, "to deploy it again: "}}},
      .prevention = "use the module's own function for a removal or rollback that is part of the "
-                   "procedure, or set on_replay = 'reuse' on this step"},
+                   "procedure"},
     {.kind = StopKind::failed_command,
      .name = "failed_command",
      .code = Code::command_unconfirmed,
@@ -217,7 +214,7 @@ constexpr auto kStopTable = std::to_array<StopRow>({
                   {Answer::other, "`--accept-files`"}}}},
     {.kind = StopKind::changed_input,
      .name = "changed_input",
-     .on_replay = Policy::waives,
+     .on_replay = Policy::accepts_untracked,
      .is_about_finished_work = true,
      .condition = "A project file has changed between sessions or at a prompt, after a finished "
                   "step or non-idempotent call used it",
@@ -225,7 +222,7 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .prevention = kInputPrevention},
     {.kind = StopKind::changed_command_input,
      .name = "changed_command_input",
-     .on_replay = Policy::waives,
+     .on_replay = Policy::accepts_untracked,
      .is_about_finished_work = true,
      .condition = "A tracked file that a finished step's command has read, or that step's code, "
                   "has changed between sessions or at a prompt",
@@ -233,14 +230,12 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .prevention = kInputPrevention},
     {.kind = StopKind::edited_value,
      .name = "edited_value",
-     .on_replay = Policy::waives,
      .condition = "A finished step has used a value, helper or result that has changed, or now "
                   "follows an inserted step. JSON reports this as `changed_command_input`",
      .answers = kInputAnswers},
     {.kind = StopKind::file_without_git,
      .name = "file_without_git",
      .only_at_terminal = true,
-     .on_replay = Policy::waives,
      .condition = "In a project without Git, a file that a finished step's command has read has a "
                   "new time of change. JSON reports this as `changed_command_input`",
      .answers = kInputAnswers},
@@ -264,7 +259,6 @@ constexpr auto kStopTable = std::to_array<StopRow>({
     {.kind = StopKind::stored_secret,
      .name = "stored_secret",
      .code = Code::secret_changed,
-     .on_replay = Policy::waives,
      .condition = "A secret parameter without `may_change` has changed after a finished step with "
                   "side effects used it",
      .answers = {{{Answer::update_inputs}, {Answer::other, "`--may-change NAME`"}}}},

@@ -21,10 +21,9 @@ StopKind stored_stop_kind(std::string_view name) {
 
 bool must_stop(StopKind kind, const StopCase& found) {
   const StopRow& row = stop_row(kind);
-  const bool is_waived =
-      (row.on_replay == StopRow::Policy::waives && waives_checks(found.on_replay)) ||
-      (row.on_replay == StopRow::Policy::decides && found.on_replay != OnReplay::ask);
-  return !is_waived && (found.has_terminal || !row.only_at_terminal);
+  const bool is_decided =
+      row.on_replay == StopRow::Policy::decides && found.on_replay != OnReplay::ask;
+  return !is_decided && (found.has_terminal || !row.only_at_terminal);
 }
 
 }  // namespace runbook

@@ -79,9 +79,9 @@ struct StopAnswer {
 };
 
 struct StopRow {
-  /// The role of `on_replay`. `waives`: see waives_checks(). `decides`: 'reuse' and 'repeat'
-  /// continue, and 'ask' stops.
-  enum class Policy : std::uint8_t { none, waives, decides };
+  /// The role of `on_replay`. `decides`: 'reuse' and 'repeat' continue, and 'ask' stops.
+  /// `accepts_untracked`: with 'reuse', a changed file that Git does not track is no finding.
+  enum class Policy : std::uint8_t { none, accepts_untracked, decides };
 
   StopKind kind;
   std::string_view name;  ///< stored, and printed in JSON
@@ -110,14 +110,8 @@ struct StopCase {
   bool has_terminal = false;
 };
 
-/// Returns whether this `on_replay` turns off the checks for changed inputs, rollbacks and reverted
-/// deployments. 'repeat' decides only the conflicts within a step.
-inline bool waives_checks(OnReplay on_replay) {
-  return on_replay == OnReplay::reuse;
-}
-
 /// Returns whether a finding that no flag has answered stops the session. Always true for a row
-/// that has neither a policy nor `only_at_terminal`, so its check need not call this.
+/// without `decides` and `only_at_terminal`, so its check need not call this.
 bool must_stop(StopKind kind, const StopCase& found);
 
 }  // namespace runbook

@@ -109,8 +109,7 @@ void add_secret_parameters(const Session& session, const Json& value,
 /// A pure call counts too, because its result may be the secret in another encoding.
 void track_secrets(Session& session, const Scope& scope, const Json& options) {
   if (session.vault.empty() || scope.mode != Mode::act || !scope.in_step() ||
-      session.dry_run != nullptr || session.settings.replay_only ||
-      waives_checks(scope.attempt->on_replay)) {
+      session.dry_run != nullptr || session.settings.replay_only) {
     return;
   }
   if (const StepState* step = session.state().find_step(scope.attempt->path)) {
@@ -149,7 +148,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                  .is_once = effect == Effect::once,
                  .is_command = options.contains("argv") || options.contains("script"),
                  .is_nested = is_call_of_module(attempt),
-                 .keeps_result = waives_checks(attempt.on_replay)};
+                 .keeps_result = attempt.on_replay == OnReplay::reuse};
   if (!call.is_nested) {
     call.may_save = options.contains("stdout_file") || (call.has_effect && names_backup(options));
     call.may_generate = options.contains("keep") || function.name == "random";

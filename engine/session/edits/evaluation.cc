@@ -199,14 +199,10 @@ class EvaluationPass {
     return 0;
   }
 
-  // report(path, node, on_replay): whether that was the last wanted path
+  // report(path, node): whether that was the last wanted path
   int report(lua_State* L) {
     const std::string path = lua::text_at(L, 1);
     const auto snapshot = static_cast<ValueGraph::Id>(lua_tointeger(L, 2));
-    const std::string name = lua::text_at(L, 3);
-    if (name.empty() ? waives_checks(session_.root.on_replay) : name == "reuse") {
-      result_.waived.insert(path);
-    }
     if (recipe_.changes_result && recipe_.changes_result(path, snapshot)) {
       changing_.insert(path);
     }

@@ -51,7 +51,6 @@ struct Evaluation {
   bool has_changed_setup = false;
   std::set<std::string> after_changed_setup;  ///< the wanted paths that may depend on its result
   std::map<std::string, ValueGraph::Id> snapshots;  ///< of the wanted paths that it has reached
-  std::set<std::string> waived;                ///< those whose `on_replay` turns the comparison off
   std::set<std::string> awaited;               ///< the reruns, and new steps before a wanted one
   std::map<std::string, std::string> sources;  ///< the loaded files
   std::string problem;                         ///< why it has ended early

@@ -47,7 +47,7 @@ std::set<std::string> steps_with_old_secret(const Session& session, const RunOpt
   const auto may_have_stored_it = [&](const StepState& step) {
     const StepUsage* usage = history.usage_of(step);
     if (state.old_rules.unrecorded_secrets.contains(step.finished)) {
-      return history.may_have_effect(step) && (usage == nullptr || !usage->keeps_result);
+      return history.may_have_effect(step);
     }
     return usage != nullptr && usage->has_effect && usage->secrets.contains(secret);
   };

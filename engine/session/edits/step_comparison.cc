@@ -58,15 +58,12 @@ std::size_t session_of_event(const RunState& state, Sequence event) {
 
 /// Returns the wanted steps by the sessions in which they finished or were accepted.
 std::map<std::size_t, EvaluatedRecipe> steps_by_baseline(const RunState& state,
-                                                         const EvaluatedRecipe& recipe,
-                                                         const std::set<std::string>& waived) {
+                                                         const EvaluatedRecipe& recipe) {
   const InputHistory history(state);
   std::map<std::size_t, EvaluatedRecipe> by_session;
   for (const std::string& path : recipe.wanted) {
     const StepState& step = *state.find_step(path);
-    const StepUsage* usage = history.usage_of(step);
-    const bool is_kept = usage != nullptr && usage->keeps_result;
-    if (waived.contains(path) || is_kept || history.current_at(step) >= state.starts.back()) {
+    if (history.current_at(step) >= state.starts.back()) {
       continue;
     }
     for (const Sequence event : {step.finished, history.current_at(step)}) {
@@ -200,7 +197,7 @@ void StepComparison::compare_order(EvaluatedRecipe recipe, const Evaluation& now
   Insertions insertions = find_insertions(context_.parts.session, now, recipe.wanted);
   std::erase_if(recipe.wanted, [&](const std::string& path) { return !insertions.contains(path); });
   std::set<std::string> compared;
-  for (const auto& [session, earlier] : steps_by_baseline(state_, recipe, now.waived)) {
+  for (const auto& [session, earlier] : steps_by_baseline(state_, recipe)) {
     EvaluatedRecipe then = baseline(earlier, session, true);
     then.current = &now;
     remove_known_insertions(insertions, evaluate_recipe(context_, then), earlier.wanted);
@@ -221,14 +218,10 @@ ComparedSteps StepComparison::compare_with_baselines() {
   std::ranges::reverse(recipes);  // a caller adds to the findings of the recipes that it calls
   for (EvaluatedRecipe& recipe : recipes) {
     Evaluation now = recipe.wanted.empty() ? Evaluation() : evaluate_recipe(context_, recipe);
-    for (const auto& [session, earlier] : steps_by_baseline(state_, recipe, now.waived)) {
+    for (const auto& [session, earlier] : steps_by_baseline(state_, recipe)) {
       compare_baseline(earlier, session, now, result);
     }
     finished.insert(recipe.wanted.begin(), recipe.wanted.end());
-    for (const std::string& path : now.waived) {
-      result.findings.try_emplace(path);
-      finished.erase(path);
-    }
     result.awaited.merge(now.awaited);
     result.sources.merge(now.sources);
     const std::size_t own_steps = recipe.wanted.size();

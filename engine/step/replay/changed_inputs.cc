@@ -290,7 +290,6 @@ void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const C
   finding.conflict.text =
       fmt::format("{} has changed since the finished {} used it, and that call is not repeated",
                   one_line(files.front()), call.primitive);
-  finding.on_replay = attempt.on_replay;
   finding.accept = [&session, &attempt] { accept_call_inputs(session, attempt.path); };
   resolve_outdated_work(session, {finding});
 }

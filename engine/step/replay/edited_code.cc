@@ -25,10 +25,8 @@ void note_step_code(Session& session, const StepState* step, const StepSpec& spe
   if (step == nullptr || spec.body_hash == step->body || spec.body_hash == 0 || step->body == 0) {
     return;
   }
-  const OnReplay policy =
-      spec.options.on_replay == OnReplay::unset ? session.root.on_replay : spec.options.on_replay;
   if (session.is_replaying() && step->state == State::ok && !step->marked &&
-      !only_waits(step->kind) && !is_ending(step->path) && !waives_checks(policy) &&
+      !only_waits(step->kind) && !is_ending(step->path) &&
       is_project_code(session.settings.root, spec.site)) {
     session.replayed.edited[step->index] = spec.body_hash;
   }
@@ -44,15 +42,10 @@ void record_edited_code(Session& session) {
       session.journal.append(records::kEditedCode.event({state.last + 1, step->body}), step->path);
     }
   }
-  if (edited.empty()) {
-    return;
-  }
-  const InputHistory history(state);
   for (const auto& [index, body] : edited) {
     const StepState& step = state.steps[index];
-    const StepUsage* usage = history.usage_of(step);
     const auto known = records::kEditedCode.find(state, step.path);
-    if ((usage == nullptr || !usage->keeps_result) && (!known || known->second != body)) {
+    if (!known || known->second != body) {
       session.journal.append(records::kEditedCode.event({state.last + 1, body}), step.path);
     }
   }

@@ -15,8 +15,7 @@ namespace {
 /// Returns false if the finding needs an operator's decision.
 bool resolve_finding(Session& session, const OutdatedWork& finding) {
   const ReplayConflict& conflict = finding.conflict;
-  if (must_stop(conflict.kind, {.on_replay = finding.on_replay}) &&
-      reuse_flag_for(session.settings, conflict.step) == nullptr) {
+  if (reuse_flag_for(session.settings, conflict.step) == nullptr) {
     return false;
   }
   session.notice("keeping " + shown_step(session.state(), conflict.step) + ", although " +

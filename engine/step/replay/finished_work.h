@@ -10,7 +10,6 @@ namespace runbook {
 
 struct OutdatedWork {
   ReplayConflict conflict;  ///< its step did the work, and its row is_about_finished_work
-  OnReplay on_replay = OnReplay::ask;  ///< of that step
   /// Records that the work is kept, so that later sessions do not report the same finding.
   std::function<void()> accept{};
 };
@@ -18,7 +17,7 @@ struct OutdatedWork {
 /// Returns the name of --reuse that keeps this finished step; null if there is none.
 const std::string* reuse_flag_for(const SessionSettings& settings, const std::string& step);
 
-/// Accepts the findings that --reuse or `on_replay` answers. For the others, throws
+/// Accepts the findings that --reuse answers. For the others, throws
 /// SessionStop with one question for each of their steps.
 void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings);
 

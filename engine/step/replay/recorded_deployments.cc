@@ -125,8 +125,7 @@ class JournalDeploymentLog final : public DeploymentLog {
             .options = recordable(session_.vault, change.options),
             .before = {change.before},
             .is_once = change.is_once,
-            .is_partial = change.is_partial,
-            .is_waived = waives_checks(attempt_->on_replay)};
+            .is_partial = change.is_partial};
   }
 
   std::optional<ContentChange> checked_change(const std::string& step, const std::string& key,
@@ -169,7 +168,7 @@ class JournalDeploymentLog final : public DeploymentLog {
     if (!last) {
       record_change(step, key, std::move(change), status);
     } else if (change.is_partial && change.after == last->after &&
-               change.is_waived == last->is_waived && !checked_change(step, key, status)) {
+               !checked_change(step, key, status)) {
       session_.journal.append(kContentChange.event(change, key), step);
     }
   }

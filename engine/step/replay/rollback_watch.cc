@@ -8,7 +8,6 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/records/replay_warning.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/deployments.h"
 #include "engine/step/replay/trace_history.h"
@@ -127,9 +126,7 @@ void RollbackWatch::add_inside_step(std::vector<Rollback> found, const Attempt& 
     if (!rollback.needs_rewind) {
       rollback.restart = failed;
     }
-    if (must_stop(kind_of(rollback), {.on_replay = attempt.on_replay})) {
-      rollback.question = failed;
-    }
+    rollback.question = failed;
     record_rollback(session_.journal, rollback);
     undecided_.push_back(std::move(rollback));
   }
@@ -163,12 +160,6 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
   add_inside_step(std::move(found), attempt, causes.back()->end.sequence);
 }
 
-void RollbackWatch::note_failed_step(const Attempt& attempt) {
-  if (!is_ending(attempt.path)) {
-    failed_policy_ = attempt.on_replay;
-  }
-}
-
 void RollbackWatch::note_failed_run(const Error& error) {
   const RunState& state = session_.state();
   failed_work_ = outermost_work(state, error.path, "");
@@ -195,19 +186,9 @@ void RollbackWatch::update_failed_run() {
     rollback.failure = *run_failure_;
     rollback.needs_rewind = was_rethrown_;
     rollback.reacting_steps = listed_calls(changes_.since(*run_failure_, alerts_, true));
-    const OnReplay policy = failed_work_.empty() ? session_.root.on_replay : failed_policy_;
-    if (must_stop(kind_of(rollback), {.on_replay = policy})) {
-      rollback.question = failed_work_.empty() ? rollback.step : failed_work_;
-    }
+    rollback.question = failed_work_.empty() ? rollback.step : failed_work_;
     record_rollback(session_.journal, rollback);
   }
-}
-
-StopKind RollbackWatch::kind_of(const Rollback& rollback) const {
-  const bool is_by_module =
-      rollback.is_certain ||
-      !module_rollbacks(session_.state(), rollback.failed, rollback.failure).empty();
-  return is_by_module ? StopKind::module_rollback : StopKind::rollback;
 }
 
 void RollbackWatch::take_answers() {
@@ -263,8 +244,7 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
   }
   std::vector<Rollback> found = module_rollbacks(state, attempt.path, failure);
   const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, earlier);
-  if (found.empty() && !waives_checks(attempt.on_replay) &&
-      (has_failed || reaction.ends_with_effect)) {
+  if (found.empty() && (has_failed || reaction.ends_with_effect)) {
     found = possible_rollback(attempt.path, failure, reaction.effects);
   }
   add_inside_step(std::move(found), attempt, failure);
@@ -311,24 +291,15 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
     record(Status::dismissed);
     return;
   }
-  if (must_stop(kind_of(rollback), {.on_replay = attempt.on_replay})) {
-    rollback.question = attempt.path;
-    record(Status::asked);
-    const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
-    conflicts.ask_about_rollback({.kind = StopKind::rollback,
-                                  .call = rollback.effects,
-                                  .text = rollback.summary(),
-                                  .can_reuse = !rollback.is_certain,
-                                  .rewind_to = rewinds ? rollback.restart : "",
-                                  .headline = rollback.text()});
-  }
-  rollback.question.clear();
-  rollback.continued_at = attempt.path;
-  record(Status::continued);
-  record_replay_warning(
-      session_.journal,
-      {rollback.step, stop_name(StopKind::rollback), rollback.effects, rollback.summary()}, 0);
-  session_.show(Notice::warning(stop_name(StopKind::rollback), rollback.text()));
+  rollback.question = attempt.path;
+  record(Status::asked);
+  const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
+  conflicts.ask_about_rollback({.kind = StopKind::rollback,
+                                .call = rollback.effects,
+                                .text = rollback.summary(),
+                                .can_reuse = !rollback.is_certain,
+                                .rewind_to = rewinds ? rollback.restart : "",
+                                .headline = rollback.text()});
 }
 
 void take_rollback_answers(Session& session) {

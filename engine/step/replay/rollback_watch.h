@@ -22,8 +22,6 @@ class RollbackWatch {
   void note_effect(const Attempt& attempt, std::string name);
   /// Records a rollback inside an attempt that has failed. `trace` includes that attempt.
   void note_failed_attempt(const Attempt& attempt, const replay::Trace& trace);
-  /// Notes the `on_replay` of a failed attempt. That of the outermost step comes last.
-  void note_failed_step(const Attempt& attempt);
   /// Notes the error that has escaped the recipe, before `on_fail` runs.
   void note_failed_run(const Error& error);
   /// Notes an `on_fail` step that the recipe has declared to revert nothing.
@@ -51,7 +49,6 @@ class RollbackWatch {
   std::vector<Rollback> possible_rollback(const std::string& failed, Sequence failure,
                                           const std::vector<std::string>& effects) const;
   void add_inside_step(std::vector<Rollback> found, const Attempt& attempt, Sequence failure);
-  StopKind kind_of(const Rollback& rollback) const;
   void decide(Attempt& attempt, Rollback& rollback);
 
   Session& session_;
@@ -59,8 +56,7 @@ class RollbackWatch {
   std::vector<Rollback> undecided_;
   std::vector<std::string> alerts_;
   std::optional<Sequence> run_failure_;
-  std::string failed_work_;  ///< the outermost step or loop around the run's error
-  OnReplay failed_policy_ = OnReplay::ask;
+  std::string failed_work_;    ///< the outermost step or loop around the run's error
   bool was_rethrown_ = false;  ///< the recipe caught the run's error before it escaped
 };
 

@@ -87,7 +87,7 @@ const KUBECTL = {
     steps: step('deploy', `k():patch('deployment/web', { spec = { template = { spec = { containers = { { name = 'web', image = 'v2' } } } } } })`),
     meanwhile: UNDO, answer: '--rerun',
   },
-  'kubectl: on_replay only warns': { header: `on_replay = 'reuse'`, meanwhile: UNDO, prints: /warning:.* was reverted/ },
+  'kubectl: on_replay does not answer': { header: `on_replay = 'reuse'`, meanwhile: UNDO, answer: '--rerun' },
   'kubectl: scaled and restarted': { meanwhile: 'kubectl scale deployment/web --replicas 1; kubectl rollout restart deployment/web' },
   'kubectl: an apply that is repeated': { steps: step('deploy', `k():apply 'v2.json' ${VERIFY}`), meanwhile: UNDO },
   'kubectl: changed back by the run': { steps: APPLY + step('back', `k():apply 'v1.json'`) },

@@ -148,10 +148,8 @@ test('undo and cancel do not ask about a rollback', async (t) => {
   }
 });
 
-test("on_replay = 'reuse' replaces the question with a warning", async (t) => {
-  const terminal = new TerminalRun(await failed(t, RETHROWN, 'reuse'), ['resume']);
-  await terminal.exits(0);
-  assert.match(terminal.screen, NAMES_BOTH);
+test("on_replay = 'reuse' does not answer the question", async (t) => {
+  assert.match((await asks(await failed(t, RETHROWN, 'reuse'), 'rollback')).report, NAMES_BOTH);
 });
 
 test('neither a rerun of the check nor a rename hides a rollback', async (t) => {
@@ -184,7 +182,7 @@ test('a rollback is reported if --reuse has skipped the idempotent change', asyn
 test("a rollback is reported if on_replay = 'reuse' has skipped the idempotent change", async (t) => {
   const revert = step('revert', `fs.write('live', 'v1')`);
   const project = await failed(t, { body: `fs.write('live', 'v2') ${guarded('verify()', revert)}` }, 'reuse');
-  assert.match((await exits(project, 0, 'resume')).report, /may have rolled back fs.write.*Check that/);
+  assert.match((await asks(project, 'rollback')).report, /may have rolled back fs.write/);
 });
 
 const KILLED_UNDO = `once 'echo v1 >live; kill -9 $$'`;

@@ -207,13 +207,13 @@ test('a warning is an annotation for GitHub, and is not in the JSON list of erro
   assert.equal((await project.runbook('check', 'a.lua', '-o', 'json')).stdout, '[]\n');
 });
 
-test("only 'reuse' turns off the warning about a rollback", async (t) => {
+test('on_replay does not turn off the warning about a rollback', async (t) => {
   const project = new Project(t);
-  for (const [header, warns] of [["on_replay = 'repeat'", true], ["on_replay = 'reuse'", false]]) {
+  for (const header of ["on_replay = 'repeat'", "on_replay = 'reuse'"]) {
     project.write('a.lua', `recipe { ${header} }\n${PRELUDE}step('deploy', function()
       process.sh 'upgrade'
       if not pcall(verify) then process.sh 'roll back' error 'unhealthy' end
     end)`);
-    assert.equal((await project.exits(0, 'check', 'a.lua')).includes('may have rolled back'), warns, header);
+    assert.match(await project.exits(0, 'check', 'a.lua'), /may have rolled back/, header);
   }
 });

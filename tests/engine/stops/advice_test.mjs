@@ -36,15 +36,6 @@ test('only the printed flag answers a rollback in advance', async (t) => {
   assert.doesNotMatch(await printed.exits(0, ...await printed.fails(ROLLBACK), '--reuse', 'check'), /warning/);
 });
 
-test("a resume stays first if on_replay = 'reuse' lets it pass the rollback", async (t) => {
-  const p = project(t, ROLLBACK, "recipe { on_replay = 'reuse' }");
-  const failure = await p.exits(1, 'run', 'r.lua');
-  assert.equal(next(failure)[0], 'resume RUN');
-  assert.doesNotMatch(failure, /choose one/);
-  p.write('online', '');
-  await p.exits(0, 'resume');
-});
-
 test('a rollback of the last change can be answered without repeating an earlier payment', async (t) => {
   const p = project(t, `step('pay', function() effect 'paid' end) ${ROLLBACK}`);
   const answers = ['cancel RUN', 'resume RUN --reuse check', 'resume RUN --from pay --yes'];

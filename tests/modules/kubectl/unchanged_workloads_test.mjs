@@ -1,4 +1,4 @@
-// What a resume checks after calls that left a workload unchanged, and which on_replay waives the check. kubectl is a fake.
+// What a resume checks after calls that left a workload unchanged. kubectl is a fake.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -54,15 +54,14 @@ for (const [call, body] of Object.entries({ apply: APPLY, patch: PATCH })) {
     'the same step': step('deploy', `${APPLY} ${body}`),
     'a finished step': DEPLOY + step('again', body),
     'the failed step': DEPLOY + step('again', `${body} verify()`),
-    'a step that waives the check': DEPLOY + step('again', body, `on_replay = 'reuse'`),
     on_fail: `on_fail(function() ${body} end) ${DEPLOY}`,
   })) {
     scenario(`an unchanged ${call} in ${where} does not hide a revert`, { image: 'old', steps, meanwhile: REVERT, code: 11, prints: REVERTED });
   }
 }
 
-for (const [policy, code] of [['repeat', 11], ['reuse', 0]]) {
-  scenario(`a revert with on_replay = '${policy}' exits with ${code}`, {
-    image: 'old', steps: step('deploy', APPLY, `on_replay = '${policy}'`), meanwhile: REVERT, code, prints: REVERTED,
+for (const policy of ['repeat', 'reuse']) {
+  scenario(`a revert with on_replay = '${policy}' stops`, {
+    image: 'old', steps: step('deploy', APPLY, `on_replay = '${policy}'`), meanwhile: REVERT, code: 11, prints: REVERTED,
   });
 }

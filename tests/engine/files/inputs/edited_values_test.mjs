@@ -83,7 +83,6 @@ describe('no finding', { concurrency: 2 }, () => {
     'the code of a skipped item': ["each('l', { 'a', 'b' }, function(key) if key == 'a' then skip 'no' end log '8080' verify() end)"],
     'a step that the operator has skipped': ["local N = 8080 step('s', function() log(N) verify() end)", `runbook skip @last s --reason no; ${EDIT}`],
     'recorded values': [`local v = uuid() .. now() .. random(9) .. env('NONE', 'x') -- 8080\n${put('v')}`],
-    "on_replay = 'reuse'": ["local N = 8080 step('s', { on_replay = 'reuse' }, function() log(N) end)"],
   };
   for (const [name, [steps, edit = EDIT, files]] of Object.entries(CASES)) {
     test(name, async (t) => {

@@ -45,7 +45,6 @@ describe('no finding', { concurrency: 2 }, () => {
     'a parallel branch': `local jobs = { b = function() end } ${disabled(`jobs.a = ${ADD}`)} parallel('p', jobs)`,
     'a renamed step': `local name, old = 'a' ${disabled("name, old = 'b', 'a'")} step(name, { renamed_from = old }, ${ADD})\n${PACK}`,
     'a branch that the session does not take': disabled(`if attach('conf').absent then ${NEW} end`) + PACK,
-    "on_replay = 'reuse'": `${disabled(NEW)} step('s', { on_replay = 'reuse' }, function() end)`,
   };
   for (const [name, steps] of Object.entries(CASES)) {
     test(name, async (t) => assert.doesNotMatch(await (await corrected(t, steps, EDIT)).exits(0, 'resume'), FINDING));

@@ -171,7 +171,6 @@ describe('edited code', { concurrency: 2 }, () => {
 
   const HARMLESS = {
     'an edit of the failed step': "step('s', function() log 'one' verify() end)",
-    "a step with on_replay = 'reuse'": "step('s', { on_replay = 'reuse' }, function() log 'one' end)",
     'a wait': "wait_until('w', { timeout = '1m' }, function() return 'one' end)",
     'a moved step': "-- one\nstep('s', function() log 'text' end)",
   };
@@ -182,10 +181,19 @@ describe('edited code', { concurrency: 2 }, () => {
   }
 });
 
-test("only on_replay = 'reuse' waives the question about a rollback", async (t) => {
-  const steps = "on_fail(function() process.sh 'echo v1 >out' end) step('deploy', function() process.sh 'echo v2 >out' end)";
-  await (await corrected(t, steps, ':', undefined, "on_replay = 'reuse'")).exits(0, 'resume');
-  await (await corrected(t, steps, ':', undefined, "on_replay = 'repeat'")).exits(11, 'resume');
+describe("on_replay = 'reuse' does not answer", { concurrency: 2 }, () => {
+  const EDIT = 'sed -i s/0.19/0.07/ r.lua';
+  const CASES = {
+    'edited code': ["step('s', function() log '0.19' end)", EDIT, /the code of "s" has changed/],
+    'an edited constant': [
+      "local RATE = '0.19'\neach('load', { 'jan', 'feb' }, function(month) log(RATE) if month == 'feb' then verify() end end)", EDIT, /RATE has changed since "load\/jan"/,
+    ],
+    'an inserted step': ["if '0.19' < '0.1' then step('new', function() end) end\nstep('s', function() log 'old' end)", EDIT, /now has "new" before "s"/],
+    'a rollback': ["on_fail(function() process.sh 'echo v1 >out' end) step('deploy', function() process.sh 'echo v2 >out' end)", ':', /may have rolled back/],
+  };
+  for (const [name, [steps, edit, finding]] of Object.entries(CASES)) {
+    test(name, async (t) => assert.match(await (await corrected(t, steps, edit, undefined, "on_replay = 'reuse'")).exits(11, 'resume'), finding));
+  }
 });
 
 test('many committed inputs have quick fingerprints, and are still compared', async (t) => {
