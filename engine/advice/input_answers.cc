@@ -43,13 +43,10 @@ class InputAdvisor {
   const OutdatedSteps& work() const { return work_; }
 
   bool is_recommended() const {
-    const auto is_certain = [](const InputChange& change) {
-      return change.evidence == ChangeEvidence::certain;
-    };
     const auto is_repeatable = [this](const StepState* step) { return work_.is_repeatable(*step); };
-    return !work_.has_doubt() ||
-           (work_.has_only_read() && std::ranges::all_of(work_.changes(), is_certain) &&
-            std::ranges::all_of(everything(), is_repeatable));
+    return !work_.has_doubt() || (work_.has_only_read() &&
+                                  std::ranges::none_of(work_.changes(), &InputChange::is_allowed) &&
+                                  std::ranges::all_of(everything(), is_repeatable));
   }
 
   Suggestions answers(const std::string& run) const {

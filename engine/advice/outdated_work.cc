@@ -66,14 +66,8 @@ bool are_in_sibling_items(const RunState& state, const StepState& left, const St
 
 OutdatedSteps::OutdatedSteps(const RunState& state)
     : state_(state), history_(state), changes_(input_changes(state, history_)) {
-  const auto is_weak = [](const InputChange& one) { return one.evidence == ChangeEvidence::weak; };
-  const auto is_listing = [&is_weak](const InputChange& one) {
-    return is_weak(one) && one.cause == InputChange::Cause::listed;
-  };
-  if (!std::ranges::all_of(changes_, is_weak)) {
-    std::erase_if(changes_, is_weak);
-  } else if (!std::ranges::all_of(changes_, is_listing)) {  // an editor also changes the directory
-    std::erase_if(changes_, is_listing);
+  if (!std::ranges::all_of(changes_, &InputChange::is_allowed)) {
+    std::erase_if(changes_, [](const InputChange& change) { return change.is_allowed; });
   }
   if (changes_.empty()) {
     return;
@@ -98,7 +92,7 @@ void OutdatedSteps::find_outdated() {
   for (const InputChange& change : changes_) {
     for (const StepState* step : change.steps) {
       outdated_paths_.insert(step->path);
-      if (change.evidence == ChangeEvidence::certain) {
+      if (!change.is_allowed) {
         certain.insert(step->path);
       }
     }
@@ -161,6 +155,9 @@ bool OutdatedSteps::applies_declared_input(const StepState& step) const {
 
 // A rerun also executes the functions of the enclosing steps again.
 bool OutdatedSteps::has_output(const StepState& step) const {
+  if (step.kind == Kind::gate) {  // a new approval does not change the work since then
+    return false;
+  }
   for (const StepState* outer = &step; outer != nullptr; outer = enclosing_step(state_, *outer)) {
     if (has_value(*outer)) {
       return true;

@@ -24,7 +24,7 @@ class OutdatedSteps {
   explicit OutdatedSteps(const RunState& state);
 
   const InputHistory& history() const { return history_; }
-  /// The changes with weak evidence are included only if there are no others.
+  /// The changes that --may-change allows are included only if there are no others.
   const std::vector<InputChange>& changes() const { return changes_; }
   /// Includes a failed step that has only applied one of the changed files.
   const Steps& outdated() const { return outdated_; }

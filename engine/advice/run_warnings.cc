@@ -12,7 +12,6 @@
 #include "engine/journal/notices/notice_kinds.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/records/possible_changes.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
@@ -39,20 +38,6 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
   }
   if (std::string text = records::kEditWarning.find(state).value_or(""); !text.empty()) {
     warnings.push_back({.step = {}, .kind = "edited_value", .call = {}, .text = std::move(text)});
-  }
-  if (std::string text = records::kGitWarning.find(state).value_or(""); !text.empty()) {
-    std::erase_if(warnings,
-                  [](const ReplayWarning& one) { return one.kind == "unrecorded_edits"; });
-    warnings.push_back({.step = {}, .kind = "unusable_git", .call = {}, .text = std::move(text)});
-  }
-  if (const auto text = records::kListingWarning.find(state)) {
-    if (const std::vector<InputChange> changes = possible_changes(state); !changes.empty()) {
-      warnings.push_back(
-          {.step = {},
-           .kind = kind_of_changes(changes, stop_name(StopKind::changed_command_input)),
-           .call = {},
-           .text = *text});
-    }
   }
   std::ranges::stable_sort(warnings, {}, [&state](const ReplayWarning& warning) {
     const StepState* step = state.find_step(warning.step);

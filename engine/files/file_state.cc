@@ -20,38 +20,6 @@
 namespace runbook {
 namespace {
 
-struct InputPattern {
-  std::filesystem::path directory{};
-  std::vector<std::string> extensions{};  ///< with their dots
-  bool is_recursive = false;
-
-  bool matches(const std::string& name) const {
-    return std::ranges::any_of(
-        extensions, [&name](const std::string& extension) { return name.ends_with(extension); });
-  }
-};
-
-std::optional<InputPattern> parse_input_pattern(const std::filesystem::path& path) {
-  constexpr std::string_view kPrefix = "*.{";
-  const std::string name = path.filename().native();
-  if (!name.starts_with(kPrefix) || !name.ends_with('}')) {
-    return std::nullopt;
-  }
-  InputPattern pattern;
-  for (std::size_t start = kPrefix.size(); start < name.size();) {
-    const std::size_t end = name.find_first_of(",}", start);
-    pattern.extensions.push_back("." + name.substr(start, end - start));
-    start = end + 1;
-  }
-  const std::filesystem::path parent = path.parent_path();
-  pattern.is_recursive = parent.filename() == "**";
-  pattern.directory = pattern.is_recursive ? parent.parent_path() : parent;
-  if (pattern.directory.empty()) {
-    pattern.directory = ".";
-  }
-  return pattern;
-}
-
 std::vector<std::string> hashed_names(const std::filesystem::path& directory,
                                       std::error_code& failed) {
   std::vector<std::string> names;
@@ -70,11 +38,6 @@ class FileHasher {
   FileState read(const std::filesystem::path& path) {
     const std::string_view type = add(path);
     return {.type = std::string(type), .digest = hash_.hex(), .is_partial = is_partial_};
-  }
-
-  FileState read_matches(const InputPattern& pattern) {
-    add_matches(pattern, {});
-    return {.type = "directory", .digest = hash_.hex(), .is_partial = is_partial_};
   }
 
  private:
@@ -119,30 +82,6 @@ class FileHasher {
       }
       add_field(name);
       add_field(add(path / name));
-    }
-  }
-
-  void add_matches(const InputPattern& pattern, const std::filesystem::path& subdirectory) {
-    std::error_code failed;
-    const std::vector<std::string> names = hashed_names(pattern.directory / subdirectory, failed);
-    if (failed) {
-      add_field("unreadable");
-    }
-    for (const std::string& name : names) {
-      const std::filesystem::path entry = subdirectory / name;
-      const std::filesystem::path path = pattern.directory / entry;
-      struct stat status {};
-      if (pattern.is_recursive && ::lstat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode)) {
-        add_matches(pattern, entry);
-      } else if (pattern.matches(name) && ::stat(path.c_str(), &status) == 0 &&
-                 S_ISREG(status.st_mode)) {
-        if (++entries_ > kMostEntries) {
-          is_partial_ = true;
-          return;
-        }
-        add_field(entry.native());
-        add_content(path, status);
-      }
     }
   }
 
@@ -192,14 +131,31 @@ FileState read_file_state(const std::filesystem::path& path) {
   return FileHasher().read(path);
 }
 
-FileState read_input_state(const std::filesystem::path& path) {
-  std::error_code absent;  // then the resolved path is empty
-  const std::filesystem::path resolved = std::filesystem::canonical(path, absent);
-  const std::optional<InputPattern> pattern = parse_input_pattern(path);
-  if (resolved.empty() && pattern && std::filesystem::is_directory(pattern->directory, absent)) {
-    return FileHasher().read_matches(*pattern);
+bool InputPattern::covers(std::string_view name) const {
+  const auto is_ending = [name](const std::string& extension) { return name.ends_with(extension); };
+  return (is_recursive || name.find('/') == std::string_view::npos) &&
+         std::ranges::any_of(extensions, is_ending);
+}
+
+std::optional<InputPattern> parse_input_pattern(const std::filesystem::path& path) {
+  constexpr std::string_view kPrefix = "*.{";
+  const std::string name = path.filename().native();
+  if (!name.starts_with(kPrefix) || !name.ends_with('}')) {
+    return std::nullopt;
   }
-  return read_file_state(resolved);
+  InputPattern pattern;
+  for (std::size_t start = kPrefix.size(); start < name.size();) {
+    const std::size_t end = name.find_first_of(",}", start);
+    pattern.extensions.push_back("." + name.substr(start, end - start));
+    start = end + 1;
+  }
+  const std::filesystem::path parent = path.parent_path();
+  pattern.is_recursive = parent.filename() == "**";
+  pattern.directory = pattern.is_recursive ? parent.parent_path() : parent;
+  if (pattern.directory.empty()) {
+    pattern.directory = ".";
+  }
+  return pattern;
 }
 
 std::string input_path(std::string_view name) {

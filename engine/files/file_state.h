@@ -3,8 +3,10 @@
 // disk: call it on the blocking pool, or before the loop runs.
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "engine/base/json.h"
 
@@ -28,11 +30,17 @@ struct FileState {
 /// Throws no Error: what cannot be read has a digest of its own.
 FileState read_file_state(const std::filesystem::path& path);
 
-/// Like read_file_state(), but resolves the links in `path`, which may also be a pattern.
-/// `DIR/*.{a,b}` covers the files in DIR that have one of these extensions, including hidden files
-/// and links to files. With `**` between DIR and the name, it also covers those in subdirectories.
-/// A pattern has the type "directory", or "absent" if DIR is not one.
-FileState read_input_state(const std::filesystem::path& path);
+/// A declared input `DIR/*.{a,b}`: the files in DIR that have one of these extensions, including
+/// hidden ones. With `**` between DIR and the name, it also covers those in subdirectories.
+struct InputPattern {
+  std::filesystem::path directory{};
+  std::vector<std::string> extensions{};  ///< with their dots
+  bool is_recursive = false;
+
+  /// `name` is relative to the directory.
+  bool covers(std::string_view name) const;
+};
+std::optional<InputPattern> parse_input_pattern(const std::filesystem::path& path);
 /// Returns the directory of such a pattern, and any other name unchanged.
 std::string input_path(std::string_view name);
 

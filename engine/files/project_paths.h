@@ -1,10 +1,8 @@
 #pragma once
-// Names the files of a project, and finds when they were last changed.
+// Names the files of a project.
 
 #include <filesystem>
 #include <string>
-
-#include "engine/journal/run_state.h"
 
 namespace runbook {
 
@@ -16,10 +14,5 @@ struct ProjectPaths {
   /// An absolute path may reach the project through a symbolic link.
   std::string name_of(const std::filesystem::path& path) const;
 };
-
-/// Returns the latest modification of a project file, or among the first files of a directory.
-/// It uses the status change time, which `mv` updates and which `tar` or `touch` cannot choose.
-Timestamp latest_modification(const RunState& state, const ProjectPaths& project,
-                              const std::string& name);
 
 }  // namespace runbook

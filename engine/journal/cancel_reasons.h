@@ -8,6 +8,8 @@ namespace runbook {
 
 inline constexpr const char* kReplacedByNewRun = "it is replaced by a new run";
 inline constexpr const char* kCancelledOnFailure = "it failed (--cancel-on-failure)";
+inline constexpr const char* kBlockedByFile =
+    "a file that it used has changed (--cancel-on-failure)";
 inline constexpr const char* kFailedAgain = "it failed again";
 inline constexpr const char* kWasInterrupted = "it was interrupted";
 /// The recipe's error message follows.
@@ -21,7 +23,7 @@ inline bool is_failure_reason(std::string_view reason) {
 /// Returns whether the run was cancelled because of how it went, and not at somebody's request.
 inline bool is_automatic_reason(std::string_view reason) {
   constexpr std::string_view kWasInterruptedFormerly = "it was cut off";
-  return is_failure_reason(reason) || reason == kWasInterrupted ||
+  return is_failure_reason(reason) || reason == kWasInterrupted || reason == kBlockedByFile ||
          reason == kWasInterruptedFormerly || reason.starts_with(kEndedByRecipe);
 }
 

@@ -20,7 +20,7 @@ runbook_library(runbook_lua HOT
     session_end.cc calls/secrets/kept_fingerprints.cc calls/secrets/kept_secrets.cc calls/recorded_intents.cc
     calls/live_call_payments.cc
     calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/secrets/resumed_secrets.cc
-    calls/planned_calls.cc calls/setup_inputs.cc
+    calls/planned_calls.cc
     globals/question_globals.cc globals/run_globals.cc globals/note_options.cc globals/setup.cc
     globals/secret_sources.cc globals/handle_globals.cc globals/handle_numbers.cc globals/situation.cc globals/targets.cc
     globals/value_globals.cc globals/rollout_globals.cc globals/child_globals.cc calls/child_recipe.cc calls/lua_previews.cc

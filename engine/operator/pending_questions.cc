@@ -144,6 +144,13 @@ bool PendingQuestions::answer_by_flags(const std::string& step, const Question& 
     if (std::ranges::find(options_.approve, step) == options_.approve.end()) {
       return false;
     }
+    if (parts_.session.reasked_gates.contains(step)) {
+      dialog_.reporter.notice(
+          fmt::format("--approve {} does not count, because files have changed since it asked. To "
+                      "accept such changes in advance, add --reuse for this gate",
+                      step));
+      return false;
+    }
   } else {
     said.kind = Instruction::Kind::answer;
     said.answers = answers_in_flags(step);

@@ -7,7 +7,7 @@
 
 #include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/records/possible_changes.h"
+#include "engine/journal/records/input_changes.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/globals/handle_sites.h"
 #include "engine/lua/session_end.h"
@@ -42,18 +42,8 @@ void note_changed_inputs(Session& session, Plan& plan) {
   for (std::string& note : session.inputs.compare()) {
     plan.notes.push_back(Notice::note(std::move(note)));
   }
-  for (const InputChange& change : session.inputs.take_unconfirmed()) {
-    if (!change.steps.empty()) {
-      plan.notes.push_back(Notice::note(change.text() + ". This plan keeps that work."));
-    }
-  }
-  if (const auto changes = possible_changes(session.state()); !changes.empty()) {
-    plan.notes.push_back(
-        Notice::note(possible_changes_text(changes) + ". This plan keeps that work."));
-  }
   for (const InputChange& change : input_changes(session.state(), InputHistory(session.state()))) {
-    if (change.evidence == ChangeEvidence::certain && change.cause != InputChange::Cause::code &&
-        change.cause != InputChange::Cause::value) {
+    if (change.cause != InputChange::Cause::code && change.cause != InputChange::Cause::value) {
       plan.notes.push_back(Notice::note(change.text() + ". This plan keeps that work."));
     }
   }

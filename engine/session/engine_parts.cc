@@ -6,7 +6,6 @@
 #include "engine/base/ci_variable.h"
 #include "engine/base/fs/network_filesystem.h"
 #include "engine/base/secrets/protected_values.h"
-#include "engine/io/process/children_record.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/lua/calls/output_feed.h"
@@ -158,9 +157,6 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   session.locations = std::move(found.locations);
   for (const Notice& notice : found.notices) {
     context.reporter.report(notice);
-  }
-  if (const auto& folder = session.settings.trace_folder; !folder.empty()) {
-    session.inputs.set_idle_since(ChildrenRecord::closing_time(folder / "children.lock"));
   }
   const OldRunRules& old_rules = journal.state().old_rules;
   host.of_session<RunDefaults>() = {

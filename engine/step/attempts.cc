@@ -150,6 +150,8 @@ Task<AttemptEnd> AttemptRunner::run_once() {
   attempt.parent = outer.attempt;
   attempt.on_replay =
       spec.options.on_replay == OnReplay::unset ? outer.on_replay : spec.options.on_replay;
+  session.inputs.begin_attempt(*session.state().find_step(path),
+                               attempt.on_replay == OnReplay::reuse);
   attempt.is_retry = is_retry;
   attempt.has_probe = static_cast<bool>(spec.options.probe);
   attempt.only_reads = spec.options.reads && session.dry_run == nullptr;

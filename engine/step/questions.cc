@@ -3,11 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <optional>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/base/text/shown_text.h"
+#include "engine/journal/records/file_changes.h"
 #include "engine/journal/waits/expired_questions.h"
 #include "engine/journal/waits/question_history.h"
 #include "engine/journal/waits/self_approval.h"
@@ -15,6 +20,7 @@
 #include "engine/step/dry_run.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/recorded_ends.h"
+#include "engine/step/replay/finished_work.h"
 #include "engine/step/step_events.h"
 #include "engine/step/steps.h"
 #include "engine/store/shared_store.h"
@@ -46,6 +52,33 @@ bool is_asked(const Session& session, const std::string& path, const event::Gate
   return question.answer->verdict == "denied"
              ? !question.is_failed
              : !is_self_approval(session.state(), asked, question.answer->actor);
+}
+
+/// Adds the files that have changed since a waiting gate was shown to its text. Returns false if
+/// there are none, or if --reuse accepts them.
+bool list_changed_files(Session& session, const std::string& path, event::GateOpened& asked) {
+  constexpr std::size_t kListedFiles = 10;
+  const RunState& state = session.state();
+  const StepState& step = *state.find_step(path);
+  const std::optional<event::AnswerRecorded>& answer = state.questions.at(path).answer;
+  if (!is_shown_gate(state, step) || (answer && answer->verdict == "denied")) {
+    return false;
+  }
+  std::vector<std::string> files = changed_files_of_gate(state, step);
+  if (!files.empty() && reuse_flag_for(session.settings, path) != nullptr) {
+    session.journal.append(records::kChangesAccepted.event(state.last), path);
+    return false;
+  }
+  if (const std::size_t count = files.size(); count > kListedFiles) {
+    files.resize(kListedFiles);
+    files.push_back(fmt::format("and {} more", count - kListedFiles));
+  }
+  if (!files.empty()) {
+    asked.text +=
+        fmt::format("{}Changed since this gate last asked: {}", asked.text.empty() ? "" : "\n\n",
+                    plain_text(fmt::format("{}", fmt::join(files, ", "))));
+  }
+  return !files.empty();
 }
 
 /// Asks at the terminal while the step waits. Never throws: what goes wrong is kept in `failure`,
@@ -146,7 +179,12 @@ Task<Json> ask_and_wait(Session& session, const Scope& scope, Kind kind, event::
     require_state_key(shared, "a secret answer");
   }
   bool has_expired = is_expiry_recorded(state, path, number);
-  if (!is_asked(session, path, asked, has_expired)) {
+  bool is_open = is_asked(session, path, asked, has_expired);
+  if (is_open && !has_expired && list_changed_files(session, path, asked)) {
+    session.reasked_gates.insert(path);
+    is_open = false;
+  }
+  if (!is_open) {
     has_expired = false;
     asked.expires = expires.count() == 0 ? 0 : session.loop.clock().now() + expires.count();
     session.journal.append(asked, path, number);

@@ -113,7 +113,7 @@ struct Session {
   Attempt top;
   Scope root;  ///< the recipe's top level
   StepLogs logs;
-  InputTracker inputs{journal, vault, {settings.root, settings.trace_folder.parent_path()}};
+  InputTracker inputs{journal, vault, settings.root, settings.trace_folder, settings.resumed};
   const std::shared_ptr<WaitingSteps> waiting = std::make_shared<WaitingSteps>();
 
   // Set by the recipe runner. Each may be empty, except `notice` and `show`.
@@ -162,6 +162,8 @@ struct Session {
   std::unordered_set<std::string> above_undos;     ///< paths under which there are steps to undo
   std::optional<FormerCalls> former_calls;         ///< once a resumed session makes a call
   std::unordered_set<std::string> answered_steps;  ///< that have taken --reuse or --repeat
+  std::set<std::string>
+      reasked_gates;                 ///< the gates that have listed changed files in this session
   std::set<std::string> used_reuse;  ///< the names of --reuse that have kept outdated steps
   std::deque<bool> used_fields;      ///< the flags of WatchedField, which Lua may set at any time
   std::unordered_set<std::string> matched_globs;  ///< of --limit, in the loops so far

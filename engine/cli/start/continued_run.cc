@@ -11,15 +11,20 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/job_request.h"
 #include "engine/journal/load.h"
+#include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/step_titles.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/expired_questions.h"
 #include "engine/journal/waits/question_history.h"
+#include "engine/session/admission.h"
 #include "engine/session/context/differences.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/given_answers.h"
+#include "engine/session/location/directory_change.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/store/shared_store.h"
 
@@ -91,6 +96,24 @@ std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state
     return std::nullopt;
   }
   return OtherCommit{.started = own.front(), .requested = here.commit};
+}
+
+bool has_left_first_directory(const RunOptions& options, const RunState& state) {
+  return state.directories.empty() ||
+         first_directory_id(state, state.directories.front()) !=
+             first_directory_id(state, state.directories.back()) ||
+         is_other_directory(options, state);
+}
+
+bool is_blocked_by_file(const RunState& state, const std::string& run) {
+  if (refusal_to_restart(state, run)) {
+    return false;
+  }
+  return std::ranges::any_of(unanswered_conflicts(state), [&state](const OpenConflict& conflict) {
+    const StopKind kind = conflict.row().kind;
+    return kind == StopKind::changed_input || (kind == StopKind::changed_command_input &&
+                                               !file_changes(state, InputHistory(state)).empty());
+  });
 }
 
 std::vector<std::string> withhold_denied_answers(const RunState& state, RunOptions& options) {

@@ -18,6 +18,12 @@ namespace runbook {
 std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state,
                                              const RunOptions& options);
 
+/// Returns whether this checkout is not the only one that the run has used. A CI job that is
+/// repeated in one workspace thus gets the same result each time.
+bool has_left_first_directory(const RunOptions& options, const RunState& state);
+/// Returns whether the run's last session has stopped for a changed file, and it may be cancelled.
+bool is_blocked_by_file(const RunState& state, const std::string& run);
+
 /// Removes the answers for questions that were denied: cron and CI repeat a command without anyone
 /// deciding again. Returns a sentence for each step that loses its answer.
 std::vector<std::string> withhold_denied_answers(const RunState& state, RunOptions& options);

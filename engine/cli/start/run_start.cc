@@ -23,7 +23,6 @@
 #include "engine/cli/start/outdated_run.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/load.h"
-#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
@@ -32,7 +31,6 @@
 #include "engine/operator/cancelling.h"
 #include "engine/session/admission.h"
 #include "engine/session/given_answers.h"
-#include "engine/session/location/directory_change.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_search.h"
 #include "engine/step/loops/item_limit.h"
@@ -65,15 +63,6 @@ void report_withheld(Context& context, const std::vector<std::string>& sentences
   for (const std::string& sentence : sentences) {
     context.err.write(sentence + "\n");
   }
-}
-
-/// Returns whether this checkout is not the only one that the run has used. A CI job that is
-/// repeated in one workspace thus gets the same result each time.
-bool has_left_first_directory(const RunOptions& options, const RunState& state) {
-  return state.directories.empty() ||
-         first_directory_id(state, state.directories.front()) !=
-             first_directory_id(state, state.directories.back()) ||
-         is_other_directory(options, state);
 }
 
 /// Returns why the run has failed, if a resume would only ask the same question again.
@@ -219,6 +208,10 @@ std::optional<int> RunStart::finish(const RunRow& row) {
   if (is_cancelled(state) || (ends_by_failure(state) && has_failed)) {
     return cancel(row, kWasInterrupted);
   }
+  if (options_.cancel_on_failure && options_.once_for.empty() &&
+      is_blocked_by_file(state, row.id)) {
+    return cancel(row, kBlockedByFile, true);
+  }
   if (options_.cancel_on_failure && has_failed && state.phase == RunPhase::failed &&
       other_commit_error(context_, store_, state, options_of(row))) {
     return cancel(row, kCancelledOnFailure);
@@ -299,6 +292,9 @@ std::optional<int> RunStart::finish_earlier(const RunRow& row) {
   if (report.exit == 0 || report.phase == RunPhase::cancelled) {
     notifier_.report_end(store_, report);
     return std::nullopt;
+  }
+  if (options_.cancel_on_failure && is_blocked_by_file(read_run_state(store_, row.id), row.id)) {
+    return cancel(row, kBlockedByFile, true);
   }
   if (report.error && report.error->code == Code::items_tolerated) {
     context_.err.write(fmt::format(

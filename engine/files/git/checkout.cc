@@ -93,6 +93,7 @@ Checkout::Checkout(std::filesystem::path root)
   if (!committed_) {
     throw Error(Code::file_unreadable, "git cannot list the commit " + commit_);
   }
+  has_repository_ = !git_work_tree(root_).empty();
 }
 
 Checkout::Checkout(std::filesystem::path root, std::string commit,

@@ -31,6 +31,8 @@ class Checkout {
   Checkout(std::filesystem::path root, std::string commit,
            std::shared_ptr<const SourceVersions> files);
 
+  /// Returns whether git has listed its files.
+  bool has_repository() const { return has_repository_; }
   const std::string& commit() const { return commit_; }
   const SourceVersions& committed() const { return *committed_; }
   const TrackedFiles& tracked() const { return tracked_; }
@@ -42,6 +44,7 @@ class Checkout {
   std::string commit_;
   TrackedFiles tracked_;
   std::shared_ptr<const SourceVersions> committed_;
+  bool has_repository_ = false;
 };
 
 }  // namespace runbook

@@ -1,52 +1,108 @@
-// The part of InputTracker that runs for every call and step. input_comparison.cc has the rest.
-
 #include "engine/files/inputs/input_tracker.h"
 
+#include <system_error>
 #include <utility>
 
+#include "engine/base/fs/file.h"
+#include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/utf8.h"
+#include "engine/files/git/tracked_files.h"
+#include "engine/files/inputs/baseline_keeper.h"
+#include "engine/journal/records/file_changes.h"
 
 namespace runbook {
 
+InputTracker::InputTracker(Journal& journal, const SecretVault& vault,
+                           const std::filesystem::path& root,
+                           const std::filesystem::path& run_directory, bool is_resume)
+    : journal_(journal),
+      vault_(vault),
+      project_{root, run_directory.parent_path()},
+      baseline_(std::make_unique<BaselineKeeper>(journal, vault, project_, run_directory)),
+      needs_comparison_(is_resume) {}
+
+InputTracker::~InputTracker() = default;
+
+std::string InputTracker::outside_name(const std::string& path) const {
+  const std::filesystem::path full = (project_.root / path).lexically_normal();
+  const auto contains_file = [&full](const std::filesystem::path& directory) {
+    return !directory.empty() && lies_below(full, directory);
+  };
+  std::error_code absent;
+  if (!baseline_->earlier || !is_utf8(full.native()) || contains_file(project_.root) ||
+      contains_file(project_.runs) || contains_file("/proc") || contains_file("/sys") ||
+      contains_file("/dev") || !std::filesystem::is_regular_file(full, absent)) {
+    return {};
+  }
+  return contains_file(git_work_tree(project_.root)) ? full.lexically_relative(project_.root)
+                                                     : full;
+}
+
 const std::string& InputTracker::track(const std::string& path) {
-  const auto [entry, is_new] = names_.try_emplace(path);
-  if (!is_new) {
-    return entry->second;
+  std::string& known = names_[path];
+  if (!known.empty()) {
+    return known;
   }
-  // The root also contains the recipe, which an operator may always edit.
-  std::string file = project_.name_of(path);
-  if (file.empty() || file == "." || vault_.mentions(file) || vault_.is_masked_in(file)) {
-    return entry->second;
+  std::string name = project_.name_of(path);
+  name = name.empty() ? outside_name(path) : name;
+  // The root also contains the run's logs and outputs.
+  if (!name.empty() && name != "." && !vault_.mentions(name) && !vault_.is_masked_in(name)) {
+    known = std::move(name);
+    note_action();
   }
-  if (!states_.contains(file)) {
-    if (states_.size() >= kMostInputs) {
-      has_too_many_ = true;
-      return entry->second;
-    }
-    states_[file] = read(file);
-    if (input_versions(journal_.state(), file).empty()) {
-      add_version(file, states_[file]);
-    }
-  } else if (!is_paused_) {  // a step may have generated it again since compare()
-    const FileState present = read(file);
-    if (present != states_[file] && present.type != "absent" &&
-        InputHistory(journal_.state()).users_of(file).empty()) {
-      replace_version(file, present);
-      states_[file] = present;
-    }
+  return known;
+}
+
+void InputTracker::add_setup_input(const std::string& path) {
+  const std::string& file = track(path);
+  if (!file.empty() && !records::kSetupInput.exists(journal_.state(), file)) {
+    journal_.append(records::kSetupInput.event({journal_.state().last}, file));
   }
-  entry->second = std::move(file);
-  return entry->second;
+}
+
+// A step that ends with its call needs no record of it.
+void InputTracker::record_finished_calls() {
+  const RunState& state = journal_.state();
+  std::erase_if(once_calls_, [&](const auto& entry) {
+    const StepState& step = state.steps[entry.first];
+    const CallState* call = step.calls.empty() ? nullptr : &state.calls[step.calls.back()];
+    if (call == nullptr || call->begun <= entry.second.after || call->end != CallState::End::ok) {
+      return false;
+    }
+    if (StepUsage files = entry.second.files; files != StepUsage()) {
+      files.reads.summarize();
+      journal_.append(records::kCallFiles.event(files, std::to_string(call->begun)), step.path);
+    }
+    return true;
+  });
+}
+
+StepUsage InputTracker::files_of_kept_call(const StepState& step, const CallState& call) const {
+  StepUsage files =
+      records::kCallFiles.find(journal_.state(), step.path, std::to_string(call.begun))
+          .value_or(StepUsage());
+  if (const auto current = once_calls_.find(step.index); current != once_calls_.end()) {
+    files.inputs.insert(current->second.files.inputs.begin(), current->second.files.inputs.end());
+  }
+  const auto usage = unfinished_.find(step.index);
+  files.accepts_untracked = usage != unfinished_.end() && usage->second.accepts_untracked;
+  return files;
+}
+
+void InputTracker::begin_attempt(const StepState& step, bool accepts_untracked) {
+  record_finished_calls();
+  if (accepts_untracked) {
+    unfinished_[step.index].accepts_untracked = true;
+  }
 }
 
 // Any side effect but the one that applies a file may be a backup. A command gets its file as an
 // input of its own, whereas other calls usually get the content that the step has read.
 void InputTracker::begin_effect(const StepState& step, bool is_command) {
   is_paused_ = false;
-  call_inputs_.erase(step.index);
   StepUsage& usage = unfinished_[step.index];
-  if (usage.has_effect || is_command) {
+  if ((usage.has_effect || is_command) && !usage.has_several_effects) {
     for (auto& input : usage.inputs) {
       input.second = true;
     }
@@ -54,6 +110,13 @@ void InputTracker::begin_effect(const StepState& step, bool is_command) {
 }
 
 void InputTracker::add_call(const StepState& step, const CallUsage& call) {
+  if (!call.is_nested) {
+    record_finished_calls();
+    once_calls_.erase(step.index);
+  }
+  if (call.is_once) {
+    once_calls_.try_emplace(step.index, OnceCall{.after = journal_.state().last});
+  }
   if ((call.has_effect || call.is_once) && !call.is_nested) {
     begin_effect(step, call.is_command);
   }
@@ -65,7 +128,7 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
     StepUsage& usage = unfinished_[step.index];
     usage.inputs.try_emplace(file, usage.has_effect);
     if (call.is_once) {
-      call_inputs_[step.index].insert(file);
+      once_calls_[step.index].files.inputs.try_emplace(file);
     }
   }
   for (const std::string& pattern : call.patterns) {
@@ -74,7 +137,6 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
     }
   }
   StepUsage& usage = unfinished_[step.index];
-  usage.keeps_result = call.keeps_result;
   usage.has_run_git = usage.has_run_git || call.runs_git;
   usage.may_save = usage.may_save || call.may_save;
   usage.may_generate = usage.may_generate || call.may_generate;
@@ -94,14 +156,19 @@ void InputTracker::add_reads(const StepState& step, CommandReads reads) {
   if (reads.empty() && reads.problem.empty()) {
     return;
   }
-  sources_.begin();
+  if (const auto call = once_calls_.find(step.index); call != once_calls_.end()) {
+    call->second.files.reads.add(reads);
+  }
   CommandReads& all = unfinished_[step.index].reads;
   all.add(reads);
   all.summarize();
 }
 
 void InputTracker::end_attempt(const StepState& step, State end) {
-  call_inputs_.erase(step.index);
+  if (end != State::ok) {
+    record_finished_calls();
+  }
+  once_calls_.erase(step.index);
   StepUsage usage;
   if (auto entry = unfinished_.extract(step.index)) {
     usage = std::move(entry.mapped());
@@ -123,6 +190,56 @@ void InputTracker::end_attempt(const StepState& step, State end) {
   }
   journal_.append(records::kStepUsage.event(usage, std::to_string(journal_.state().last + 1)));
   last_recorded_ = std::move(usage);
+}
+
+std::shared_ptr<void> InputTracker::begin_running_call(bool has_effect) {
+  return (has_effect ? baseline_->effects : baseline_->commands).begin();
+}
+
+void InputTracker::note_action() const {
+  if (!needs_comparison_) {
+    baseline_->note_action();
+  }
+}
+
+void InputTracker::set_earlier_checkout(std::shared_ptr<const EarlierCheckout> checkout) {
+  baseline_->earlier = std::move(checkout);
+}
+
+std::vector<std::string> InputTracker::compare() {
+  const RunState& state = journal_.state();
+  const InputHistory history(state);
+  for (const StepState& step : state.steps) {
+    if (!has_result(step.state) && step.state != State::pending && history.may_have_effect(step)) {
+      earlier_effects_.insert(step.index);
+      if (const StepUsage* usage = history.usage_of(step);
+          usage != nullptr && has_finished_call(state, step)) {
+        earlier_reads_[step.index] = usage->reads;
+      }
+    }
+  }
+  needs_comparison_ = false;
+  return project_.root.empty() ? std::vector<std::string>() : baseline_->compare(is_paused_);
+}
+
+void InputTracker::pause() {
+  if (!std::exchange(is_paused_, true) && !needs_comparison_ && !project_.root.empty()) {
+    record_finished_calls();
+    closing_notes_ = baseline_->take();
+  }
+}
+
+// After a pause, the baseline stays as it is: an edit at the prompt is a correction.
+std::vector<std::string> InputTracker::end_session(bool is_run_over) {
+  if (is_run_over) {
+    baseline_->discard();
+    return {};
+  }
+  pause();
+  for (std::string& note : baseline_->save()) {
+    closing_notes_.push_back(std::move(note));
+  }
+  return closing_notes_;
 }
 
 }  // namespace runbook

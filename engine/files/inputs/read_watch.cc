@@ -147,7 +147,7 @@ class ReadWatch::Watch {
 
   /// IN_ACCESS would overflow the queue. Closing a directory ends a listing.
   int add_watch(const std::string& directory) {
-    return inotify_.add(root_, directory, IN_CLOSE_NOWRITE);
+    return inotify_.add(root_, directory, IN_CLOSE_NOWRITE | IN_CREATE | IN_MOVED_TO);
   }
 
   /// A checkout, a pull or a new submodule adds directories, and a replaced one loses its watch.
@@ -159,6 +159,12 @@ class ReadWatch::Watch {
       watch_checkout();
     }
     std::erase_if(removed_, [this](const std::string& name) { return add_watch(name) != ENOENT; });
+    for (const std::string& created : std::exchange(created_, {})) {
+      for (const std::string& name : find_new_directories(root_, created, spare_watches_)) {
+        spare_watches_ -= add_watch(name) == 0 ? 1U : 0U;
+      }
+    }
+    drain();  // the search has listed directories
   }
 
   void note_opened_index() {
@@ -179,6 +185,12 @@ class ReadWatch::Watch {
     }
     if ((event.mask & IN_IGNORED) != 0) {
       removed_.emplace(event.directory);
+      return;
+    }
+    if ((event.mask & (IN_CREATE | IN_MOVED_TO)) != 0) {
+      if ((event.mask & IN_ISDIR) != 0 && event.directory != run_directory_) {
+        created_.insert(join_path(event.directory, event.entry));
+      }
       return;
     }
     if (!event.directory.empty() && event.directory == run_directory_) {
@@ -229,6 +241,8 @@ class ReadWatch::Watch {
   bool has_store_read_ = false;
   std::string problem_;
   std::set<std::string> removed_;
+  std::set<std::string> created_;      ///< watched from the next command on
+  std::size_t spare_watches_ = 1'000;  ///< for those
   std::vector<std::filesystem::path> absent_submodules_;
   std::vector<std::weak_ptr<CommandReads>> running_;
 };

@@ -13,6 +13,7 @@
 #include "engine/base/path.h"
 #include "engine/files/git/git_problem.h"
 #include "engine/files/git/tracked_files.h"
+#include "engine/files/inputs/exempt_files.h"
 
 namespace runbook {
 namespace {
@@ -23,10 +24,9 @@ bool is_searched(const std::filesystem::path& root, const std::string& parent,
     return false;
   }
   const std::string_view name = static_cast<const char*>(entry.d_name);
-  if (name == "." || name == ".." || name == ".git" || is_cache_directory(name)) {
-    return false;
-  }
-  return entry.d_type == DT_DIR || S_ISDIR(link_status(root, join_path(parent, name)).st_mode);
+  return name != "." && name != ".." &&
+         (entry.d_type == DT_DIR || S_ISDIR(link_status(root, join_path(parent, name)).st_mode)) &&
+         !is_tool_directory(root / parent / name);
 }
 
 /// Searches breadth first. Returns false if it has reached the limit.
@@ -80,18 +80,33 @@ SourceDirectories find_source_directories(const std::filesystem::path& root) {
     search_directories(root, kMostWithoutGit, found.names);
     return found;
   }
-  if (!search_directories(top, kSmallCheckout, found.names)) {
+  const bool is_small = search_directories(top, kSmallCheckout, found.names);
+  std::set<std::string> names;
+  for (std::string& name : found.names) {
+    names.insert(name_from_root(root, top, std::move(name)));
+  }
+  if (!is_small) {
     found = tracked_directories(root, false);
     if (found.names.size() <= 1 && find_git_problem(root)) {
       found.problem.clear();
       search_directories(root, kMostWithoutGit, found.names);
     }
-    return found;
+    names.insert(found.names.begin(), found.names.end());
   }
-  for (std::string& name : found.names) {
-    name = name_from_root(root, top, std::move(name));
-  }
+  found.names.assign(names.begin(), names.end());
   return found;
+}
+
+std::vector<std::string> find_new_directories(const std::filesystem::path& root,
+                                              const std::string& directory, std::size_t limit) {
+  std::vector<std::string> names;
+  if (limit > 0 && !is_tool_directory(root / directory)) {
+    search_directories(root / directory, limit, names);
+  }
+  for (std::string& name : names) {
+    name = name.empty() ? directory : join_path(directory, name);
+  }
+  return names;
 }
 
 }  // namespace runbook

@@ -60,7 +60,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     // Sessions, recorded
     {"changed_branch", until_repeated},
     {"changed_parameter", until_repeated},
-    {"changed_setup_input", until_repeated},
     {"check", until_resolved, kNotInQuiet},
     {"commit_after_approval", until_repeated, kAlways, "changed_commit"},
     {"commit_after_git", until_resolved, kAlways, "changed_commit"},
@@ -73,11 +72,8 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"payment_against_decision", until_repeated},
     {"project_root", until_repeated, kNotInQuiet},
     {"stale file", until_repeated},
-    {"unconfirmed_change", until_repeated},
     {"undecoded result", until_repeated},
-    {"unmodified_source", until_repeated, kAlways, "changed_command_input"},
     {"unrecorded_edits", until_repeated},
-    {"unusable_git", until_resolved, kNotInQuiet, "unrecorded_edits"},
 
     // Findings that a session has passed, by the name of their row in stop_rows.cc
     {"caught_failure", until_repeated},

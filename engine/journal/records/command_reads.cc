@@ -40,6 +40,16 @@ bool CommandReads::has_read(std::string_view file) const {
   return files.contains(file) || covers_directory(directories, parent_path(file));
 }
 
+bool CommandReads::has_read_under(const std::string& path) const {
+  const std::string prefix = path + "/";
+  const auto has_name_under = [&prefix](const Names& names) {
+    const auto next = names.lower_bound(prefix);
+    return next != names.end() && next->starts_with(prefix);
+  };
+  return has_read(path) || directories.contains(path) || has_name_under(files) ||
+         has_name_under(directories);
+}
+
 bool CommandReads::has_listed(std::string_view directory) const {
   return covers_directory(listings, directory);
 }

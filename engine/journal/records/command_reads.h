@@ -26,6 +26,8 @@ struct CommandReads {
   std::optional<Names> certain_listings{};
 
   bool has_read(std::string_view file) const;
+  /// Returns whether this file, or one below this directory, was read.
+  bool has_read_under(const std::string& path) const;
   bool has_listed(std::string_view directory) const;
   bool has_certainly_listed(std::string_view directory) const;
   /// Returns whether nothing was read or listed.

@@ -4,13 +4,14 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdlib>
 #include <iterator>
+#include <map>
+#include <string_view>
 
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/edited_values.h"
-#include "engine/journal/records/possible_changes.h"
+#include "engine/journal/records/file_changes.h"
 
 namespace runbook {
 namespace {
@@ -45,9 +46,9 @@ void add_edited_values(const RunState& state, const InputHistory& history,
   for (auto& [key, steps] : users) {
     std::ranges::sort(steps, {}, &StepState::index);
     changes.push_back({.cause = InputChange::Cause::value,
-                       .evidence = key.first ? ChangeEvidence::weak : ChangeEvidence::certain,
                        .file = key.second,
-                       .steps = std::move(steps)});
+                       .steps = std::move(steps),
+                       .is_allowed = key.first});
   }
 }
 
@@ -62,58 +63,7 @@ void add_old_commits(const RunState& state, const InputHistory& history,
   }
 }
 
-InputChange without_current_steps(InputChange change, const InputVersions& versions,
-                                  const RunState& state, const InputHistory& history) {
-  std::erase_if(change.steps, [&](const StepState* step) {
-    return history.usage_of(*step)->keeps_result ||
-           version_at(versions, history.current_at(*step)) == version_at(versions, state.last);
-  });
-  return change;
-}
-
 }  // namespace
-
-void to_json(Json& json, const SourceSnapshot& snapshot) {
-  json = {{"sequence", snapshot.sequence}, {"commit", snapshot.commit},
-          {"modified", snapshot.modified}, {"partial", snapshot.is_partial},
-          {"own", snapshot.own},           {"newest", std::to_string(snapshot.newest)}};
-  if (snapshot.lacks_git) {
-    json["lacks_git"] = true;
-  }
-}
-
-void from_json(const Json& json, SourceSnapshot& snapshot) {
-  json.at("sequence").get_to(snapshot.sequence);
-  json.at("commit").get_to(snapshot.commit);
-  json.at("modified").get_to(snapshot.modified);
-  json.at("partial").get_to(snapshot.is_partial);
-  json.at("own").get_to(snapshot.own);
-  snapshot.lacks_git = json.value("lacks_git", false);
-  snapshot.newest = std::strtoll(json.at("newest").get<std::string>().c_str(), nullptr, 10);
-}
-
-void to_json(Json& json, const ObservedChange& change) {
-  json = {{"versions", change.versions}, {"evidence", change.evidence}};
-  if (change.listed_in) {
-    json["listed_in"] = *change.listed_in;
-  }
-  if (change.is_unmodified_in_git) {
-    json["unmodified_in_git"] = true;
-  }
-  if (!change.patterns.empty()) {
-    json["patterns"] = change.patterns;
-  }
-}
-
-void from_json(const Json& json, ObservedChange& change) {
-  json.at("versions").get_to(change.versions);
-  json.at("evidence").get_to(change.evidence);
-  change.is_unmodified_in_git = json.value("unmodified_in_git", false);
-  change.patterns = json.value("patterns", CommandReads::Names());
-  if (json.contains("listed_in")) {
-    change.listed_in = json.at("listed_in").get<std::string>();
-  }
-}
 
 const StepState* step_after_insertion(const RunState& state, std::string_view path) {
   for (; !path.empty(); path = parent_path(path)) {
@@ -145,79 +95,25 @@ std::string InputChange::text() const {
   if (cause == Cause::declared || cause == Cause::value) {
     return changed_input_text(file, steps);
   }
-  if (is_new) {
-    return fmt::format("{} is new since {} listed its directory", one_line(file), names);
+  const std::string name = one_line(file);
+  if (cause == Cause::setup) {
+    return fmt::format("{} has changed since setup read it before {}", name, names);
+  }
+  if (cause == Cause::written) {
+    return fmt::format("{} was deleted or reverted after {} wrote it", name, names);
+  }
+  if (cause == Cause::approved) {
+    return fmt::format("{} has changed since the approval of {}", name, names);
   }
   if (cause == Cause::read) {
-    return fmt::format("{} has changed since {} read it", one_line(file), names);
+    return fmt::format("{} has changed since {} read it", name, names);
   }
-  return file.ends_with('/')
-             ? fmt::format("{} has changed since {} listed it", one_line(file), names)
-             : fmt::format("{} has changed since {} listed its directory", one_line(file), names);
-}
-
-FileReaders::FileReaders(const InputHistory& history) {
-  for (const Group& group : history.observed_steps()) {
-    const auto add = [&group](Index& index, const CommandReads::Names& names) {
-      for (const std::string& name : names) {
-        index.emplace(name, &group);
-      }
-    };
-    add(by_file_, group.first->reads.files);
-    add(by_directory_, group.first->reads.directories);
-    add(by_listing_, group.first->reads.listings);
-    add(by_pattern_, group.first->reads.patterns);
-  }
-}
-
-InputChange FileReaders::find(const std::string& file, const ObservedChange& change) const {
-  std::set<const Group*> groups;
-  const auto add = [&groups](const Index& index, std::string_view name) {
-    for (auto [next, end] = index.equal_range(name); next != end; ++next) {
-      groups.insert(next->second);
-    }
-  };
-  if (change.listed_in) {
-    add(by_listing_, *change.listed_in);
-    add(by_listing_, CommandReads::kEverywhere);
-    std::erase_if(groups, [&change](const Group* group) {
-      return change.evidence == ChangeEvidence::certain &&
-             !group->first->reads.has_certainly_listed(*change.listed_in);
-    });
-  }
-  for (const std::string& pattern : change.patterns) {
-    add(by_pattern_, pattern);
-  }
-  add(by_file_, file);
-  add(by_directory_, parent_path(file));
-  add(by_directory_, CommandReads::kEverywhere);
-  InputChange found{
-      .cause = change.listed_in ? InputChange::Cause::listed : InputChange::Cause::read,
-      .evidence = change.evidence,
-      .file = file,
-      .is_unmodified_in_git = change.is_unmodified_in_git};
-  for (const Group* group : groups) {
-    if (!group->first->inputs.contains(file)) {
-      found.steps.insert(found.steps.end(), group->second.begin(), group->second.end());
-    }
-  }
-  std::ranges::sort(found.steps, {}, &StepState::index);
-  found.is_new = change.listed_in && !file.ends_with('/') && !change.versions.empty() &&
-                 !found.steps.empty() &&
-                 version_at(change.versions, found.steps.back()->finished).empty();
-  return found;
+  return fmt::format("{} {} since {} listed its directory", name, is_new ? "is new" : "has changed",
+                     names);
 }
 
 std::vector<InputChange> input_changes(const RunState& state, const InputHistory& history) {
-  std::vector<InputChange> changes;
-  for (auto& [file, steps] : history.outdated_steps()) {
-    changes.push_back({.file = file, .steps = std::move(steps)});
-  }
-  const FileReaders readers(history);
-  for (const auto& entry : records::kObservedChange.all(state)) {
-    changes.push_back(without_current_steps(readers.find(entry.first, entry.second),
-                                            entry.second.versions, state, history));
-  }
+  std::vector<InputChange> changes = file_changes(state, history);
   changes.push_back(edited_steps(state, history));
   add_edited_values(state, history, changes);
   add_old_commits(state, history, changes);
@@ -225,49 +121,9 @@ std::vector<InputChange> input_changes(const RunState& state, const InputHistory
   return changes;
 }
 
-InputChange find_possible_users(const FileReaders& readers, const std::string& file,
-                                const ObservedChange& change, const std::string& directory) {
-  const InputHistory::Steps certain = readers.find(file, change).steps;
-  InputChange found = readers.find(file, {.evidence = ChangeEvidence::weak,
-                                          .listed_in = directory,
-                                          .is_unmodified_in_git = change.is_unmodified_in_git});
-  std::erase_if(found.steps, [&certain](const StepState* step) {
-    return std::ranges::binary_search(certain, step->index, {}, &StepState::index);
-  });
-  return found;
-}
-
-std::vector<InputChange> possible_changes(const RunState& state) {
-  const auto observed = records::kObservedChange.all(state);
-  if (observed.empty()) {
-    return {};
-  }
-  const InputHistory history(state);
-  const FileReaders readers(history);
-  std::vector<InputChange> changes;
-  for (const auto& [file, change] : observed) {
-    const std::optional<std::string> directory =
-        change.listed_in ? change.listed_in : records::kPossiblyListed.find(state, file);
-    if (directory && change.evidence == ChangeEvidence::certain) {
-      changes.push_back(without_current_steps(
-          find_possible_users(readers, file, change, *directory), change.versions, state, history));
-    }
-  }
-  std::erase_if(changes, [](const InputChange& change) { return change.steps.empty(); });
-  return changes;
-}
-
-std::string possible_changes_text(const std::vector<InputChange>& changes) {
-  return fmt::format(
-      "{} has changed, and {} may depend on it{}: its directory was listed meanwhile, as by make, "
-      "rsync or an editor's git status",
-      one_line(changes.front().file), listed_steps(changes.front().steps),
-      changes.size() == 1 ? "" : fmt::format(" (and {} more such files)", changes.size() - 1));
-}
-
 std::vector<std::string> unobserved_step_notes(const InputHistory& history) {
   std::map<std::string, InputHistory::Steps> by_problem;
-  for (const auto& [usage, steps] : history.observed_steps()) {
+  for (const auto& [usage, steps] : history.steps_with_files()) {
     if (!usage->reads.problem.empty()) {
       std::ranges::copy(steps, std::back_inserter(by_problem[usage->reads.problem]));
     }
@@ -276,7 +132,7 @@ std::vector<std::string> unobserved_step_notes(const InputHistory& history) {
   notes.reserve(by_problem.size());
   for (const auto& [problem, steps] : by_problem) {
     notes.push_back(
-        fmt::format("could not see all files that {} read, because {}. A resume does not notice "
+        fmt::format("could not see all files that {} read, because {}. A resume may not notice "
                     "their correction",
                     listed_steps(steps), problem));
   }

@@ -15,7 +15,7 @@ namespace runbook {
 void to_json(Json& json, const StepUsage& usage) {
   json = {{"inputs", usage.inputs},
           {"effect", usage.has_effect},
-          {"keeps", usage.keeps_result},
+          {"keeps", usage.accepts_untracked},
           {"several", usage.has_several_effects}};
   if (usage.may_save) {
     json["saves"] = true;
@@ -38,7 +38,7 @@ void from_json(const Json& json, StepUsage& usage) {
   json.at("inputs").get_to(usage.inputs);
   json.at("effect").get_to(usage.has_effect);
   // Version 0.7.0 could record on_replay = 'repeat' as a waiver, and marked it so.
-  usage.keeps_result = json.at("keeps").get<bool>() && !json.value("repeat", false);
+  usage.accepts_untracked = json.at("keeps").get<bool>() && !json.value("repeat", false);
   usage.has_several_effects = json.value("several", usage.has_effect);
   usage.has_run_git = json.value("git", false);
   usage.may_save = json.value("saves", false);
@@ -47,30 +47,6 @@ void from_json(const Json& json, StepUsage& usage) {
   if (json.contains("reads")) {
     json.at("reads").get_to(usage.reads);
   }
-}
-
-std::map<std::string, InputVersions> all_input_versions(const RunState& state) {
-  std::map<std::string, InputVersions> all = records::kInputVersions.all(state);
-  all.merge(records::kCommittedInput.all(state));
-  return all;
-}
-
-InputVersions input_versions(const RunState& state, const std::string& file) {
-  std::optional<InputVersions> versions = records::kInputVersions.find(state, file);
-  return versions ? std::move(*versions)
-                  : records::kCommittedInput.find(state, file).value_or(InputVersions());
-}
-
-event::ValueRecorded input_versions_event(const std::string& file, const InputVersions& versions) {
-  const bool is_committed = std::ranges::any_of(
-      versions, [](const auto& version) { return version.second.starts_with(kCommittedVersion); });
-  return (is_committed ? records::kCommittedInput : records::kInputVersions).event(versions, file);
-}
-
-const std::string& version_at(const InputVersions& versions, Sequence end) {
-  static const std::string unknown;
-  const auto later = versions.upper_bound(end);
-  return later == versions.begin() ? unknown : std::prev(later)->second;
 }
 
 InputHistory::InputHistory(const RunState& state) : state_(state) {
@@ -113,14 +89,14 @@ Sequence InputHistory::current_at(const StepState& step) const {
   return std::max(step.finished, records::kChangesAccepted.find(state_, step.path).value_or(0));
 }
 
-const std::vector<std::pair<const StepUsage*, InputHistory::Steps>>& InputHistory::observed_steps()
-    const {
+const std::vector<std::pair<const StepUsage*, InputHistory::Steps>>&
+InputHistory::steps_with_files() const {
   if (observed_) {
     return *observed_;
   }
   observed_.emplace();
   const auto is_observed = [](const StepUsage& usage) {
-    return !usage.reads.empty() || !usage.reads.problem.empty();
+    return !usage.inputs.empty() || !usage.reads.empty() || !usage.reads.problem.empty();
   };
   if (std::ranges::none_of(usages_, [&](const auto& entry) { return is_observed(entry.second); })) {
     return *observed_;
@@ -149,36 +125,9 @@ CommandReads InputHistory::all_reads() const {
   return all;
 }
 
-InputHistory::Steps InputHistory::users_of(const std::string& file) const {
-  Steps users;
-  for (const StepState& step : state_.steps) {
-    const StepUsage* usage = has_result(step.state) ? usage_of(step) : nullptr;
-    if (usage != nullptr && usage->inputs.contains(file) && !is_ending(step.path)) {
-      users.push_back(&step);
-    }
-  }
-  return users;
-}
-
 bool InputHistory::was_overwritten(const std::string& file, const StepState& user) const {
   const auto write = last_writes_.find(file.substr(0, file.find("/*")));  // it may be a pattern
   return write != last_writes_.end() && write->second >= user.finished;
-}
-
-std::map<std::string, InputHistory::Steps> InputHistory::outdated_steps() const {
-  std::map<std::string, Steps> outdated;
-  for (const auto& [file, versions] : all_input_versions(state_)) {
-    if (versions.size() < 2) {
-      continue;
-    }
-    for (const StepState* user : users_of(file)) {
-      if (version_at(versions, current_at(*user)) != versions.rbegin()->second &&
-          !usage_of(*user)->keeps_result && !was_overwritten(file, *user)) {
-        outdated[file].push_back(user);
-      }
-    }
-  }
-  return outdated;
 }
 
 bool has_finished_call(const RunState& state, const StepState& step) {

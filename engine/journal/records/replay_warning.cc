@@ -1,12 +1,10 @@
 #include "engine/journal/records/replay_warning.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "engine/base/text/valid_text.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/notices/notice_kinds.h"
-#include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/stops/stop_table.h"
 
@@ -35,11 +33,6 @@ std::string ReplayWarning::line() const {
 
 std::string ReplayWarning::recorded_kind() const {
   return std::string(recorded_notice_kind(kind).recorded_name());
-}
-
-std::string kind_of_changes(const std::vector<InputChange>& changes, std::string usual) {
-  return std::ranges::all_of(changes, &InputChange::is_unmodified_in_git) ? "unmodified_source"
-                                                                          : std::move(usual);
 }
 
 event::ValueRecorded replay_warning_event(const ReplayWarning& warning) {

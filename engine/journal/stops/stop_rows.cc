@@ -216,28 +216,23 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .name = "changed_input",
      .on_replay = Policy::accepts_untracked,
      .is_about_finished_work = true,
-     .condition = "A project file has changed between sessions or at a prompt, after a finished "
-                  "step or non-idempotent call used it",
+     .condition = "A file has changed after a finished step passed it to a module, or after a "
+                  "finished non-idempotent call of an unfinished step used it",
      .answers = kInputAnswers,
      .prevention = kInputPrevention},
     {.kind = StopKind::changed_command_input,
      .name = "changed_command_input",
      .on_replay = Policy::accepts_untracked,
      .is_about_finished_work = true,
-     .condition = "A tracked file that a finished step's command has read, or that step's code, "
-                  "has changed between sessions or at a prompt",
+     .condition =
+         "A file has changed that a finished step's command or `setup` has read, or that "
+         "an approval covers. Or a finished step's output is gone, or its code has changed",
      .answers = kInputAnswers,
      .prevention = kInputPrevention},
     {.kind = StopKind::edited_value,
      .name = "edited_value",
      .condition = "A finished step has used a value, helper or result that has changed, or now "
                   "follows an inserted step. JSON reports this as `changed_command_input`",
-     .answers = kInputAnswers},
-    {.kind = StopKind::file_without_git,
-     .name = "file_without_git",
-     .only_at_terminal = true,
-     .condition = "In a project without Git, a file that a finished step's command has read has a "
-                  "new time of change. JSON reports this as `changed_command_input`",
      .answers = kInputAnswers},
     {.kind = StopKind::removed_item,
      .name = "removed_item",

@@ -46,7 +46,6 @@ enum class StopKind : std::uint8_t {
   changed_input,
   changed_command_input,
   edited_value,
-  file_without_git,
   removed_item,
   changed_secret,
   stored_secret,

@@ -5,16 +5,19 @@
 #include <utility>
 #include <vector>
 
+#include <lua.hpp>
+
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
 #include "engine/files/git/git_invocations.h"
 #include "engine/journal/records/backup_names.h"
 #include "engine/lua/calls/call_stack.h"
-#include "engine/lua/calls/setup_inputs.h"
 #include "engine/step/replay/attempt_replay.h"
 
 namespace runbook::lua {
 namespace {
+
+constexpr const char* kInRecipeSetup = "runbook.in_setup";
 
 bool is_call_of_module(const Attempt& attempt) {
   return attempt.replay && attempt.replay->running_body;
@@ -121,6 +124,18 @@ void track_secrets(Session& session, const Scope& scope, const Json& options) {
 
 }  // namespace
 
+void set_in_recipe_setup(lua_State* L, bool is_inside) {
+  lua_pushboolean(L, is_inside ? 1 : 0);
+  lua_setfield(L, LUA_REGISTRYINDEX, kInRecipeSetup);
+}
+
+bool is_in_recipe_setup(lua_State* L) {
+  lua_getfield(L, LUA_REGISTRYINDEX, kInRecipeSetup);
+  const bool is_inside = lua_toboolean(L, -1) != 0;
+  lua_pop(L, 1);
+  return is_inside;
+}
+
 void track_inputs(lua_State* L, Session& session, const Scope& scope, const Primitive& primitive,
                   const Json& options) {
   const Function& function = *primitive.function;
@@ -130,10 +145,10 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
     return;
   }
   const Attempt& attempt = *scope.attempt;
-  if (scope.mode == Mode::look && !scope.in_step() && is_in_recipe_setup(L) &&
-      !reads_no_input(L, session, attempt, primitive, options)) {
+  if (scope.mode == Mode::look && !scope.in_step() && session.dry_run == nullptr &&
+      is_in_recipe_setup(L) && !reads_no_input(L, session, attempt, primitive, options)) {
     for (const std::string& path : declared_inputs(session.settings.root, function, options)) {
-      track_setup_input(session, path);
+      session.inputs.add_setup_input(path);
     }
   }
   if (scope.mode != Mode::act || !scope.in_step() || session.dry_run != nullptr) {
@@ -147,8 +162,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                                !function.replay.is_temporary,
                  .is_once = effect == Effect::once,
                  .is_command = options.contains("argv") || options.contains("script"),
-                 .is_nested = is_call_of_module(attempt),
-                 .keeps_result = attempt.on_replay == OnReplay::reuse};
+                 .is_nested = is_call_of_module(attempt)};
   if (!call.is_nested) {
     call.may_save = options.contains("stdout_file") || (call.has_effect && names_backup(options));
     call.may_generate = options.contains("keep") || function.name == "random";

@@ -8,6 +8,10 @@ struct lua_State;
 
 namespace runbook::lua {
 
+/// Marks the start or end of a `setup` outside steps that the recipe has defined, and not a module.
+void set_in_recipe_setup(lua_State* L, bool is_inside);
+bool is_in_recipe_setup(lua_State* L);
+
 /// Must see every call of a primitive before it is made or replayed, including those in Lua.
 void track_inputs(lua_State* L, Session& session, const Scope& scope, const Primitive& primitive,
                   const Json& options);

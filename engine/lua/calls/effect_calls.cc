@@ -264,8 +264,7 @@ Task<Intent> EffectCalls::prepare(AskedPtr asked, bool begun_before, std::string
   LiveCall call(session_, &asked->scope, host_, asked->options, std::move(cancel), {}, {});
   call.set_failed_intents(
       [&] { return failed_intents(session_, asked->scope.attempt->path, asked->primitive.name); });
-  call.set_net_check(net_check(asked->primitive));
-  call.set_leases(leases_);
+  call.begin(asked->primitive, net_check(asked->primitive), leases_);
   call.set_begun_before(begun_before || asked->has_failed);
   const Digest own = sha256(name);
   call.set_own_bytes({own.begin(), own.end()});
@@ -287,8 +286,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   }
   LiveCall call(session_, &asked->scope, host_, std::move(options), std::move(cancel),
                 std::move(intents), std::move(amend));
-  call.set_net_check(net_check(asked->primitive));
-  call.set_leases(leases_);
+  call.begin(asked->primitive, net_check(asked->primitive), leases_);
   call.set_begun_before(std::exchange(asked->has_failed, true));  // called again only if it fails
   call.set_probed(asked->is_named);
   call.set_output_source(asked->output);
@@ -367,8 +365,7 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& recorded, Cance
     const SecretVault& vault = session_.vault;
     LiveCall live(session_, nullptr, host_, probed_options(vault, function, call.arguments),
                   std::move(cancel), readable_intents(vault, call.intents), std::move(amend_call));
-    live.set_net_check(net_check(*known));
-    live.set_leases(leases_);
+    live.begin(*known, net_check(*known), leases_);
     Task<Outcome> work = function.probe(live);
     Outcome outcome = co_await with_log(live, std::move(work));
     outcome.value = function.tagged ? without_placeholders(vault, std::move(outcome.value))

@@ -14,7 +14,6 @@
 #include "engine/files/git/git_problem.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/read_watch.h"
-#include "engine/journal/records/possible_changes.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/store/shared_store.h"
 
@@ -32,7 +31,7 @@ bool saves_new_files(const Host& host) {
 }
 
 void warn_of_untracked_edits(Session& session, const std::string& problem) {
-  if (!problem.empty() && records::kGitWarning.find(session.state()).value_or("").empty()) {
+  if (!problem.empty()) {
     const auto git = find_git_problem(session.settings.root);
     session.warn("unrecorded_edits", "this session cannot save its edits of project files: " +
                                          (git ? git->cause + "; " + git->remedy : problem));

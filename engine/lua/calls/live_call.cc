@@ -155,6 +155,15 @@ void LiveCall::report_progress(WorkProgress progress) {
   }
 }
 
+void LiveCall::begin(const Primitive& primitive, NetCheck check, Leases& leases) {
+  set_net_check(std::move(check));
+  set_leases(leases);
+  const bool has_effect = declared_effect(*primitive.function, options()) != Effect::read;
+  if (has_effect || primitive.module->name == "process" || !primitive.module->tools.empty()) {
+    running_ = session_.inputs.begin_running_call(has_effect);
+  }
+}
+
 void LiveCall::begin_observing_reads() {
   if (observed_step(session_, scope_, *this) != nullptr) {
     reads_ =
@@ -196,6 +205,7 @@ Task<void> LiveCall::record_written(std::filesystem::path path, bool is_state) {
   if (is_dry_run()) {
     co_return;
   }
+  session_.inputs.note_action();
   FileRecorder::Writer writer{.step = scope_ == nullptr ? std::string() : scope_->attempt->path,
                               .is_once = !intents_.empty(),
                               .creates = has("creates"),

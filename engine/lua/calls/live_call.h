@@ -9,6 +9,7 @@
 #include "engine/journal/command_output.h"
 #include "engine/lua/calls/leases.h"
 #include "engine/lua/calls/output_feed.h"
+#include "engine/lua/calls/primitive.h"
 #include "engine/module/module.h"
 #include "engine/module/payment_history.h"
 #include "engine/step/calls.h"
@@ -31,6 +32,8 @@ class LiveCall final : public Call, public PaymentHistory {
   void check_net(const std::string& url) const override;
   /// Sets where lease() asks. REQUIRES: before a primitive takes one.
   void set_leases(Leases& leases) { holder_ = &leases; }
+  /// Does both for a real call of this primitive, which may change files until it is destroyed.
+  void begin(const Primitive& primitive, NetCheck check, Leases& leases);
   /// Sets what failed_intents() asks.
   void set_failed_intents(std::function<std::vector<Json>()> read) { failed_ = std::move(read); }
   std::vector<Json> failed_intents() const override {
@@ -116,6 +119,7 @@ class LiveCall final : public Call, public PaymentHistory {
   Leases* holder_ = nullptr;
   std::unique_ptr<DeploymentLog> deployments_;
   std::shared_ptr<CommandReads> reads_;  ///< while they are observed
+  std::shared_ptr<void> running_;        ///< see InputTracker::begin_running_call()
   std::vector<std::shared_ptr<Leases::Held>> held_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
   std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()

@@ -2,7 +2,7 @@
 
 #include <lua.hpp>
 
-#include "engine/lua/calls/setup_inputs.h"
+#include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/globals/setup_results.h"
 #include "engine/lua/source.h"
 #include "engine/lua/state.h"

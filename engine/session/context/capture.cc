@@ -18,7 +18,7 @@
 #include "engine/files/git/checkout.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/journal/locations/left_files.h"
-#include "engine/journal/records/input_changes.h"
+#include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/session/context/git_state.h"
@@ -80,7 +80,7 @@ SessionContext capture_context(const PreparedRun& run, const RunOptions& options
     // The comparison of the sources shares this listing, or repeats it and reports its failure.
     std::future<Checkout> listing;
     if (runs_git && options.purpose == Purpose::run &&
-        records::kSourceSnapshot.exists(run.parts.journal.state())) {
+        records::kBaseline.exists(run.parts.journal.state())) {
       listing = std::async([&options] { return Checkout(options.root); });
     }
     context.git = runs_git ? inspect_git(options.root) : read_git_head(options.root);

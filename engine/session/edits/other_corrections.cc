@@ -62,9 +62,9 @@ RunState state_after_comparison(const PreparedRun& run, RunOptions options) {
   copy.inputs = resumed_inputs(header, options, state, copy.parts.vault);
   if (options.call_answers == nullptr) {
     // Only the real store has the keys for a cluster job's files.
-    copy.parts.session.inputs.set_baseline(find_file_baseline(run.context.store, state, options,
-                                                              is_other_directory(options, state),
-                                                              change.files.run_files()));
+    copy.parts.session.inputs.set_earlier_checkout(
+        find_earlier_checkout(run.context.store, state, options, is_other_directory(options, state),
+                              change.files.run_files()));
   }
   establish_context(copy, options, false);
   record_start(copy.parts, copy.opened, options, copy.inputs, copy.session_context);
@@ -84,14 +84,10 @@ OtherCorrections find_other_corrections(const PreparedRun& run, const RunOptions
   }
   try {
     RunState state = state_after_comparison(run, allowed);
-    const bool asks_without_git = must_stop(
-        StopKind::file_without_git, {.has_terminal = run.parts.session.settings.has_terminal});
     std::vector<InputChange> changes = input_changes(state, InputHistory(state));
     for (InputChange& change : changes) {
-      const bool asks = change.evidence == ChangeEvidence::certain ||
-                        (change.evidence == ChangeEvidence::without_git && asks_without_git);
       std::erase_if(change.steps, [&](const StepState* step) {
-        return !asks || is_discarded_by(allowed, state, step->path);
+        return change.is_allowed || is_discarded_by(allowed, state, step->path);
       });
       for (const StepState* step : change.steps) {
         found.steps.insert(step->path);

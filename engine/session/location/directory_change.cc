@@ -12,10 +12,8 @@
 #include "engine/base/identity.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/edits/missing_work.h"
-#include "engine/files/git/git_problem.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/records/possible_changes.h"
 #include "engine/session/location/earlier_files.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/session/location/uncommitted_changes.h"
@@ -184,8 +182,8 @@ void DirectoryChange::check_files() {
   }
   files.check(notices, warnings);
   if (options_.purpose == Purpose::run && options_.call_answers == nullptr) {
-    run_.parts.session.inputs.set_baseline(
-        find_file_baseline(store_, state_, options_, has_moved_, files.run_files()));
+    run_.parts.session.inputs.set_earlier_checkout(
+        find_earlier_checkout(store_, state_, options_, has_moved_, files.run_files()));
   }
 }
 
@@ -214,27 +212,8 @@ void DirectoryChange::check_other_files() {
   files_warning_ = other_files_event(warning);
 }
 
-void DirectoryChange::record_git_warning() {
-  const std::optional<GitState>& git = run_.session_context.git;
-  const bool has_failed = git && !git->changes && options_.submission == 0;
-  std::string text;
-  if (const auto problem = has_failed ? find_git_problem(options_.root) : std::nullopt) {
-    text =
-        run_.parts.redactor.redact(fmt::format("{}, so a resume may miss corrected files, and "
-                                               "cannot save its edits for another checkout; {}",
-                                               problem->cause, problem->remedy));
-    run_.parts.session.show(Notice::warning("unusable_git", text));
-  }
-  if (text != records::kGitWarning.find(state_).value_or("")) {
-    run_.parts.journal.append(records::kGitWarning.event(text));
-  }
-}
-
 void DirectoryChange::record() {
   files.record();
-  if (state_.sessions > 1 && options_.purpose == Purpose::run) {
-    record_git_warning();
-  }
   if (files_warning_) {
     run_.parts.journal.append(*files_warning_);
   }

@@ -35,7 +35,7 @@ class DirectoryChange {
   /// because they execute the recorded sources.
   void check_sources();
   /// See check_uncommitted_changes() and OutputCheck::check(). Also sets the session's
-  /// FileBaseline.
+  /// EarlierCheckout.
   void check_files();
   /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: all
   /// checks have passed, and the start of the session is recorded.
@@ -48,7 +48,6 @@ class DirectoryChange {
  private:
   void add_commit_warning(const std::string& kind, const OldCommit& old);
   void check_other_files();
-  void record_git_warning();
 
   Store& store_;
   RunReporter& reporter_;

@@ -14,7 +14,7 @@
 #include "engine/base/text/utf8.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/commit_differences.h"
-#include "engine/journal/records/input_changes.h"
+#include "engine/journal/records/file_changes.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/session/location/working_directory.h"
 
@@ -23,10 +23,10 @@ namespace {
 
 using SharedVersions = std::shared_ptr<const SourceVersions>;
 
-/// Returns 0 if no step has used a file.
+/// Returns 0 if no step has run.
 Sequence last_input_record(const RunState& state) {
-  return std::max(records::kInputsVerified.find(state).value_or(0),
-                  records::kSourceSnapshot.find(state).value_or(SourceSnapshot()).sequence);
+  return std::max(records::kBaseline.find(state).value_or(BaselineRecord()).sequence,
+                  last_step_event(state));
 }
 
 /// That is not the latest session if another check has stopped that one first.
@@ -58,16 +58,16 @@ std::set<std::string> names_in_either(const SourceVersions& earlier, const Check
 }
 
 SharedVersions list_for_job(Store& store, const RunState& state, const RecordedCommand& session,
-                            const FileBaseline& baseline) {
-  if (session.archive == baseline.archive) {
-    return baseline.archived;
+                            const EarlierCheckout& job) {
+  if (session.archive == job.archive) {
+    return job.archived;
   }
   if (!session.archive.empty()) {
     return std::make_shared<const SourceVersions>(list_archive(store, session.archive));
   }
   const Json* differences = records::kCommitDifferences.find(state, session.git.commit);
   if (differences == nullptr) {
-    return session.git.commit.empty() ? baseline.archived : nullptr;
+    return session.git.commit.empty() ? job.archived : nullptr;
   }
   SourceVersions versions = differences->at("files").get<SourceVersions>();
   versions.merge(list_archive(store, string_field(*differences, "archive")));
@@ -78,6 +78,9 @@ SharedVersions list_for_job(Store& store, const RunState& state, const RecordedC
 /// An archive lacks excluded files, has untracked ones, and holds the output of Git's filters.
 SharedVersions list_job_for_checkout(Store& store, const RecordedCommand& job,
                                      const std::filesystem::path& root, const Checkout& checkout) {
+  if (!checkout.has_repository()) {
+    return std::make_shared<const SourceVersions>(list_archive(store, job.archive));
+  }
   const SharedVersions commit =
       job.git.commit.empty() ? nullptr : list_commit(root, job.git.commit);
   SourceVersions versions = commit ? *commit : checkout.committed();
@@ -91,81 +94,62 @@ SharedVersions list_job_for_checkout(Store& store, const RecordedCommand& job,
   return std::make_shared<const SourceVersions>(std::move(versions));
 }
 
-/// A local session records only the names of its first few modified files.
-void find_changed_files(FileBaseline& baseline, const RecordedCommand& session,
-                        const SourceVersions& earlier, const std::filesystem::path& root,
-                        const Checkout& checkout) {
-  const std::filesystem::path top = git_work_tree(root);
-  for (const std::string& path : session.git.files) {
-    baseline.unknown.insert(top.empty() ? path : name_from_root(root, top, path));
-  }
-  baseline.is_complete = !session.archive.empty() ||
-                         (session.git.changes && std::ranges::count(session.git.files, "…") == 0);
-  for (const std::string& name : names_in_either(earlier, checkout)) {
-    const bool is_known = baseline.is_complete && !baseline.unknown.contains(name);
-    const std::string present = is_known && !baseline.archived
-                                    ? checkout.version_of(name)
-                                    : version_in(checkout.committed(), name);
-    if (present != version_in(earlier, name) && (is_known || !baseline.archived)) {
-      baseline.changed.insert(name);
-    }
-  }
-}
-
-void add_earlier_files(FileBaseline& baseline, Store& store, const RunState& state,
+void add_earlier_files(EarlierCheckout& earlier, Store& store, const RunState& state,
                        const RunOptions& options) {
   const RecordedCommand session = last_input_session(store, state, options.run);
-  bool lacks_git = false;
-  const Checkout checkout = baseline.open_checkout(options.root, lacks_git);
-  SharedVersions earlier;
-  if (baseline.archived) {
-    earlier = baseline.earlier = list_for_job(store, state, session, baseline);
-  } else if (!session.archive.empty()) {
-    earlier = baseline.earlier = list_job_for_checkout(store, session, options.root, checkout);
-  } else if (!session.git.commit.empty() && !baseline.lacks_git_status) {
-    earlier = list_commit(options.root, session.git.commit);
+  const BaselineRecord record = records::kBaseline.find(state).value_or(BaselineRecord());
+  const bool is_current = record.has_baseline && record.sequence >= last_step_event(state);
+  earlier.commit = is_current && session.archive.empty() ? record.commit : session.git.commit;
+  const std::filesystem::path top = git_work_tree(options.root);
+  for (const std::string& path : is_current ? std::vector<std::string>() : session.git.files) {
+    std::string name = top.empty() ? path : name_from_root(options.root, top, path);
+    if (!record.modified.contains(name)) {
+      earlier.omitted.insert(std::move(name));
+    }
   }
-  if (earlier && !checkout.tracked().empty() && records::kInputsVerified.exists(state)) {
-    find_changed_files(baseline, session, *earlier, options.root, checkout);
+  for (const auto& file : record.modified) {
+    if (options.accept_files) {  // the run's own edits are among them, even if no copy is left
+      earlier.omitted.insert(file.first);
+    }
+  }
+  if (earlier.archived) {
+    earlier.files = list_for_job(store, state, session, earlier);
+  } else if (!session.archive.empty()) {
+    earlier.files = list_job_for_checkout(store, session, options.root, Checkout(options.root));
   }
 }
 
 }  // namespace
 
-std::shared_ptr<const FileBaseline> find_file_baseline(Store& store, const RunState& state,
-                                                       const RunOptions& options, bool has_moved,
-                                                       const std::vector<std::string>& run_files) {
-  auto baseline = std::make_shared<FileBaseline>();
+std::shared_ptr<const EarlierCheckout> find_earlier_checkout(
+    Store& store, const RunState& state, const RunOptions& options, bool has_moved,
+    const std::vector<std::string>& run_files) {
+  auto earlier = std::make_shared<EarlierCheckout>();
   if (options.submission != 0) {
-    baseline->archive = string_field(state.submission.value().request, "files");
-    baseline->archived =
-        std::make_shared<const SourceVersions>(list_archive(store, baseline->archive));
+    earlier->archive = string_field(state.submission.value().request, "files");
+    earlier->archived =
+        std::make_shared<const SourceVersions>(list_archive(store, earlier->archive));
   }
   const Sequence recorded = last_input_record(state);
   if (recorded == 0) {
-    return baseline;
+    return earlier;
   }
-  const GitState git = recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
-  baseline->lacks_git_status =
-      !git.commit.empty() && !git.changes && !state.session_open && !state.finished;
   const bool had_moved = was_elsewhere(state, recorded);
-  baseline->may_be_same_directory = !had_moved && may_be_directory_of(options, state.session);
+  earlier->commit =
+      recorded_context(state).value_or(SessionContext()).git.value_or(GitState()).commit;
+  earlier->omitted.insert(run_files.begin(), run_files.end());
+  earlier->may_be_same_directory = !had_moved && may_be_directory_of(options, state.session);
   try {
-    if (has_moved || had_moved || baseline->archived) {
-      add_earlier_files(*baseline, store, state, options);
+    if (has_moved || had_moved || earlier->archived) {
+      add_earlier_files(*earlier, store, state, options);
     }
   } catch (const Error& error) {
     if (error.code != Code::file_unreadable && error.code != Code::state_key_missing) {
       throw;
     }
-    log_debug(error.message);  // the comparisons report what they cannot check
-    baseline->is_complete = false;
+    log_debug(error.message);  // the comparison then uses the commit
   }
-  for (const std::string& name : run_files) {
-    baseline->changed.erase(name);
-    baseline->unknown.erase(name);
-  }
-  return baseline;
+  return earlier;
 }
 
 std::optional<event::ValueRecorded> commit_differences_event(Store& store, const RunState& state,

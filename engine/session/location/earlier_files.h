@@ -1,5 +1,5 @@
 #pragma once
-// Lists the files of the session that last recorded the run's inputs, so that another checkout or
+// Lists the files of the session in which the run's steps last ran, so that another checkout or
 // a cluster job can compare its own with them.
 
 #include <memory>
@@ -8,18 +8,18 @@
 #include <vector>
 
 #include "engine/files/file_archive.h"
-#include "engine/files/inputs/file_baseline.h"
+#include "engine/files/inputs/earlier_checkout.h"
 #include "engine/journal/run_state.h"
 #include "engine/session/run_options.h"
 #include "engine/store/store.h"
 
 namespace runbook {
 
-/// Runs git only after a move. `run_files` are those that the run itself has changed.
-/// REQUIRES: the session is not recorded yet.
-std::shared_ptr<const FileBaseline> find_file_baseline(Store& store, const RunState& state,
-                                                       const RunOptions& options, bool has_moved,
-                                                       const std::vector<std::string>& run_files);
+/// Runs git only for a move to or from a job. `run_files` are those that the run itself has
+/// changed. REQUIRES: the session is not recorded yet.
+std::shared_ptr<const EarlierCheckout> find_earlier_checkout(
+    Store& store, const RunState& state, const RunOptions& options, bool has_moved,
+    const std::vector<std::string>& run_files);
 
 /// For a run that moves to a cluster, whose job has no repository: returns the record of how the
 /// earlier commit differs from the archive. Returns nullopt if that is unknown or not needed.

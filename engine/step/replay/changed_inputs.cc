@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
@@ -18,9 +17,9 @@
 #include "engine/files/git/git_refs.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
+#include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/records/possible_changes.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/step/replay/old_commits.h"
 
@@ -159,64 +158,10 @@ OutdatedWork finding_of_changes(std::vector<InputChange> changes) {
 
 void add_finding_of_changes(Session& session, std::vector<InputChange> changes,
                             std::vector<OutdatedWork>& findings) {
-  const bool asks_without_git =
-      must_stop(StopKind::file_without_git, {.has_terminal = session.settings.has_terminal});
   accept_reused_steps(session, changes);
-  std::erase_if(changes, [asks_without_git](const InputChange& change) {
-    return change.evidence == ChangeEvidence::weak ||
-           (change.evidence == ChangeEvidence::without_git && !asks_without_git);
-  });
+  std::erase_if(changes, [](const InputChange& change) { return change.is_allowed; });
   if (!changes.empty()) {
     findings.push_back(finding_of_changes(std::move(changes)));
-  }
-}
-
-Sentence rerun_advice_for(const Session& session, const std::vector<InputChange>& changes) {
-  std::map<std::uint32_t, const StepState*> steps;
-  for (const InputChange& change : changes) {
-    for (const StepState* step : change.steps) {
-      steps[step->index] = step;
-    }
-  }
-  Suggestion rerun{"resume", session.journal.run()};
-  for (const auto& step : steps) {
-    rerun.options.push_back({"--rerun", step.second->path});
-  }
-  return format_sentence(
-      ". If that work needs the change, repeat it, and add --rerun for each step that has used "
-      "its output: {}",
-      command_with_repeats(session.state(), rerun));
-}
-
-void warn_of_possible_changes(Session& session) {
-  std::vector<InputChange> changes = possible_changes(session.state());
-  accept_reused_steps(session, changes);
-  if (changes.empty()) {
-    return;
-  }
-  const Sentence text = possible_changes_text(changes) + rerun_advice_for(session, changes);
-  session.journal.append(
-      records::kListingWarning.event(session.vault.conceal(sentence_text(text))));
-  session.show(
-      Notice::warning(kind_of_changes(changes, stop_name(StopKind::changed_command_input)), text));
-}
-
-/// The warning belongs to one of the steps, so the rerun ends it.
-void warn_of_unconfirmed_changes(Session& session) {
-  std::vector<InputChange> changes = session.inputs.take_unconfirmed();
-  if (changes.empty()) {
-    return;
-  }
-  const InputHistory history(session.state());
-  for (InputChange& change : changes) {
-    std::erase_if(change.steps, [&](const StepState* step) {
-      return history.usage_of(*step)->keeps_result || history.was_overwritten(change.file, *step);
-    });
-  }
-  accept_reused_steps(session, changes);
-  if (!changes.empty()) {
-    session.warn("unconfirmed_change", changes_text(changes) + rerun_advice_for(session, changes),
-                 changes.front().steps.front()->path);
   }
 }
 
@@ -248,8 +193,6 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
   record_input_answers(session);
   add_finding_of_changes(session, input_changes(session.state(), InputHistory(session.state())),
                          findings);
-  warn_of_possible_changes(session);
-  warn_of_unconfirmed_changes(session);
   accept_steps_kept_after_rerun(session);
 }
 
@@ -279,8 +222,12 @@ void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const C
   }
   const RunState& state = session.state();
   const Sequence accepted = records::kCallInputsAccepted.find(state, attempt.path).value_or(0);
-  const std::vector<std::string> files = session.inputs.changed_call_inputs(
-      *state.find_step(attempt.path), std::max(call.begun, accepted));
+  const StepUsage used = session.inputs.files_of_kept_call(*state.find_step(attempt.path), call);
+  if (used.inputs.empty() && used.reads.empty()) {
+    return;
+  }
+  const std::vector<std::string> files =
+      changed_files_of_call(state, used, std::max(call.begun, accepted));
   if (files.empty()) {
     return;
   }

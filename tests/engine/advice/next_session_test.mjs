@@ -62,25 +62,16 @@ const release = (between) => `step('upload', function() process.run { 'cp', 'bui
   ${between}
   step('unpack', function() process.run { 'grep', 'good', 'incoming', idempotent = true } end)`;
 
-async function failTwice(project) {
+async function failAndCorrect(project) {
   project.write('build', 'bad');
   const first = await type(project, 'runbook run r.lua', 1);
   project.write('build', 'good');
-  return type(project, advice(first)[0], 1);
+  return type(project, advice(first)[0], 11);
 }
-
-test('a second failure offers the step with the changed file in place of skip', async (t) => {
-  const project = projectWith(t, release(`each('warm', { 'a', 'b' }, function() end)`));
-  const report = await failTwice(project);
-  assert.deepEqual(verbs(report), ['resume', 'resume']);
-  assert.match(await type(project, 'runbook status', 0), /--from warm\n/);
-  await type(project, suggestion(report, '--from upload'), 0);
-  assert.equal(project.read('incoming'), 'good');
-});
 
 test('a rewind that repeats a finished call names it, asks first, and is not in JSON', async (t) => {
   const project = projectWith(t, release(`step('pay', function() process.run { 'work', 'paid' } end)`));
-  assert.match(suggestion(await failTwice(project), '--from upload'), /repeats .*"pay" \(not idempotent\)/);
+  assert.match(suggestion(await failAndCorrect(project), '--from upload'), /repeats .*"pay" \(not idempotent\)/);
   const line = suggestion(await type(project, 'runbook status', 0), '--from upload');
   assert.match(line, /repeats .*"pay" \(not idempotent\)/);
   assert.doesNotMatch((await status(project)).next.join(), /rewind|--rerun pay/);

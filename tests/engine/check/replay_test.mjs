@@ -133,7 +133,7 @@ step('final', function()
 end)
 step('decided', { on_replay = 'reuse' }, function()
   process.sh 'pay'
-  if not pcall(verify) then process.sh 'alert' fail 'unconfirmed' end
+  if not pcall(verify) then process.sh 'alert' fail 'unconfirmed' end --! may have rolled back
 end)
 step('repeated', function()
   fs.write('conf', 'new')

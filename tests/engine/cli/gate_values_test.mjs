@@ -6,7 +6,7 @@ import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
 const READ = "step('read', function() return tonumber(fs.read 'amount') end)";
-const SETUP = "setup(function() return tonumber(fs.read 'amount') end)";
+const SETUP = "setup(function() return tonumber(process.sh { 'cat amount', reads = true }.text) end)";
 const GATE = "gate('send', { show = { amount = amount } })";
 const RERUN = ['--rerun', 'read'];
 

@@ -3,14 +3,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
 import { checkout, COMMIT } from './inputs/checkout.mjs';
-import { status } from '../web/server.mjs';
 
 const FILES = { README: 'old', 'src/page': 'old', Makefile: 'out: src/page\n\tcat src/page >out\n' };
 const MAKE = "step('build', function() change 'make' end)";
 const CHECK = "step('check', verify)";
 const until = (file) => `until test -e ${file}; do sleep 0.01; done`;
 const PAUSE = `touch paused.log; ${until('continued.log')}`;
-const warnings = async (project) => ((await status(project)).warnings ?? []).map(({ kind }) => kind);
 
 /** Fails a run in a built checkout. `editor` runs while a command is at PAUSE. */
 async function failed(t, steps, { editor, before = ':' } = {}) {
@@ -21,12 +19,11 @@ async function failed(t, steps, { editor, before = ':' } = {}) {
   return project;
 }
 
-describe('git status causes no stop', { concurrency: 2 }, () => {
-  const WAIT = `step('wait', function() change '${PAUSE}' end) ${CHECK}`;
+describe('git status causes no stop for a file that only the failed step has read', { concurrency: 2 }, () => {
+  const WAIT = `step('wait', function() change '${PAUSE}' end)`;
   const CASES = {
     'in an editor': {},
-    'in the command': { steps: `step('wait', function() change 'git status' end) ${CHECK}`, editor: '' },
-    'for its own settings': { file: '.gitignore' },
+    'in the command': { steps: `step('wait', function() change 'git status' end)`, editor: '' },
     'if .git is a link to the repository': { before: 'git init -q --separate-git-dir .runbook-git; echo .runbook-git >>.gitignore' },
     'in a submodule': {
       before: `git init -q lib; (cd lib; touch -d 2001-01-01 a; git add a; ${COMMIT}); git add lib 2>&1; ${COMMIT}`,
@@ -35,14 +32,14 @@ describe('git status causes no stop', { concurrency: 2 }, () => {
     'if it began during the previous command': {
       // Git waits for this hook after it has read the index.
       editor: `git -c core.fsmonitor='touch continued.log; ${until('second.log')}; false' --no-optional-locks status; touch scanned.log`,
-      steps: `step('first', function() change '${PAUSE}' end) step('wait', function() change 'touch second.log; ${until('scanned.log')}' end) ${CHECK}`,
+      steps: `step('first', function() change '${PAUSE}' end) step('wait', function() change 'touch second.log; ${until('scanned.log')}' end)`,
     },
   };
   for (const [name, { steps = WAIT, editor = 'git status', file = 'README', before }] of Object.entries(CASES)) {
     test(name, async (t) => {
-      const project = await failed(t, steps, { editor, before });
+      const project = await failed(t, `${steps} step('check', function() change 'cat ${file}' verify() end)`, { editor, before });
       await project.sh(`echo more >>${file}`);
-      assert.match(await project.exits(0, 'resume'), new RegExp(`warning: ${file} has changed, and "wait" may depend on it`));
+      assert.doesNotMatch(await project.exits(0, 'resume'), /warning/);
     });
   }
 });
@@ -60,7 +57,7 @@ describe('a correction still stops the resume', { concurrency: 2 }, () => {
     test(name, async (t) => {
       const project = await failed(t, `${steps} ${CHECK}`);
       project.write('src/page', 'new');
-      assert.match(await project.exits(11, 'resume'), /src\/page has changed since "(both\/)?build"/);
+      assert.match(await project.exits(11, 'resume'), /src\/page has changed since .*"(both\/)?build"/);
     });
   }
 });
@@ -71,30 +68,10 @@ const DOUBTS = {
   'opened the file during the failed step': [`${MAKE} step('check', function() change '${PAUSE}' verify() end)`, 'cat src/page'],
 };
 for (const [name, [steps, editor]] of Object.entries(DOUBTS)) {
-  describe(`a warm make, if an editor ${name}`, { concurrency: 2 }, () => {
-    async function corrected(t) {
-      const project = await failed(t, `${steps} ${DEPLOY}`, { editor });
-      project.write('src/page', 'new');
-      return project;
-    }
-
-    test('gets a lasting warning, whose command repairs the finished run', async (t) => {
-      const project = await corrected(t);
-      assert.match(await project.exits(0, 'resume', '--dry-run'), /src\/page has changed, and "build" may depend on it/);
-      const output = await project.exits(0, 'resume');
-      assert.deepEqual(await warnings(project), ['changed_command_input']);
-      await project.follow(0, `${/its output:\s+(runbook resume .*)/.exec(output)[1]} --rerun deploy`);
-      assert.equal(project.read('live.log'), 'new');
-      assert.deepEqual(await warnings(project), []);
-    });
-
-    for (const answer of ['runbook resume --reuse build', 'git checkout src; runbook resume']) {
-      test(`keeps no warning after: ${answer}`, async (t) => {
-        const project = await corrected(t);
-        assert.match(await project.follow(1, 'rm online; runbook resume'), /warning: src\/page/);
-        await project.follow(0, `touch online; ${answer}`);
-        assert.deepEqual(await warnings(project), []);
-      });
-    }
+  test(`a warm make is repeated for a correction, even if an editor ${name}`, async (t) => {
+    const project = await failed(t, `${steps} ${DEPLOY}`, { editor });
+    project.write('src/page', 'new');
+    await project.applyChange(await project.exits(11, 'resume'));
+    assert.equal(project.read('live.log'), 'new');
   });
 }

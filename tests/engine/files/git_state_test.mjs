@@ -51,9 +51,10 @@ for (const [name, isElsewhere, flags] of [["the run's own directory", false, []]
   test(`another commit is a note, which status keeps: ${name}`, async (t) => {
     const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
     await (isElsewhere ? ci.clone(EXPERIMENT) : ci.sh(`cd work; ${EXPERIMENT}`));
-    const output = await ci.here(0, ...APPROVE, ...flags);
+    const output = await ci.here(10, ...APPROVE, ...flags);
+    assert.match(output, /Changed since this gate last asked: app\.yaml/);
     assert.match(output, /the Git commit was \w{12} and is now \w{12}/);
-    assert.doesNotMatch(output, /warning/);
+    assert.doesNotMatch(await ci.here(0, ...APPROVE), /warning/);
     assert.deepEqual(ci.done(), ['shop:0']);
     assert.deepEqual(await warnings(ci), ['changed_commit']);
   });
@@ -68,12 +69,14 @@ test("a colleague's uncommitted changes are not deployed under the old approval"
   assert.deepEqual(ci.done(), ['shop:1', '1', '2']);
 });
 
-test('a file that every job modifies before it starts runbook only gets a note', async (t) => {
+test('a file that every job modifies before it starts runbook passes a gate with --reuse', async (t) => {
   const ci = await create(t, "gate 'go'", { setup: 'touch .npmrc' });
   await ci.clone('echo first >.npmrc');
   await ci.here(10, 'run', 'r.lua');
   await ci.clone('echo second >.npmrc');
-  assert.match(await ci.here(0, ...APPROVE), /note .*uncommitted files has changed: \.npmrc/);
+  assert.match(await ci.here(10, ...APPROVE), /add --reuse for this gate[^]*last asked: \.npmrc/);
+  await ci.clone('echo third >.npmrc');
+  await ci.here(0, ...APPROVE, '--reuse', 'go');
 });
 
 test("a checkout without the last session's uncommitted fix stops the resume", async (t) => {

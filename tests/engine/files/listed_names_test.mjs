@@ -1,4 +1,4 @@
-// A step that has called fs.glob or fs.list is outdated once the call would return a new tracked file.
+// A step that has called fs.glob or fs.list is outdated once the call would return other names.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -18,19 +18,19 @@ async function corrected(t, call, correction, { before = 'ln -s m link' } = {}) 
   return project;
 }
 
-for (const [call, file, name = file] of [
+for (const [call, file, name = file, shown = file] of [
   ["glob 'm/*.sql'", 'm/2.sql'],
   ["glob('**/*.sql', { root = 'm' })", 'm/new/up.sql', 'new/up.sql'],
-  ["glob 'link/*.sql'", 'm/2.sql', 'link/2.sql'],
+  ["glob 'link/*.sql'", 'm/2.sql', 'link/2.sql', 'link/2.sql'],
   ["list 'm'", 'm/.hidden', '.hidden'],
-  ["list 'm'", 'm/new/up.sql', 'new'],
+  ["list 'm'", 'm/new/up.sql', 'new', 'm/new'],
   ["list '[id]'", '[id]/2.sql', '2.sql'],
 ]) {
   test(`fs.${call} stops for ${file}, and a rerun applies it once`, async (t) => {
     const project = await corrected(t, call, `mkdir -p "$(dirname '${file}')"; echo b >'${file}'; ${ADD}`);
     const before = project.lines('out');
     const output = await project.exits(11, 'resume');
-    assert.ok(output.includes(`${file} `), output);
+    assert.ok(output.includes(`${shown} is new`), output);
     await project.follow(0, /Next:[^]*?(runbook resume .*)/.exec(output)[1]);
     assert.deepEqual(project.lines('out'), [...before, name]);
   });
@@ -47,7 +47,12 @@ for (const [what, correction, options] of [
   });
 }
 
-test('a new match that Git does not track causes a note', async (t) => {
-  const project = await corrected(t, "glob 'm/*.sql'", 'echo b >m/2.sql');
-  assert.match(await project.exits(0, 'resume'), /m\/2\.sql .* since "list" listed .* Git does not track the file/);
-});
+for (const [what, correction, finding] of [
+  ['an untracked match', 'echo b >m/2.sql', /m\/2\.sql is new since "list"/],
+  ['an ignored match', 'echo m/2.sql >>.git/info/exclude; echo b >m/2.sql', /m\/2\.sql is new since "list"/],
+  ['a deleted match', 'rm m/1.sql', /m\/1\.sql has changed since "list"/],
+]) {
+  test(`${what} outdates fs.glob`, async (t) => {
+    assert.match(await (await corrected(t, "glob 'm/*.sql'", correction)).exits(11, 'resume'), finding);
+  });
+}

@@ -17,14 +17,15 @@ async function warningKinds(ci) {
   return JSON.parse(await ci.here(0, 'status', '-o', 'json')).warnings?.map(({ kind }) => kind) ?? [];
 }
 
-test('a resume restores outside CI, but leaves a file that was reverted in the same checkout', async (t) => {
+test('a resume restores outside CI, but asks about a file that was reverted in the same checkout', async (t) => {
   const ci = await waitingRun(t, GATED);
   ci.env.CI = '';
   await ci.job(10, 'resume');
   assert.equal(ci.read('work/app.yaml'), 'shop:2\n');
   await ci.sh('git -C work checkout -q app.yaml');
-  await ci.here(0, ...APPROVE);
-  assert.deepEqual(ci.done(), ['shop:1']);
+  assert.match(await ci.here(11, ...APPROVE), /app\.yaml has changed since "set image"/);
+  await ci.here(0, ...APPROVE, '--rerun', 'set image', '--reuse', 'go');
+  assert.deepEqual(ci.done(), ['shop:2']);
 });
 
 test('a resume stops for the edit of a local run, which saves no copy', async (t) => {

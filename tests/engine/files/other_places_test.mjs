@@ -1,4 +1,4 @@
-// The warnings of a resume that cannot compare everything, and the identity of a directory that containers mount.
+// A resume that cannot compare everything, and the identity of a directory that containers mount.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe, test } from 'node:test';
@@ -20,13 +20,10 @@ async function failed(t, { before = ':', launch = PLAIN } = {}) {
   return deployment;
 }
 
-/** Checks that the command succeeds with a lasting warning, whose command repairs the step. */
-async function warnsAndRepairs(deployment, command, step) {
-  await deployment.exits(0, command);
-  const warning = (await deployment.warnings()).find(({ kind }) => kind === 'unconfirmed_change');
-  await deployment.exits(0, printedAnswer(JSON.stringify(warning)));
+/** Checks that the command stops, and that the printed answer repairs the step. */
+async function asksAndRepairs(deployment, command, step) {
+  await deployment.exits(0, printedAnswer(await deployment.exits(11, command)));
   assert.deepEqual(deployment.corrected(), [step]);
-  assert.ok(!(await kinds(deployment)).includes('unconfirmed_change'));
 }
 
 describe('another checkout', { concurrency: 2 }, () => {
@@ -46,11 +43,11 @@ describe('another checkout', { concurrency: 2 }, () => {
     assert.match(await deployment.exits(11, `${RESUME} --accept-changes`), /site has changed/);
   });
 
-  test('a shallow clone warns of a corrected directory', async (t) => {
+  test('a shallow clone asks about a corrected directory', async (t) => {
     const deployment = await failed(t);
     await deployment.project.sh(FIX);
     await deployment.clone('--depth 1');
-    await warnsAndRepairs(deployment, `${RESUME} --accept-changes`, 'directory');
+    await asksAndRepairs(deployment, `${RESUME} --accept-changes`, 'directory');
   });
 
   test('an untracked file causes a warning, and an ignored one does not', async (t) => {
@@ -98,20 +95,18 @@ describe('an unusable Git', { concurrency: 2 }, () => {
     'belongs to another user': `GIT_CONFIG_NOSYSTEM=1 GIT_TEST_ASSUME_DIFFERENT_OWNER=1 ${PLAIN}`,
   };
   for (const [cause, launch] of Object.entries(CAUSES)) {
-    test(`doctor and a resume name the cause: ${cause}`, async (t) => {
+    test(`doctor names the cause, and a resume finds a correction: ${cause}`, async (t) => {
       const deployment = await failed(t, { launch });
       assert.ok((await deployment.type('runbook doctor -o json')).stdout.includes(cause));
-      await warnsAndRepairs(deployment, `printf new >app.conf; ${RESUME}`, 'command');
-      assert.deepEqual((await deployment.warnings()).map((warning) => JSON.stringify(warning).includes(cause)), [true]);
+      await asksAndRepairs(deployment, `printf new >app.conf; ${RESUME}`, 'command');
     });
   }
 
-  test('after its repair, a correction only warns, and the warning about Git ends', async (t) => {
+  test('after its repair, only a correction asks', async (t) => {
     const deployment = await failed(t, { launch: CAUSES['is not on PATH'] });
     assert.doesNotMatch(await deployment.exits(1, `rm "$OUT/ready"; ${RESUME}`), /has changed/);
     deployment.launchWith(PLAIN);
-    await warnsAndRepairs(deployment, `touch "$OUT/ready"; printf new >app.conf; ${RESUME}`, 'command');
-    assert.deepEqual(await kinds(deployment), []);
+    await asksAndRepairs(deployment, `touch "$OUT/ready"; printf new >app.conf; ${RESUME}`, 'command');
   });
 });
 
@@ -128,9 +123,9 @@ describe('a new host name', { concurrency: 2, skip: !canIsolate && 'needs user n
     assert.deepEqual(deployment.corrected(), ['file']);
   });
 
-  test('warns of that file after a reboot', async (t) => {
+  test('stops for that file after a reboot', async (t) => {
     const launch = container('echo $$ >"$OUT/boot"; mount --bind "$OUT/boot" /proc/sys/kernel/random/boot_id');
-    await warnsAndRepairs(await failed(t, { before, launch }), `printf new >values.tmp; ${RESUME}`, 'file');
+    await asksAndRepairs(await failed(t, { before, launch }), `printf new >values.tmp; ${RESUME}`, 'file');
   });
 
   test("does not lose the run's edit when it resets the checkout", async (t) => {

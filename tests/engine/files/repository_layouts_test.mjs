@@ -24,7 +24,8 @@ test("a submodule at another commit than a step's stops the resume until that st
   const ci = await gated(t, [`${INIT} --remote`]);
   await ci.clone(INIT);
   assert.match(await ci.here(12, ...APPROVE), /lacks the run's version of the submodule lib: .*--rerun s0/);
-  await ci.here(0, ...APPROVE, '--rerun', 's0');
+  assert.match(await ci.here(10, ...APPROVE, '--rerun', 's0'), /last asked: lib\/conf\/file/);
+  await ci.here(0, ...APPROVE);
   assert.equal(ci.read('work/lib/conf/file'), '2\n');
 });
 

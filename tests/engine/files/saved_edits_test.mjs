@@ -43,6 +43,7 @@ test('a file that was modified before the run is restored only over that modific
   await ci.here(10, 'run', 'r.lua');
   assert.match(await ci.job(12, 'resume'), new RegExp(`${LACKS} app.yaml: the content`));
   await ci.clone('echo extra >>app.yaml');
+  assert.match(await ci.here(10, ...APPROVE), /last asked: lock\s/);
   await ci.here(0, ...APPROVE);
   assert.deepEqual([ci.done(), ci.read('work/lock')], [['shop:2', 'extra'], '1\n']);
 });

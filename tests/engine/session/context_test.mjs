@@ -127,7 +127,8 @@ test("later commits and edits are differences, but the run's own are not", async
   await project.sh('touch fixed; git add app.yaml; touch -d yesterday app.yaml; cp .git/index index');
   await resume(project);
   await project.sh('cmp .git/index index; echo three >app.yaml');
-  await resume(project, [], /uncommitted files has changed: app.yaml/);
+  assert.match(await project.exits(11, 'resume'), /app\.yaml has changed since "a"/);
+  await project.exits(10, 'resume', '--reuse', 'a');
   await project.sh(COMMIT);
   await resume(project, [], /Git commit was \w{12} and is now \w{12}/);
 });

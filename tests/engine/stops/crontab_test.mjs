@@ -62,6 +62,23 @@ test("the manual's backup step does not block the next night after its source ha
   }
 });
 
+const COMMAND_BACKUP = "step('back up', function() require('process').sh { 'cp data.db backup.db', idempotent = true } end)";
+for (const [cause, upload, code, flag] of [
+  ['a failure', 'test -e online', 1, '$&'],
+  ['a kill', 'test -e online || kill -9 $PPID', 137, '$&'],
+  ['a failure without --cancel-on-failure', 'test -e online', 1, ''],
+]) {
+  test(`the nightly entry backs up live data in the night after ${cause}`, async (t) => {
+    const project = site(t);
+    project.write('nightly.lua', `recipe { params = { day = param.string {} } }\n${COMMAND_BACKUP}\n${UPLOAD.replace('test -e online', () => upload)}`);
+    project.write('data.db', 'monday');
+    await tick(project, `${NIGHTLY.replace('--cancel-on-failure', flag)}; exit $?`, 'monday', code);
+    await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.03; printf tuesday >data.db');
+    await tick(project, NIGHTLY, 'tuesday', 0);
+    assert.equal(project.read('backup.db'), 'tuesday');
+  });
+}
+
 test('without --cancel-on-failure, every blocked night notifies', async (t) => {
   const project = site(t);
   const entry = NIGHTLY.replace(' --cancel-on-failure', '');

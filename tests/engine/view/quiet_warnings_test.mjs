@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
-import { checkout, corrected } from '../files/inputs/checkout.mjs';
+import { checkout } from '../files/inputs/checkout.mjs';
 
 const SITE = { 'site/a/page': 'a\n', 'site/b/page': 'b\n' };
 const PACK = "step('pack', function() change 'tar c site | tar t >out' end) step('check', verify)";
@@ -18,12 +18,6 @@ async function widenedCheckout(t, edit) {
 }
 
 const CORRECT_RUNS = {
-  'setup reads a changed file': {
-    kind: 'changed_setup_input',
-    text: /warning: \.env has changed since setup read it/,
-    prepare: (t) => corrected(t, "setup(function() return fs.read '.env' end) step('use', function() change ':' end)",
-      'sleep 0.05; printf new >.env', { '.env': 'old' }),
-  },
   'a marked call has no decoded value': {
     kind: 'undecoded result',
     text: /warning: order: the result has no value/,
@@ -47,7 +41,7 @@ describe('a warning that a correct run can get', { concurrency: 2 }, () => {
 });
 
 for (const [name, edit, text] of [
-  ['a completed sparse checkout', ':', /RB1227 +site\/b\/page has changed/],
+  ['a completed sparse checkout', ':', /RB1227 +site\/b is new/],
   ['an edit beside a completed sparse checkout', 'echo new >site/a/page', /RB1227 +site\/a\/page has changed/],
 ]) {
   test(`the stop for ${name} is in quiet output`, async (t) => {

@@ -24,38 +24,20 @@ test('a failed command has three choices, which include call-done, and status ha
   assert.deepEqual(project.lines('ledger'), ['paid']);
 });
 
-test('without Git, another failure names the step that has read a changed file', async (t) => {
-  const project = new InputProject(t, `step('upload', function() process.run { 'cp', '-rT', 'my site', 'remote', idempotent = true } end)
-    step('migrate', function() change 'grep new remote/m.sql' end)`, { 'my site/m.sql': 'old' });
-  await project.failAndCorrect({});
-  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun|--from/);
-  await project.sh('sleep 0.02; echo new >"my site/m.sql"');
-  const output = await project.exits(1, 'resume');
-  assert.match(output, /my site\/m.sql has changed[^]*--from upload/);
-  await project.follow(0, advice(output)[0]);
-});
-
-test('another failure names the step that has listed a directory with a new entry', async (t) => {
-  const project = new InputProject(t, "step('list', function() change 'ls sql >all' end) step('s', function() change 'grep b all' end)", { 'sql/a': '' });
-  await project.failAndCorrect({});
-  await project.sh('sleep 0.02; touch sql/b');
-  await project.follow(0, advice(await project.exits(1, 'resume'))[0]);
-});
-
 test('a subcommand is not taken for a directory', async (t) => {
   const steps = "step('root', function() process.sh 'echo req' end) step('s', function() change 'false' end)";
   const project = await new InputProject(t, steps, { 'req/a': 'old' }).failAndCorrect({ 'req/a': 'new' });
   assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun|--from/);
 });
 
-test('the item that has read the changed file is preferred to a step that has listed its directory', async (t) => {
+test('an edit of an untracked file outdates the item that has read it, and not a step that has listed it', async (t) => {
   const project = new InputProject(t, `step('list', function() change 'ls req/' end)
     each('request', { 'a', 'b' }, function(key) process.sh { 'cp "req/$X.cnf" $X', env = { X = key } } end)
     each('sign', { 'a', 'b' }, function(key) process.sh('grep good ' .. key .. ' >>signed') end)`, { 'req/a.cnf': 'good a', 'req/b.cnf': 'bad' });
   await project.failAndCorrect({});
   await project.sh('sleep 0.02; sed -i "s/bad/good b/" req/b.cnf');
-  const output = await project.exits(1, 'resume');
-  assert.match(output, /req\/b.cnf has changed/);
+  const output = await project.exits(11, 'resume');
+  assert.match(output, /RB1227 +req\/b.cnf has changed since "request\/b" read it\n/);
   assert.match(advice(output)[0], /--from request\/b +#/);
   await project.exits(0, 'resume', '--rerun', 'request/b');
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);

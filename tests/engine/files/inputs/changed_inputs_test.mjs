@@ -138,14 +138,14 @@ const NO_QUESTION = {
   },
   'the run wrote it': { steps: `${READ} step('w', function() fs.write('conf', 'new') end)` },
   'a command of the run replaced it': { steps: `${READ} step('w', function() change 'printf new >conf' end)` },
-  'on_replay decides': { steps: "step('read', { on_replay = 'reuse' }, function() fs.read 'conf' end)", note: /on_replay/ },
-  'a manual step was open': { steps: `${READ} manual('edit', { text = 'Edit it' })`, code: 10, flags: ['--approve', 'edit'], note: /manual step edit/ },
+  'on_replay decides': { steps: "step('read', { on_replay = 'reuse' }, function() fs.read 'conf' end)" },
+  'an open manual step names it': { steps: `${READ} manual('edit', { text = 'Edit conf.' })`, code: 10, flags: ['--approve', 'edit'] },
 };
-for (const [name, { steps, code = 1, flags = [], note }] of Object.entries(NO_QUESTION)) {
+for (const [name, { steps, code = 1, flags = [] }] of Object.entries(NO_QUESTION)) {
   test(`no question: ${name}`, async (t) => {
     const project = await new InputProject(t, `${steps} ${CHECK}`).failAndCorrect(undefined, code);
     const output = await project.exits(0, 'resume', ...flags);
-    assert.match(/has changed since.*/.exec(output)?.[0] ?? '', note ?? /^$/);
+    assert.doesNotMatch(output, /has changed since/);
   });
 }
 
@@ -175,20 +175,22 @@ test('a correction after a kill during a command stops the resume', async (t) =>
 
 test('no question: the killed command changed the file', async (t) => {
   const project = await killedAfter(t, 'printf new >conf; touch -d +1hour conf');
-  assert.match(await project.exits(0, 'resume'), /previous session may have changed it/);
+  assert.doesNotMatch(await project.exits(0, 'resume'), /has changed/);
 });
 
-test('no question: nothing shows when the killed command ended', async (t) => {
+test('if nothing shows when the killed command ended, a change after the start of its step asks', async (t) => {
   const project = await killedAfter(t, 'true');
   await project.sh('rm .runbook/runs/*/children.lock; printf new >conf');
-  assert.match(await project.exits(0, 'resume'), /previous session may have changed it/);
+  assert.match(await project.exits(11, 'resume'), /conf has changed/);
 });
 
 test('a kill outside a side effect does not hide a later correction', async (t) => {
   const steps = `${READ} wait_until('w', { timeout = '1m' }, function()
     return process.sh { 'test -e online || { until runbook status | grep -q "ok  *read"; do :; done; kill -9 $PPID; }', reads = true }
   end)`;
-  await (await new InputProject(t, steps).failAndCorrect(undefined, null)).exits(11, 'resume');
+  const project = await new InputProject(t, steps).failAndCorrect({}, null);
+  await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; printf new >conf');
+  await project.exits(11, 'resume');
 });
 
 test('in another checkout, only a file that Git does not ignore is compared', async (t) => {

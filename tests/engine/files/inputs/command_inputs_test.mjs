@@ -50,7 +50,12 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
     },
     'an unread file in a listed directory': { steps: LIST, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/ },
     'a file added to a listed directory': { steps: LIST, correction: 'touch site/c; git add site', finding: /site\/c is new since/ },
-    'a directory added to a listed directory': { steps: LIST, correction: 'mkdir site/c; touch site/c/d; git add site', finding: /site\/c\/d is new since/ },
+    'a directory added to a listed directory': { steps: LIST, correction: 'mkdir site/c; touch site/c/d; git add site', finding: /site\/c is new since/ },
+    'a file that left a listed directory': { steps: LIST, correction: 'git rm -q site/a', finding: /site\/a has changed since "list" listed/ },
+    'a listed file that the failed step has read too': {
+      steps: `${LIST} step('s', function() change 'cat site/a' verify() end)`, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/,
+    },
+    "a tracked file with on_replay = 'reuse'": { header: "on_replay = 'reuse'" },
     "on_replay = 'repeat'": { header: "on_replay = 'repeat'" },
     "a declared input with on_replay = 'repeat'": {
       steps: "step('copy', { on_replay = 'repeat' }, function() fs.copy('conf', 'out') end)", finding: /conf has changed since "copy" used it/,
@@ -76,28 +81,21 @@ describe('a resume asks nothing', { concurrency: 2 }, () => {
     'a modified file was committed as it was': { before: 'printf draft >conf', correction: `git add -A; ${COMMIT}` },
     'an untracked file was committed as it was': { before: 'echo >site/c', steps: reading('site/*'), correction: `git add -A; ${COMMIT}` },
     'no step used the file': { correction: 'printf new >site/a' },
-    'only the failed step read the file': { steps: `${LIST} step('s', function() change 'cat site/a' verify() end)`, correction: 'printf new >site/a' },
-    'a file left a listed directory': { steps: LIST, correction: 'git rm -q site/a' },
+    'only the failed step read the file': { steps: `${COPY} step('s', function() change 'cat site/a' verify() end)`, correction: 'printf new >site/a' },
     'the recipe was edited outside its finished steps': { steps: "step('s', function() change 'ls; cat r.lua' end)", correction: 'echo "-- fixed" >>r.lua' },
-    'runbook itself read the file': { steps: "step('s', { on_replay = 'reuse' }, function() fs.read 'conf' end) step('t', function() change ':' end)", note: /"s" used it/ },
+    'only a step that accepts it read an untracked file': {
+      before: 'echo a >.env', steps: "step('s', { on_replay = 'reuse' }, function() fs.read '.env' end) step('t', function() change ':' end)", correction: 'echo b >.env',
+    },
     'a wait polled the file': { steps: "wait_until('w', { timeout = '1m' }, function() return process.sh { 'cat conf', reads = true } end)" },
     'the command reads a credential': { steps: "step('s', function() process.sh { 'cat conf conf', keep = 'key', reads = true } end)" },
-    'the file is untracked': { before: 'echo a >.env', steps: reading('.env'), correction: 'echo b >.env', note: /\.env .*Git does not track/ },
-    'a new file is untracked': { steps: LIST, correction: 'touch site/a.log site/c', note: /^site\/c .*listed its directory.*track the file$/ },
-    'the run changes the file too': { steps: "step('copy', function() change 'cat conf; echo a >>conf' end)", note: /while a step was running/ },
-    'the file is a Terraform state': { files: { 'a.tfstate': '1' }, steps: reading('a.tfstate'), correction: 'echo 2 >a.tfstate', note: /state or credentials/ },
-    'the file is a tracked log': { before: 'touch a.log; git add -f a.log', steps: reading('a.log'), correction: 'echo 2 >a.log', note: /holds a log/ },
-    'the file is encrypted': { correction: "echo 'token: ENC[AES256_GCM,data:AA==]' >conf", note: /state or credentials/ },
-    "on_replay is 'reuse'": { header: "on_replay = 'reuse'", note: /on_replay/ },
-    'a manual step was open': { steps: `${COPY} manual('edit', { text = 'Edit it' })`, code: 10, flags: ['--approve', 'edit'], note: /manual step edit/ },
   };
-  for (const [name, { steps = COPY, files, before = ':', correction = 'printf new >conf', note, header, code, flags = [] }] of Object.entries(CASES)) {
+  for (const [name, { steps = COPY, files, before = ':', correction = 'printf new >conf' }] of Object.entries(CASES)) {
     test(name, async (t) => {
-      const project = await checkout(t, `${steps}\nstep('check', verify)`, { ...SITE, ...files }, header);
+      const project = await checkout(t, `${steps}\nstep('check', verify)`, { ...SITE, ...files });
       await project.sh(`${before}; sleep 0.02`);
-      await project.failAndCorrect({}, code);
+      await project.failAndCorrect({});
       await project.sh(`sleep 0.02; ${correction}`);
-      assert.match(/\S+ (has changed|is new) since.*/.exec(await project.exits(0, 'resume', ...flags))?.[0] ?? '', note ?? /^$/);
+      assert.doesNotMatch(await project.exits(0, 'resume'), /(has changed|is new) since/);
     });
   }
 });
@@ -138,11 +136,6 @@ test('an edit at a terminal gate is a correction', async (t) => {
   assert.equal(project.read('live'), 'new');
 });
 
-test('an edit while a later step runs gets a note', async (t) => {
-  const project = await checkout(t, `${COPY} step('slow', function() change 'sleep 0.02; printf new >conf' verify() end)`);
-  assert.match(await project.exits(1, 'run', 'r.lua'), /conf has changed since "copy" read it. That work is kept/);
-});
-
 describe('after a kill', () => {
   async function killed(t, script, before = ':') {
     const project = await checkout(t, `${COPY} step('w', function() change 'test -e online || { sleep 0.05; ${script}; kill -9 $PPID; }' end)`);
@@ -158,8 +151,8 @@ describe('after a kill', () => {
     assert.match(await project.exits(11, 'resume'), /conf has changed since "copy" read it/);
   });
 
-  test('a change by the killed command is only noted', async (t) => {
-    assert.match(await (await killed(t, 'printf new >conf')).exits(0, 'resume'), /previous session may have changed it/);
+  test('a change by the killed command is no correction', async (t) => {
+    assert.doesNotMatch(await (await killed(t, 'printf new >conf')).exits(0, 'resume'), /has changed/);
   });
 
   test('a file that was modified before the run is no correction', async (t) => {
@@ -181,9 +174,9 @@ describe('in another checkout', () => {
     assert.match(await resumeIn(project, 11, 'git clone -q .', '--accept-changes'), /conf has changed since "read" read it/);
   });
 
-  test('a shallow clone says that it cannot compare', async (t) => {
+  test('a shallow clone that lacks the earlier commit asks', async (t) => {
     const project = await corrected(t, READ, `printf new >conf; git add conf; ${COMMIT}`);
-    assert.match(await resumeIn(project, 0, 'git clone -q --depth 1 "file://$PWD"', '--accept-changes'), /this checkout lacks commit/);
+    assert.match(await resumeIn(project, 11, 'git clone -q --depth 1 "file://$PWD"', '--accept-changes'), /this checkout lacks commit/);
   });
 });
 
@@ -193,18 +186,19 @@ test('a project in a subdirectory sees the rest of its checkout', async (t) => {
   assert.match(await project.follow(11, 'printf new >conf; cd ops; runbook resume'), /\.\.\/conf has changed/);
 });
 
-test('without Git, only a terminal asks', async (t) => {
-  const failed = async () => {
-    const project = await new InputProject(t, `${COPY} step('check', verify)`).failAndCorrect({});
-    await project.sh('sleep 0.02; printf new >conf');
-    return project;
-  };
-  assert.match(await (await failed()).exits(0, 'resume'), /conf has changed since "copy" read it. That work is kept/);
-  const project = await failed();
-  const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/conf has changed/, 'f');
-  await terminal.exits(0);
+test('without Git, a resume compares the content', async (t) => {
+  const project = await new InputProject(t, `${COPY} step('check', verify)`).failAndCorrect({ conf: 'old' });
+  await project.follow(1, 'rm online; runbook resume');
+  project.writeAll({ conf: 'new', online: '' });
+  await project.applyChange(await project.exits(11, 'resume'));
   assert.equal(project.read('out'), 'new');
+});
+
+test('without Git, only a new file like those that a step has read outdates its listing', async (t) => {
+  const project = await new InputProject(t, "step('load', function() change 'cat m/*' end) step('check', verify)", { 'm/1.sql': '' }).failAndCorrect({ 'm/notes.txt': '' });
+  await project.follow(1, 'rm online; runbook resume');
+  project.write('m/2.sql', '');
+  assert.match(await project.exits(11, 'resume'), /m\/2\.sql is new/);
 });
 
 test('a name with a secret is not recorded', async (t) => {

@@ -103,21 +103,6 @@ test('a resume after --until does not mention the option', async (t) => {
   assert.doesNotMatch(await project.exits(0, 'resume'), /--until/);
 });
 
-test("a running service's database is not reported as a changed input", async (t) => {
-  const project = await checkout(t, `local service = require 'service'
-    step('start', function() service.start { 'sh', '-c', 'echo up; exec sleep 600', name = 's', ready = { log = 'up' } } end)
-    step('look', function() change 'cat chain.db-wal local.conf' end)
-    step('check', verify)
-    step('stop', function() service.stop { name = 's' } end)`);
-  project.defer(() => project.runbook('cancel', '@last', '--force'));
-  await project.sh('touch chain.db-wal local.conf; sleep 0.03');
-  await project.failAndCorrect({});
-  await project.sh('sleep 0.03; echo new | tee chain.db-wal >local.conf');
-  const output = await project.exits(0, 'resume');
-  assert.match(output, /local\.conf has changed since "look" read it/);
-  assert.doesNotMatch(output, /db-wal has changed|more such files/);
-});
-
 test('setup reads back a secret that a step has written, without a note for the author', async (t) => {
   const project = await corrected(t, `setup(function() return fs.exists 'out' and fs.read 'out' ~= '' end)
     step('write', function()

@@ -77,7 +77,7 @@ test("the run's own edits are not reported with an edit of the recipe", async (t
   const project = await corrected(t, "step('s', function() change 'echo own >conf' end)", 'echo -- >>r.lua; rm online');
   assert.doesNotMatch(await project.exits(1, 'resume'), /uncommitted/);
   await project.sh('git checkout -q conf');
-  assert.match(await project.exits(1, 'resume'), /uncommitted changes are different/);
+  assert.match(await project.exits(11, 'resume'), /conf was deleted or reverted/);
 });
 
 for (const [clean, isOffered] of [

@@ -8,38 +8,18 @@ const command = (script) => `step('use', function() change '${script}' end)`;
 const ADD = `git add -A; ${COMMIT}`;
 
 const CASES = {
-  'a link points to another file': {
-    before: `echo new >other; ln -s conf link; ${ADD}`, steps: command('cat link'), correction: 'ln -sf other link', note: /now: link/,
-  },
   'a command has read a commit': {
     steps: command('git archive HEAD >out'), correction: `echo new >conf; ${ADD}`, note: /Git commit was \w+ and is now \w+/,
-  },
-  'a service was running': {
-    steps: `${command('cat conf')}
-      step('start', function() require('service').start { 'sleep', '120', name = 'editor' } end)
-      finally(function() require('service').stop { name = 'editor' } end)`,
-    note: /conf has changed.*the service editor may have changed it/,
-  },
-  'the run has overwritten the file': {
-    steps: "step('use', function() fs.read 'conf' end) step('write', function() fs.write('conf', 'own') end)",
-    note: /conf has changed.*the run itself also writes this file/,
-  },
-  'too many files are uncommitted': {
-    before: `mkdir in; cd in; touch $(seq 201); ${ADD}; echo draft | tee *`, steps: command('cat in/*'), note: /too many files are modified/,
-  },
-  'modules have read too many files': {
-    before: `mkdir in; cd in; touch $(seq 2001); ${ADD}`,
-    steps: "step('use', function() for i = 1, 2001 do fs.read('in/' .. i) end end)",
-    note: /only the run's first 2000 input files are checked/,
   },
   'the checkout has too many directories': {
     before: `seq 10001 | xargs mkdir; seq -f %g/file 10001 | xargs touch; git add -A`,
     steps: command('cat conf'),
+    correction: ':',
     note: /could not see all files that "use" read, because the checkout has more than 10,000 directories/,
   },
 };
 
-for (const [name, { before = ':', steps, correction = 'echo new >conf', note }] of Object.entries(CASES)) {
+for (const [name, { before = ':', steps, correction, note }] of Object.entries(CASES)) {
   test(`a note is printed if ${name}`, async (t) => {
     const project = await checkout(t, `${steps}\nstep('check', verify)`);
     await project.sh(before);

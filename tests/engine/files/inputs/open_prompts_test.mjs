@@ -73,7 +73,7 @@ test('the prompt about a replay conflict', async (t) => {
 });
 
 const HARMLESS = {
-  'a manual step': "manual('edit', { text = 'Edit it' })",
+  'a manual step names the file': "manual('edit', { text = 'Edit conf' })",
   'the run has made the change': `step('edit', function() change 'printf new >conf' end) ${GATE}`,
 };
 for (const [name, steps] of Object.entries(HARMLESS)) {

@@ -196,24 +196,19 @@ describe("on_replay = 'reuse' does not answer", { concurrency: 2 }, () => {
   }
 });
 
-test('many committed inputs have quick fingerprints, and are still compared', async (t) => {
-  const files = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`in/${i + 1}`, `text ${i}`]));
-  const project = await checkout(t, "step('read', function() for i = 1, 30 do fs.read('in/' .. i) end end) step('check', verify)", files);
-  project.write('in/29', 'password');
+test('the journal has a fingerprint only of an input that is not committed', async (t) => {
+  const project = await checkout(t, "step('read', function() fs.read 'conf' fs.read 'other' end) step('check', verify)", { conf: 'old', other: 'old' });
+  project.write('other', 'password');
   const events = await project.exits(1, 'run', 'r.lua', '-o', 'json');
-  assert.match(events, /"committed input in\/30"/);
-  assert.match(events, /"input in\/29"/);
-  await project.exits(1, 'resume');
-  project.write('in/30', 'new');
-  assert.match(await project.exits(11, 'resume'), /RB1227 +in\/30 has changed since "read" used it\n/);
-  await project.sh('git checkout -q in/30');
-  await project.exits(1, 'resume');
+  assert.match(events, /"modified":\{"other":"\w{16}"\}/);
+  assert.ok(!events.includes((await project.sh('git hash-object other')).slice(0, 12)));
 });
 
-test('a git that cannot be started only makes the fingerprints slow', async (t) => {
-  const project = await checkout(t, "step('read', function() for i = 1, 20 do pcall(fs.read, 'f' .. i) end fs.read 'conf' end)");
+test('a correction is found although git cannot be started', async (t) => {
+  const project = await checkout(t, "step('read', function() fs.read 'conf' end) step('check', verify)");
   project.write('bin/git', '\0', 0o755);
-  await project.exits(0, 'run', 'r.lua');
+  await project.failAndCorrect();
+  assert.match(await project.exits(11, 'resume'), /conf has changed/);
 });
 
 test('a step is outdated even if 1,000 other changes come first', async (t) => {

@@ -7,7 +7,7 @@ import { describe, test } from 'node:test';
 import { cache, top } from '../../../support/project.mjs';
 import { checkout, COMMIT } from './checkout.mjs';
 
-// `warm` precedes the run. `noise` changes state, logs, data and credentials. `result` prints "old" or "new".
+// `warm` precedes the run. `noise` is what an operator may run by hand. `result` prints "old" or "new".
 const TOOLS = {
   terraform: {
     files: {
@@ -17,7 +17,7 @@ const TOOLS = {
     warm: 'terraform -chdir=infra init; terraform -chdir=infra apply -auto-approve -var word=first; git add -f infra/terraform.tfstate',
     command: 'terraform -chdir=infra apply -auto-approve -var-file=prod.tfvars',
     source: 'infra/prod.tfvars',
-    noise: 'terraform -chdir=infra apply -auto-approve -var word=other',
+    noise: 'terraform -chdir=infra init; terraform -chdir=infra plan -var word=other',
     result: 'terraform -chdir=infra output -raw word',
   },
   helm: {
@@ -34,7 +34,7 @@ const TOOLS = {
     files: { Makefile: 'out/page: src/page\n\tmkdir -p out; cat src/page >out/page\n', 'src/page': 'old' },
     command: 'make',
     source: 'src/page',
-    noise: 'touch src/page; make',
+    noise: 'rm -r out; make',
     result: 'cat out/page',
   },
   'warm make': {
@@ -42,7 +42,7 @@ const TOOLS = {
     warm: 'make',
     command: 'make',
     source: 'src/page',
-    noise: 'rm -r out',
+    noise: 'make',
     result: 'cat out/page',
   },
   Hardhat: {
@@ -54,7 +54,7 @@ const TOOLS = {
     warm: `ln -s '${cache}/hardhat/node_modules' node_modules`,
     command: 'node_modules/.bin/hardhat compile',
     source: 'contracts/Word.sol',
-    noise: 'rm -r cache; echo {} >artifacts/other.json',
+    noise: 'node_modules/.bin/hardhat compile',
     result: 'cat artifacts/contracts/Word.sol/Word.json',
   },
   git: {
@@ -70,7 +70,7 @@ const TOOLS = {
     warm: 'touch -d 2001-01-01 site/page',
     command: 'rsync -a site/ out/',
     source: 'site/page',
-    noise: 'echo a >out/upload',
+    noise: 'rsync -a site/ out/',
     result: 'cat out/page',
   },
   'warm rsync': {
@@ -91,8 +91,8 @@ const STOPS = {
 };
 
 async function stopped(t, tool, stop) {
-  const steps = `step('work', function() change 'source .env; ${tool.command} 2>&1 | tee -a run.log; cat data.log' end)\n${stop.steps}`;
-  const project = await checkout(t, steps, { ...tool.files, '.env': 'TOKEN=a', 'data.log': 'a' });
+  const steps = `step('work', function() change 'source .env; ${tool.command} 2>&1 | tee -a run.log' end)\n${stop.steps}`;
+  const project = await checkout(t, steps, { ...tool.files, '.env': 'TOKEN=a' });
   project.env.PATH += `:${cache}/bin`;
   project.env.CHECKPOINT_DISABLE = '1';
   await project.sh(`${tool.warm ?? ':'}; ${COMMIT}; sleep 0.02`);
@@ -115,7 +115,7 @@ for (const [name, tool] of Object.entries(TOOLS)) {
 
       test(`after ${cause}, other changes ask nothing`, async (t) => {
         const project = await stopped(t, tool, stop);
-        await project.sh(`${tool.noise}; echo b | tee -a run.log data.log; echo TOKEN=b >.env`);
+        await project.sh(`${tool.noise}; echo b >>run.log`);
         await project.exits(0, 'resume', ...stop.flags ?? []);
       });
     }
@@ -123,14 +123,12 @@ for (const [name, tool] of Object.entries(TOOLS)) {
 }
 
 for (const name of ['warm make', 'warm rsync']) {
-  test(`${name} gets a warning if git status ran meanwhile, and its command applies the correction`, async (t) => {
+  test(`a correction outdates ${name} although git status ran meanwhile`, async (t) => {
     const tool = TOOLS[name];
     const warm = `git ls-files | xargs touch -d 2001-01-01; git status; ${tool.warm}; git status`;
     const project = await stopped(t, { ...tool, warm, command: `git status; ${tool.command}` }, STOPS['a failure']);
     await project.sh(`sed -i s/old/new/ ${tool.source}`);
-    const output = await project.exits(0, 'resume');
-    assert.ok(output.includes(`warning: ${tool.source} has changed, and "work" may depend on it`), output);
-    await project.follow(0, /its output:\s+(runbook resume .*)/.exec(output)[1]);
+    await project.applyChange(await project.exits(11, 'resume'));
     assert.match(await project.sh(tool.result), /new/);
   });
 }

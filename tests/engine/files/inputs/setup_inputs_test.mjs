@@ -6,18 +6,16 @@ import { corrected } from './checkout.mjs';
 
 const READ = "local conf = setup(function() return fs.read '.env' end)";
 const WRITE = "step('write', function() fs.write('out', conf) end)";
-// A file's timestamp lags behind the clock by up to one tick.
-const CORRECT = 'sleep 0.05; printf new >.env';
+const CORRECT = 'printf new >.env';
 const FILES = { '.env': 'old' };
 
-test('a resume and its dry run warn, and name the later finished steps', async (t) => {
+test('a resume asks about the finished steps after the read, and its first answer applies the change', async (t) => {
   const project = await corrected(t, `step('early', function() end) ${READ} ${WRITE}`, CORRECT, FILES);
-  for (const flags of [['--dry-run'], []]) {
-    assert.match(await project.exits(0, 'resume', ...flags), /warning: \.env has changed since setup read it, and the work of "write" is kept/);
-  }
-  assert.match(await project.exits(0, 'status'), /write: not repeated, so it may have the old content of \.env/);
-  assert.doesNotMatch(await project.exits(0, 'resume', '@last', '--rerun', 'write'), /warning/);
-  assert.doesNotMatch(await project.exits(0, 'status'), /old content/);
+  const finding = /\.env has changed since setup read it before "write"/;
+  assert.match(await project.exits(0, 'resume', '--dry-run'), finding);
+  const report = await project.exits(11, 'resume');
+  assert.match(report, finding);
+  assert.doesNotMatch(await project.applyChange(report), /warning/);
   assert.equal(project.read('out'), 'new');
 });
 
@@ -26,8 +24,9 @@ for (const [name, [steps, correction, ...flags]] of Object.entries({
   'no finished step after the read': [`step('early', function() end) ${READ}`, CORRECT],
   'a step that is repeated': [`${READ} ${WRITE}`, CORRECT, '--rerun', 'write'],
   "the run's own change": [`${READ} step('bump', function() change 'printf new >.env' end)`, ':'],
+  "a step with on_replay = 'reuse'": [`${READ} step('s', { on_replay = 'reuse' }, function() end)`, CORRECT],
 })) {
-  test(`no warning for ${name}`, async (t) => {
+  test(`no question for ${name}`, async (t) => {
     const project = await corrected(t, steps, correction, FILES);
     assert.doesNotMatch(await project.exits(0, 'resume', ...flags), /setup read/);
   });

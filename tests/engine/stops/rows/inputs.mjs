@@ -46,15 +46,6 @@ export default {
     },
     answers: [/--(from|rerun) create/, /--reuse create/],
   },
-  file_without_git: {
-    async prepare(project, isHarmful) {
-      project.write('conf/list', 'a\n');
-      const args = await project.fails(`step('read', function() return process.sh { 'cat conf/list', reads = true }.text end)
-        step('pay', function() verify() effect 'paid' end)`);
-      project.write(isHarmful ? 'conf/list' : 'conf/other', 'b\n');
-      return args;
-    },
-  },
   changed_secret: {
     async prepare(project, isHarmful) {
       const args = await failWithToken(project, "process.sh { 'echo $T >/dev/null', env = { T = p.token } }");
