@@ -3,5 +3,5 @@ runbook_library(runbook_advice
     outdated_work.cc repeating_commands.cc suggested_commands.cc titled_text.cc
     correction_list.cc gate_evidence.cc offered_commands.cc repeat_from.cc repeated_steps.cc run_warnings.cc start_arguments.cc
     answer_keys.cc command_scanner.cc invocation.cc text_hints.cc
-    correction_answers.cc kept_steps.cc repetition_risks.cc
+    correction_answers.cc effect_order.cc kept_steps.cc repetition_risks.cc
   LINK runbook_journal)

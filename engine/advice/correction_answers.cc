@@ -50,8 +50,9 @@ bool does_rerun_suffice(const RunState& state, const OutdatedSteps& work, const 
   if (std::ranges::any_of(work.outdated(), is_inserted)) {
     return false;
   }
-  return !work.has_doubt() || (state.handled_failures.empty() && state.open_calls.empty() &&
-                               rerun.options.size() <= kMostOptions);
+  return (work.corrects_list() && !work.has_consumers()) ||
+         (state.handled_failures.empty() && state.open_calls.empty() &&
+          rerun.options.size() <= kMostOptions);
 }
 
 /// Returns the command without the options of its answer.
@@ -88,7 +89,6 @@ Suggestion answer_from_step(const RunState& state, Suggestion resume, const std:
     from.condition = "after you mark the interrupted call: ";
     from.is_blocked = true;
   }
-  from.repeats_calls = from.overwrites_files = false;  // without --yes, it only lists them
   return from;
 }
 
@@ -141,13 +141,18 @@ Suggestions with_change_applied_first(const RunState& state, Suggestions answers
   // Only the answer to a possible rollback is a `cancel` that comes first.
   auto position = std::ranges::find_if(
       answers, [](const Suggestion& one) { return one.command != "cancel" || !one.is_choice; });
-  position = std::next(answers.insert(position, applying.front()));
+  const auto first = answers.insert(position, applying.front());
+  position = std::next(first);
   if (position != answers.end() && position->has("--reuse")) {
     // An unfinished call that reads the files again would apply the change anyway.
     const bool can_keep = rereading_step(state, OutdatedSteps(state).changes()).empty();
+    if (can_keep && first->repeats_calls) {
+      std::iter_swap(first, position);
+    }
     position = can_keep ? std::next(position) : answers.erase(position);
   }
   answers.insert(position, std::next(applying.begin()), applying.end());
+  answers.front().is_choice |= applying.front().is_choice;
   return answers;
 }
 

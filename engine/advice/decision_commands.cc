@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 
 #include "engine/advice/after_failure.h"
 #include "engine/advice/earlier_work.h"
@@ -111,6 +112,36 @@ Suggestions steps_for_tolerated(const RunState& state, const std::string& run) {
           {"cancel", run, "ends the run without a retry, and runs its cleanup"}};
 }
 
+/// A gate whose values change in every session asks again after each `approve`, and two such gates
+/// take turns. One resume can approve all of them.
+void add_approval_of_changing_gates(Suggestions& steps, const RunState& state,
+                                    const std::string& run) {
+  Suggestion resume = continuation(
+      state, run,
+      "if the values change in every session: approves whatever these gates then show; to avoid "
+      "that, read such a value in a step");
+  std::ptrdiff_t repetitions = 0;
+  bool is_waiting = false;
+  for (const StepState& step : state.steps) {
+    const auto found = state.questions.find(step.path);
+    if (step.kind != Kind::gate || found == state.questions.end() || !found->second.former_result ||
+        found->second.asked.excludes_starter()) {
+      continue;
+    }
+    const Question& question = found->second;
+    const auto approvals =
+        std::ranges::count(question.decisions, "approved", &QuestionDecision::verdict);
+    if (approvals > 0 && question.decisions.back().verdict == "approved") {
+      resume.options.push_back({"--approve", step.path});
+      repetitions += approvals;
+      is_waiting = is_waiting || !question.answer;
+    }
+  }
+  if (is_waiting && repetitions > 1) {
+    steps.push_back(std::move(resume));
+  }
+}
+
 }  // namespace
 
 Suggestions steps_for_unknown(const RunState& state, const std::string& run) {
@@ -163,6 +194,7 @@ Suggestions steps_for_waiting(const RunState& state, const std::string& run, Tim
           steps.size() == 1 ? Suggestion::Rank::main : Suggestion::Rank::alternative));
     }
   }
+  add_approval_of_changing_gates(steps, state, run);
   if (!suspended_waits(state).empty()) {
     steps.push_back(continuation(state, run, "checks again, and continues if possible"));
     if (!held_failures(state).empty()) {

@@ -12,6 +12,7 @@
 #include "engine/advice/outdated_work.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
+#include "engine/advice/repetition_risks.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/result_users.h"
@@ -41,22 +42,6 @@ class InputAdvisor {
   explicit InputAdvisor(const RunState& state) : state_(state), work_(state) {}
 
   const OutdatedSteps& work() const { return work_; }
-
-  bool is_recommended() const {
-    const auto is_repeatable = [this](const StepState* step) { return work_.is_repeatable(*step); };
-    return !work_.has_doubt() || (work_.has_only_read() &&
-                                  std::ranges::none_of(work_.changes(), &InputChange::is_allowed) &&
-                                  std::ranges::all_of(everything(), is_repeatable));
-  }
-
-  Suggestions answers(const std::string& run) const {
-    if (work_.outdated().empty()) {
-      return {};
-    }
-    Suggestion answer = complete_rerun(run, work_.has_doubt());
-    answer.is_recommended = is_recommended();
-    return {answer};
-  }
 
   /// Names a loop instead of its items if that discards nothing more.
   std::vector<std::string_view> names_of(const Steps& steps) const {
@@ -163,7 +148,13 @@ class InputAdvisor {
 }  // namespace
 
 Suggestions answers_for_changed_inputs(const RunState& state, const std::string& run) {
-  return InputAdvisor(state).answers(run);
+  const InputAdvisor advisor(state);
+  if (advisor.work().outdated().empty()) {
+    return {};
+  }
+  Suggestion answer = advisor.complete_rerun(run, advisor.work().has_consumers());
+  answer.is_recommended = repetition_risks(state, answer).is_harmless();
+  return {answer};
 }
 
 Suggestion rerun_of_outdated(const RunState& state, const std::string& run, bool repeats_later) {

@@ -27,9 +27,8 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
     {CommandUse::repeat, "",
      "--approve --step --until --paths --timeout --grace --cancel-on-failure --rerun --reuse "
      "--repeat --limit --retry-failed --accept-new --host-gone --accept-files --restore-files "
-     "--accept-changes --from --same --new --may-change --except --include-failed --despite -P -p "
-     "--here "
-     "--on --update --mocks --dry-run *"},
+     "--accept-changes --from --same --new --may-change --keep --except --include-failed "
+     "--despite -P -p --here --on --update --mocks --dry-run *"},
     {CommandUse::new_values, "", "-P -p --mocks *"},
     {CommandUse::after_session, "",
      "--approve --step --until --timeout --grace --cancel-on-failure --reuse --repeat "
@@ -42,9 +41,9 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
     {CommandUse::replace, "", "* --limit --until --on --mocks --once-for"},
 }};
 
-constexpr std::array<std::string_view, 10> kRepeatableOptions{
-    "--approve", "--rerun",      "--reuse",  "--repeat", "--same",
-    "--new",     "--may-change", "--except", "-P",       "-p"};
+constexpr std::array<std::string_view, 11> kRepeatableOptions{
+    "--approve",    "--rerun", "--reuse",  "--repeat", "--same", "--new",
+    "--may-change", "--keep",  "--except", "-P",       "-p"};
 
 /// Removes the first word from a list, and returns it.
 std::string_view take_flag(std::string_view& flags) {

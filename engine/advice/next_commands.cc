@@ -31,9 +31,10 @@ std::vector<std::string> names_in(const Error& error, const char* list) {
   return names;
 }
 
-Suggestion may_change(Suggestion command, const std::vector<std::string>& names) {
+Suggestion with_names(Suggestion command, const std::string& flag,
+                      const std::vector<std::string>& names) {
   for (const std::string& name : names) {
-    command.options.push_back({"--may-change " + shell_word(name)});
+    command.options.push_back({flag + " " + shell_word(name)});
   }
   return command;
 }
@@ -94,10 +95,13 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
                                                  : steps_for_renamed(error, run);
   }
   if (error.code == Code::parameters_changed) {  // without names, the second is a duplicate
-    return {continuation(state, run, "continues after you restore the old value"),
-            may_change(continuation(state, run,
+    const std::vector<std::string> names = names_in(error, "parameters");
+    return {error.detail.contains("is_untyped")
+                ? with_names(continuation(state, run, "keeps the old value"), "--keep", names)
+                : continuation(state, run, "continues after you restore the old value"),
+            with_names(continuation(state, run,
                                     "keeps the finished work and continues with the new value"),
-                       names_in(error, "parameters"))};
+                       "--may-change", names)};
   }
   if (error.code == Code::lock_held && !other.empty()) {
     const char* meaning =
@@ -134,9 +138,9 @@ Suggestions steps_for_phase(const RunState& state, const std::string& run, RunPh
   const Error error = Error::from_json(state.error);
   if (const auto secrets = names_in(error, "secrets");
       error.code == Code::secret_changed && !secrets.empty()) {
-    return {may_change(
+    return {with_names(
                 continuation(state, run, "if the secret was rotated: continues with the new value"),
-                secrets),
+                "--may-change", secrets),
             continuation(state, run, "continues after you restore the original value")};
   }
   if (state.cancel) {

@@ -154,16 +154,47 @@ void add_repeated_questions(Suggestions& steps, const RunState& state, const std
   }
 }
 
-/// An answer that applies a correction lists its repetitions first.
 bool needs_yes(const RunState& state, const Suggestion& step) {
-  if (step.has("--from")) {
-    return !step.applies_change && !repetition_risks(state, step).is_harmless();
+  if (step.has("--from") || step.has("--to")) {
+    return !repetition_risks(state, step).is_harmless();
   }
   return step.has("--restart") &&
          (step.repeats_calls || step.overwrites_files || !open_requests(state).empty());
 }
 
+/// The first command looks like a default, so `status` takes that place if no answer is harmless.
+Suggestions as_printed(const RunState& state, Suggestions steps, bool confirms) {
+  if (steps.empty()) {
+    return steps;
+  }
+  const Suggestion& first = steps.front();
+  const bool is_doubtful =
+      first.command != "cancel" && !first.is_recommended &&
+      (needs_yes(state, first) || std::ranges::any_of(steps, &Suggestion::applies_change));
+  for (Suggestion& step : steps) {
+    if (confirms && !step.has("--dry-run") && needs_yes(state, step)) {
+      step.options = with_confirmation(std::move(step.options));
+    }
+  }
+  if (is_doubtful) {
+    steps.front().is_choice = true;
+    steps.insert(steps.begin(), status_suggestion(steps.front().run));
+  }
+  return steps;
+}
+
 }  // namespace
+
+Suggestion status_suggestion(const std::string& run) {
+  return {.command = "status",
+          .run = run,
+          .meaning = "check the finished work first: no answer is known to be harmless",
+          .is_choice = true};
+}
+
+Suggestions unattended_steps(const RunState& state, Suggestions steps) {
+  return as_printed(state, with_change_applied_first(state, std::move(steps)), true);
+}
 
 Suggestions offered_steps(const RunState& state, const std::string& run, Suggestions steps,
                           bool confirms) {
@@ -197,17 +228,15 @@ Suggestions offered_steps(const RunState& state, const std::string& run, Suggest
       step.command = "resume";
       step.options = continuation(state, run).with(stopped.options).with(from).options;
     }
-    if (confirms && &step != steps.data() && needs_yes(state, step)) {
-      step.options = with_confirmation(std::move(step.options));
-    }
   }
-  return steps;
+  return as_printed(state, std::move(steps), confirms);
 }
 
 Suggestions printed_steps(Suggestions steps) {
   const bool can_restart = !steps.empty() && steps.back().command == "run";
   const bool is_correction = std::ranges::any_of(steps, is_correcting);
-  const std::size_t limit = !is_correction ? 3 : steps.front().has("--reuse") ? 5 : 4;
+  const bool has_status = !steps.empty() && steps.front().command == "status";
+  const std::size_t limit = (is_correction ? 4U : 3U) + (has_status ? 1U : 0U);
   const bool applies_first = std::ranges::any_of(
       steps, [](const Suggestion& step) { return is_correcting(step) && step.applies_change; });
   if (can_restart && applies_first) {

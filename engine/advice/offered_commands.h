@@ -8,8 +8,13 @@
 
 namespace runbook {
 
+/// Returns the command that precedes the answers if none of them is harmless.
+Suggestion status_suggestion(const std::string& run);
+/// Returns the commands for JSON, hints and notifications: with the answers to a correction, with
+/// each --yes that is needed, and after status_suggestion() where that applies.
+Suggestions unattended_steps(const RunState& state, Suggestions steps);
 /// Replaces rewinds and combinations of --rerun with --from, and adds the command that starts over.
-/// With `confirms`, each command but the first has the --yes that it needs without a terminal.
+/// With `confirms`, each command has the --yes that it needs without a terminal.
 Suggestions offered_steps(const RunState& state, const std::string& run, Suggestions steps,
                           bool confirms);
 /// Returns those of the offered commands that a stop prints. `status` prints all.

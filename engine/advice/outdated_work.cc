@@ -73,13 +73,7 @@ OutdatedSteps::OutdatedSteps(const RunState& state)
     return;
   }
   for (const StepState& step : state.steps) {
-    if (step.state == State::pending) {
-      continue;
-    }
-    if (has_made_once_call(state, step) || (step.has_undo && has_result(step.state))) {
-      add_with_ancestors(unrepeatable_, step.path);
-    }
-    if (history_.may_have_effect(step)) {
+    if (step.state != State::pending && history_.may_have_effect(step)) {
       add_with_ancestors(with_effects_, step.path);
     }
   }
@@ -88,15 +82,10 @@ OutdatedSteps::OutdatedSteps(const RunState& state)
 }
 
 void OutdatedSteps::find_outdated() {
-  std::set<std::string_view> certain;
   for (const InputChange& change : changes_) {
     for (const StepState* step : change.steps) {
       outdated_paths_.insert(step->path);
-      if (!change.is_allowed) {
-        certain.insert(step->path);
-      }
     }
-    has_doubt_ |= names_inserted_steps(change.file);  // they may be unrelated
     if (change.cause == InputChange::Cause::declared) {
       declared_files_.insert(change.file);
     }
@@ -106,7 +95,6 @@ void OutdatedSteps::find_outdated() {
     add_with_ancestors(parents, parent_path(step.path));
     if (uses_outdated_result(state_, step)) {
       outdated_paths_.insert(step.path);
-      certain.insert(step.path);
     }
   }
   for (const StepState& step : state_.steps) {
@@ -116,7 +104,6 @@ void OutdatedSteps::find_outdated() {
         is_under_any(parent_path(step.path), outdated_paths_)) {
       continue;
     }
-    has_doubt_ |= !is_applying && !certain.contains(step.path);
     add_outdated(step);
   }
 }
@@ -125,7 +112,6 @@ void OutdatedSteps::add_outdated(const StepState& step) {
   outdated_paths_.insert(step.path);
   outdated_.push_back(&step);
   add_with_ancestors(enclosing_paths_, parent_path(step.path));
-  has_doubt_ |= !is_repeatable(step);
   has_outdated_effect_ = has_outdated_effect_ || with_effects_.contains(step.path);
   if (has_value(step)) {
     add_listed_keys(listed_keys_, step.value.parse());
@@ -203,16 +189,10 @@ void OutdatedSteps::find_later_work() {
     const bool is_outdated = is_under_any(step.path, outdated_paths_);
     const bool encloses = enclosing_paths_.contains(step.path);
     const StepState* earlier = earlier_outdated(step);
-    effects_ += has_effect && (is_outdated || encloses || earlier != nullptr) ? 1 : 0;
-    if (has_effect && (encloses || (is_outdated && has_other_effect(step)))) {
-      has_doubt_ = true;
-      ++effects_;
-    }
     const bool is_finished = has_result(step.state) && !only_waits(step.kind);
     if (earlier == nullptr || encloses || (!has_effect && (is_outdated || !is_finished))) {
       continue;
     }
-    note_other_work(step, *earlier);
     if (!is_outdated && (is_finished || has_finished_call(state_, step)) &&
         state_.open_calls_of(step.path).empty() && !is_under_any(step.path, later_paths)) {
       later_paths.insert(step.path);
@@ -222,29 +202,6 @@ void OutdatedSteps::find_later_work() {
       has_consumers_ = has_consumers_ || has_outdated_effect_ || !is_listed;
     }
   }
-}
-
-/// REQUIRES: the step is outdated or inside an outdated one, and has had a side effect.
-bool OutdatedSteps::has_other_effect(const StepState& step) {
-  std::string_view outermost = step.path;
-  while (is_under_any(parent_path(outermost), outdated_paths_)) {
-    outermost = parent_path(outermost);
-  }
-  const StepUsage* usage = history_.usage_of(step);
-  if (!counted_effects_.insert(outermost).second || usage == nullptr) {
-    return true;
-  }
-  const bool has_changed_input = std::ranges::any_of(
-      usage->inputs, [this](const auto& input) { return declared_files_.contains(input.first); });
-  return has_changed_input ? !applies_declared_input(step) : usage->has_several_effects;
-}
-
-// Steps that each only apply a declared input can be repeated together. An outdated side effect
-// may be a backup of the listed items.
-void OutdatedSteps::note_other_work(const StepState& step, const StepState& earlier) {
-  const bool are_applying = outdated_paths_.contains(step.path) && applies_declared_input(step) &&
-                            applies_declared_input(earlier);
-  has_doubt_ |= !are_applying && (has_outdated_effect_ || !is_in_listed_item(step));
 }
 
 }  // namespace runbook

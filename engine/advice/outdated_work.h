@@ -1,6 +1,5 @@
 #pragma once
-// The steps that a correction has outdated, the work that may depend on them, and the doubts about
-// running them again.
+// The steps that a correction has outdated, and the work that may depend on them.
 
 #include <map>
 #include <set>
@@ -30,16 +29,10 @@ class OutdatedSteps {
   const Steps& outdated() const { return outdated_; }
   /// The other steps since then whose result or finished calls may have the old content.
   const Steps& later() const { return later_; }
-  /// Whether no step since the first outdated one has had a side effect.
-  bool has_only_read() const { return effects_ == 0; }
   /// Whether the later steps may need the change. The finished items of a corrected list do not.
   bool has_consumers() const { return has_consumers_; }
   /// Whether the outdated steps have only read, and list finished items of a loop.
   bool corrects_list() const { return has_listed_items_ && !has_outdated_effect_; }
-  bool has_doubt() const { return has_doubt_; }
-
-  /// Returns false if the step, or one inside it, has made a once call or has an undo function.
-  bool is_repeatable(const StepState& step) const { return !unrepeatable_.contains(step.path); }
 
  private:
   void find_outdated();
@@ -49,8 +42,6 @@ class OutdatedSteps {
   bool has_output(const StepState& step) const;
   const StepState* earlier_outdated(const StepState& step) const;
   bool is_in_listed_item(const StepState& step) const;
-  bool has_other_effect(const StepState& step);
-  void note_other_work(const StepState& step, const StepState& earlier);
 
   const RunState& state_;
   InputHistory history_;
@@ -58,16 +49,13 @@ class OutdatedSteps {
   std::set<std::string> declared_files_;
   Steps outdated_, later_;
   std::set<std::string_view> outdated_paths_, enclosing_paths_;
-  std::set<std::string_view> unrepeatable_, with_effects_;  ///< with the paths above them
+  std::set<std::string_view> with_effects_;  ///< with the paths above them
   /// The first outdated step with a side effect or a result under each path, and under "".
   std::map<std::string_view, const StepState*> first_under_;
-  std::set<std::string_view> counted_effects_;  ///< the outdated steps with a side effect so far
   std::set<std::string> listed_keys_;
-  int effects_ = 0;
   bool has_outdated_effect_ = false;
   bool has_consumers_ = false;
   bool has_listed_items_ = false;
-  bool has_doubt_ = false;
 };
 
 }  // namespace runbook

@@ -64,19 +64,9 @@ std::optional<CommandLine> command_to_repeat_from(const RunState& state, const s
                      .comment = names.empty() ? "" : "repeats " + names};
 }
 
-std::optional<CommandLine> command_for_new_commit(const RunState& state, std::string_view kind,
-                                                  const std::string& step) {
-  std::optional<CommandLine> command = command_to_repeat_from(state, {}, step);
-  // The step may be current, so the repetition needs a review.
-  if (command && kind == kCommitAfterGit) {
-    std::erase_if(command->options, [](const auto& option) { return option.flag == "--yes"; });
-  }
-  return command;
-}
-
-std::string completed_commit_warning(const RunState& state, std::string_view kind,
-                                     const std::string& step, const std::string& text) {
-  const std::optional<CommandLine> command = command_for_new_commit(state, kind, step);
+std::string completed_commit_warning(const RunState& state, const std::string& step,
+                                     const std::string& text) {
+  const std::optional<CommandLine> command = command_to_repeat_from(state, {}, step);
   if (!command) {
     return text.substr(0, text.find(kUseNewCommit));
   }

@@ -3,7 +3,6 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "engine/base/advice.h"
@@ -25,11 +24,8 @@ inline constexpr const char* kUseNewCommit =
 std::optional<CommandLine> command_to_repeat_from(const RunState& state, const std::string& run,
                                                   const std::string& step);
 
-/// Returns command_to_repeat_from(), without a run, for a warning of one of those two kinds.
-std::optional<CommandLine> command_for_new_commit(const RunState& state, std::string_view kind,
-                                                  const std::string& step);
 /// Completes the command in the recorded text, or removes it if none would work.
-std::string completed_commit_warning(const RunState& state, std::string_view kind,
-                                     const std::string& step, const std::string& text);
+std::string completed_commit_warning(const RunState& state, const std::string& step,
+                                     const std::string& text);
 
 }  // namespace runbook

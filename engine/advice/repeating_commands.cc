@@ -144,6 +144,10 @@ Suggestion rewind_suggestion(const RunState& state, const std::string& run, cons
   Suggestion rewind = with_repeated_work(state, bare.with("--to", to));
   const RepetitionRisks risks = repetition_risks(state, rewind);
   rewind.preparation = tag_removal(risks);
+  // Otherwise the meaning already says why the command needs a confirmation.
+  if (!rewind.repeats_calls && !risks.reasons.empty() && renewed_keys_text(state, rewind).empty()) {
+    rewind.meaning += "; " + risks.reasons.front();
+  }
   if (!rewind.repeats_calls && !rewind.overwrites_files && risks.is_harmless()) {
     rewind.options = with_confirmation(std::move(rewind.options));
   }

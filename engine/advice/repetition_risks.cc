@@ -3,27 +3,24 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
 
+#include "engine/advice/effect_order.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/records/backup_names.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/recorded_values.h"
 #include "engine/journal/records/result_users.h"
 #include "engine/journal/repeated_work.h"
-#include "engine/journal/step_titles.h"
 #include "engine/journal/waits/open_requests.h"
 
 namespace runbook {
@@ -31,7 +28,7 @@ namespace {
 
 /// In the order of RepetitionRisks::reasons, after renewed_keys_text().
 enum class StepRisk : std::uint8_t {
-  backup,
+  order,
   saved_value,
   secret,
   failed_call,
@@ -39,20 +36,12 @@ enum class StepRisk : std::uint8_t {
   undo,
   partly_done
 };
-
-constexpr auto kRiskClauses = std::to_array<std::string_view>({
-    "{} may overwrite a backup",
-    "{} may lose a value that it read before the run made changes",
-    "{} may generate a new secret or random value",
-    "a non-idempotent call of {} may have taken effect",
-    "{} loses its skip or mark",
-    "the undo of {} then restores only the present state",
-    "{} is partly done, and starts over",
-});
+/// The reason of each kind, for the first step that has it.
+using StepRisks = std::map<StepRisk, std::string>;
 
 class RiskFinder {
  public:
-  explicit RiskFinder(const RunState& state) : state_(state), history_(state), titles_(state) {
+  explicit RiskFinder(const RunState& state) : state_(state), history_(state), order_(state) {
     for (const InputChange& change : input_changes(state, history_)) {
       for (const StepState* step : change.steps) {
         corrected_.insert(step->path);
@@ -62,96 +51,76 @@ class RiskFinder {
       if (uses_outdated_result(state, step)) {
         corrected_.insert(step.path);
       }
-      if (step.state != State::pending && !is_ending(step.path) && history_.may_have_effect(step)) {
-        last_effect_ = step.index;
-      }
-    }
-    for (const auto& writer : records::kFileWriter.all(state)) {
-      if (!writer.value.is_state && !writer.value.creates) {
-        file_writers_.insert(writer.scope);
-      }
     }
   }
 
   /// `is_first`: the repetition starts at this step, so it is meant to read again.
-  std::optional<StepRisk> risk_of(const StepState& step, bool is_first) const {
-    const bool is_meant = is_first || is_under_any(step.path, corrected_);
+  void add_risks(StepRisks& risks, const StepState& step, bool is_first) const {
+    const auto add = [&](StepRisk risk, std::string_view clause) {
+      risks.try_emplace(risk, fmt::format(fmt::runtime(clause), '"' + step.path + '"'));
+    };
     const StepUsage* usage = history_.usage_of(step);
-    if (may_be_backup(step) ||
-        (!is_meant && !has_finished_call(state_, step) && has_captured_file(step))) {
-      return StepRisk::backup;
+    add_order_risk(risks, step);
+    if (has_saved_value(step, is_first || is_under_any(step.path, corrected_))) {
+      add(StepRisk::saved_value, "{} may lose a value that it read before the run made changes");
+    } else if (usage == nullptr ? step.value.text().find("\"$secret\"") != std::string::npos
+                                : usage->may_generate) {
+      add(StepRisk::secret, "{} may generate a new secret or random value");
+    } else if (!state_.calls_of(step).empty() && !has_finished_call(state_, step)) {
+      add(StepRisk::failed_call, "a non-idempotent call of {} may have taken effect");
+    } else if (has_operator_decision(step) && !only_waits(step.kind)) {
+      add(StepRisk::decision, "{} loses its skip or mark");
+    } else if (step.has_undo && has_result(step.state)) {
+      add(StepRisk::undo, "the undo of {} then restores only the present state");
+    } else if (!has_result(step.state) && acts_after_other_call(step)) {
+      // Starting over discards the trace, from which a resume would find the step's conflicts.
+      add(StepRisk::partly_done, "{} is partly done, and starts over");
     }
-    if (has_saved_value(step, is_meant)) {
-      return StepRisk::saved_value;
-    }
-    if (usage == nullptr ? step.value.text().find("\"$secret\"") != std::string::npos
-                         : usage->may_generate) {
-      return StepRisk::secret;
-    }
-    if (!state_.calls_of(step).empty() && !has_finished_call(state_, step)) {
-      return StepRisk::failed_call;
-    }
-    if (has_operator_decision(step) && !only_waits(step.kind)) {
-      return StepRisk::decision;
-    }
-    if (step.has_undo && has_result(step.state)) {
-      return StepRisk::undo;
-    }
-    // Starting over discards the trace, from which a resume would find the step's conflicts.
-    if (!has_result(step.state) && acts_after_other_call(step)) {
-      return StepRisk::partly_done;
-    }
-    return std::nullopt;
   }
 
-  /// A resume repeats an unfinished step's only call anyway.
-  bool may_be_backup(const StepState& step) const {
-    if (only_waits(step.kind) || (!has_result(step.state) && !acts_after_other_call(step))) {
-      return false;
+  void add_order_risk(StepRisks& risks, const StepState& step) const {
+    const StepState* later = risks.contains(StepRisk::order) ? nullptr : effect_after_change(step);
+    if (later == &step) {
+      risks[StepRisk::order] =
+          fmt::format(R"(the first change of "{}" now sees its later ones)", step.path);
+    } else if (later != nullptr) {
+      risks[StepRisk::order] =
+          fmt::format(R"("{}" ran before "{}", and now sees its changes)", step.path, later->path);
     }
+  }
+
+  /// Returns a step whose side effect has followed one of this step, which may be the step itself;
+  /// null if there is none. The earlier side effect may have saved the state, as a backup does.
+  const StepState* effect_after_change(const StepState& step) const {
     const StepUsage* usage = history_.usage_of(step);
-    if (usage != nullptr && usage->may_save) {
-      return true;
+    const bool has_changed =
+        history_.may_have_effect(step) || (usage != nullptr && usage->exports_output);
+    // A resume repeats an unfinished step's only call anyway.
+    const bool is_kept = has_result(step.state) || step.handled || acts_after_other_call(step);
+    if (only_waits(step.kind) || has_operator_decision(step) || !has_changed || !is_kept) {
+      return nullptr;
     }
-    const bool has_name =
-        is_named_like_backup(step.path) || is_named_like_backup(titles_.shown(step.path));
-    // A finished once call is a risk in any case, and such steps often edit files in place.
-    return history_.may_have_effect(step) &&
-           (has_name || (!has_finished_call(state_, step) && has_read_replaced_file(step)));
+    if (const StepState* later = order_.later_effect(step)) {
+      return later;
+    }
+    const bool has_several = usage == nullptr || usage->has_several_effects ||
+                             (usage->exports_output && acts_after_other_call(step));
+    return has_several ? &step : nullptr;
   }
 
  private:
-  /// Returns whether a side effect has followed another call, except to apply a declared input.
+  /// Returns whether a side effect has followed another call, except to apply a declared input that
+  /// the run has not replaced since.
   bool acts_after_other_call(const StepState& step) const {
     const StepUsage* usage = history_.usage_of(step);
-    const bool only_applies_file =
-        usage != nullptr && !usage->has_several_effects && !usage->inputs.empty() &&
-        std::ranges::none_of(usage->inputs, [](const auto& input) { return input.second; });
-    return records::kTrace.exists(state_, step.path) && history_.may_have_effect(step) &&
-           (!only_applies_file || has_read_replaced_file(step));
-  }
-
-  bool precedes_effect(const StepState& step) const {
-    const StepState* outer = enclosing_step(state_, step);
-    return step.index < last_effect_ || (outer != nullptr && history_.may_have_effect(*outer));
-  }
-
-  bool has_read_replaced_file(const StepState& step) const {
-    const StepUsage* usage = history_.usage_of(step);
-    const auto was_replaced = [&](const std::string& file) {
-      return history_.was_overwritten(file, step);
+    const auto is_only_applied = [&](const auto& input) {
+      return !input.second && !history_.was_overwritten(input.first, step);
     };
-    return usage != nullptr && (std::ranges::any_of(usage->reads.files, was_replaced) ||
-                                std::ranges::any_of(usage->inputs, [&](const auto& in) {
-                                  return was_replaced(in.first);
-                                }));
-  }
-
-  /// The file's content came from outside the project, which may have changed since.
-  bool has_captured_file(const StepState& step) const {
-    const StepUsage* usage = history_.usage_of(step);
-    return has_result(step.state) && file_writers_.contains(step.path) && precedes_effect(step) &&
-           (usage == nullptr || (usage->inputs.empty() && usage->reads.files.empty()));
+    const bool only_applies_files = usage != nullptr && !usage->has_several_effects &&
+                                    !usage->inputs.empty() &&
+                                    std::ranges::all_of(usage->inputs, is_only_applied);
+    return records::kTrace.exists(state_, step.path) && history_.may_have_effect(step) &&
+           !only_applies_files;
   }
 
   /// The usual case is a replica count, which a later step restores.
@@ -161,15 +130,13 @@ class RiskFinder {
       return false;
     }
     return history_.may_have_effect(step) ? acts_after_other_call(step)
-                                          : !is_meant && precedes_effect(step);
+                                          : !is_meant && order_.later_effect(step) != nullptr;
   }
 
   const RunState& state_;
   InputHistory history_;
-  StepTitles titles_;
+  EffectOrder order_;
   std::set<std::string_view> corrected_;
-  std::set<std::string> file_writers_;
-  std::uint32_t last_effect_ = 0;  ///< the index of the last step with a side effect
 };
 
 std::vector<std::string> tags_created_in(const RunState& state,
@@ -185,26 +152,22 @@ std::vector<std::string> tags_created_in(const RunState& state,
   return tags;
 }
 
-/// Returns the first step of each kind of risk.
-std::map<StepRisk, std::string> risks_of_steps(const RunState& state,
-                                               const std::set<std::string_view>& paths) {
+StepRisks risks_of_steps(const RunState& state, const std::set<std::string_view>& paths) {
   const RiskFinder finder(state);
-  std::map<StepRisk, std::string> risks;
+  StepRisks risks;
   bool is_first = true;
   for (const StepState& step : state.steps) {
     if (step.state == State::pending || step.is_moved || !paths.contains(step.path)) {
       continue;
     }
-    if (const std::optional<StepRisk> risk = finder.risk_of(step, is_first)) {
-      risks.try_emplace(*risk, step.path);
-    }
+    finder.add_risks(risks, step, is_first);
     is_first = false;
     // The functions of the finished steps around it are executed again.
     const StepState* outer = enclosing_step(state, step);
     for (; outer != nullptr && !paths.contains(outer->path);
          outer = enclosing_step(state, *outer)) {
-      if (has_result(outer->state) && finder.may_be_backup(*outer)) {
-        risks.try_emplace(StepRisk::backup, outer->path);
+      if (has_result(outer->state)) {
+        finder.add_order_risk(risks, *outer);
       }
     }
   }
@@ -247,9 +210,8 @@ RepetitionRisks repetition_risks(const RunState& state, const Suggestion& comman
   if (std::string keys = renewed_keys_text(state, command); !keys.empty()) {
     found.reasons.push_back(std::move(keys));
   }
-  for (const auto& [risk, step] : risks_of_steps(state, paths)) {
-    const std::string_view clause = kRiskClauses.at(static_cast<std::size_t>(risk));
-    found.reasons.push_back(fmt::format(fmt::runtime(clause), '"' + step + '"'));
+  for (auto& [risk, reason] : risks_of_steps(state, paths)) {
+    found.reasons.push_back(std::move(reason));
   }
   if (!open_requests(state).empty()) {
     found.reasons.emplace_back("a request that the run has published stays open");
@@ -268,25 +230,27 @@ std::string risky_idempotent_work(const RunState& state) {
   const std::set<std::string_view> scopes(random.begin(), random.end());
   bool has_key = scopes.contains("");  // any later step may use it
   InputHistory::Steps keyed;
-  InputHistory::Steps backups;
+  InputHistory::Steps followed;
   for (const StepState& step : state.steps) {
     has_key = has_key || is_under_any(step.path, scopes);
     if (step.state == State::pending || step.is_moved || is_ending(step.path) ||
         has_finished_call(state, step)) {
       continue;
     }
-    if (finder.may_be_backup(step)) {
-      backups.push_back(&step);
-    } else if (has_key && history.may_have_effect(step)) {
+    if (has_key && history.may_have_effect(step)) {
       keyed.push_back(&step);
+    } else if (finder.effect_after_change(step) != nullptr) {
+      followed.push_back(&step);
     }
   }
   std::vector<std::string> parts;
   if (!keyed.empty()) {
     parts.push_back(listed_steps(keyed) + " (with a new uuid or random value)");
   }
-  if (!backups.empty()) {
-    parts.push_back(listed_steps(backups) + " (which may overwrite a backup)");
+  if (!followed.empty()) {
+    const std::size_t others = followed.size() - 1;
+    parts.push_back(fmt::format("\"{}\"{} (which would see later changes)", followed.front()->path,
+                                others > 0 ? fmt::format(" and {} more", others) : ""));
   }
   return fmt::format("{}", fmt::join(parts, " and "));
 }

@@ -13,7 +13,7 @@ namespace runbook {
 struct RepetitionRisks {
   /// It repeats a finished non-idempotent call. The list of the repeated steps marks those.
   bool repeats_calls = false;
-  /// One clause for each other kind of risk, the gravest first: `"dump" may overwrite a backup`.
+  /// One clause for each other kind of risk, the gravest first: `"a" loses its skip or mark`.
   std::vector<std::string> reasons{};
   /// The Git tags that the steps have created, as shell words. They cannot be created again.
   std::vector<std::string> tags{};
@@ -31,7 +31,7 @@ std::string renewed_keys_text(const RunState& state, const Suggestion& command);
 std::string tag_removal(const RepetitionRisks& risks);
 
 /// Names the idempotent work that a new run must not repeat unasked, because it would renew an
-/// idempotency key or overwrite a backup.
+/// idempotency key, or repeat a side effect that another one has followed.
 std::string risky_idempotent_work(const RunState& state);
 
 /// Returns whether a new run in place of this one needs a confirmation.

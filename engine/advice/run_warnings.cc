@@ -28,7 +28,7 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
     }
     warnings.push_back({.step = step, .kind = kind, .call = value.call, .text = value.text});
     if (kind == kOutdatedCommit || kind == kCommitAfterGit) {
-      warnings.back().text = completed_commit_warning(state, kind, step, value.text);
+      warnings.back().text = completed_commit_warning(state, step, value.text);
     }
   }
   if (std::ranges::count(warnings, kCommitAfterGit, &ReplayWarning::kind) > 0) {  // it says more

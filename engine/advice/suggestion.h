@@ -37,7 +37,9 @@ struct Suggestion {
   bool is_blocked = false;      ///< an interrupted call must be resolved first
   std::string preparation{};    ///< a shell command that must run first, to delete a Git tag
 
-  [[nodiscard]] CommandLine line() const { return {command, run, options, step, words}; }
+  [[nodiscard]] CommandLine line() const {
+    return {command, run, options, step, words, preparation};
+  }
   /// Returns a copy that has the option.
   [[nodiscard]] Suggestion with(std::string flag, std::string path = {}) const {
     return with({{.flag = std::move(flag), .step = std::move(path)}});
@@ -62,8 +64,7 @@ struct Suggestion {
   }
   [[nodiscard]] std::string shown_meaning() const {
     return answer_meaning() + (command == "rewind" ? "; then resume" : "") +
-           (preparation.empty() ? ""
-                                : "; first run `" + preparation + "`, and delete any pushed tag");
+           (preparation.empty() ? "" : "; first delete any pushed tag");
   }
   [[nodiscard]] bool has(std::string_view flag) const {
     return std::ranges::any_of(options, [flag](const Option& option) {

@@ -21,6 +21,7 @@
 #include "engine/recipe/parameters.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/admission.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/recipe_lock.h"
@@ -171,7 +172,8 @@ Advice::Answer cluster_restart_answer(const RunState& state, const Header& heade
 void reject_changed_parameters(const RunState& state, const Header& header,
                                const RunOptions& options, const CheckedParameters& typed,
                                const CommandLine::Options& placement) {
-  const std::set<std::string> allowed = changes_allowed(state, options);
+  std::set<std::string> allowed = changes_allowed(state, options);
+  allowed.insert(options.keep.begin(), options.keep.end());
   const Json& recorded = state.created.parameters;
   std::vector<std::string> changed;
   for (const Parameter& parameter : header.parameters) {

@@ -65,12 +65,13 @@ void add_answer_from_first_step(const RunState& state, const std::string& run,
   }
 }
 
-/// The answers that apply a correction precede the one that keeps the work.
+/// The answers that apply a correction are first, unless they repeat a finished once call.
 Suggestions prompt_answers(const RunState& state, const std::string& run,
                            const OpenConflict& conflict) {
   Suggestions answers = with_change_applied_first(state, conflict_answers(state, run, conflict));
-  std::stable_partition(answers.begin(), answers.end(),
-                        [](const Suggestion& answer) { return answer.applies_change; });
+  std::stable_partition(answers.begin(), answers.end(), [](const Suggestion& answer) {
+    return answer.applies_change && !answer.repeats_calls;
+  });
   if (asks_about_correction(state, conflict)) {
     add_answer_from_first_step(state, run, answers);
   }
@@ -81,7 +82,6 @@ Suggestions prompt_answers(const RunState& state, const std::string& run,
 /// the command needs no further confirmation.
 void add_applying_command(Prompt& prompt, const RunState& state, const Suggestion& answer) {
   CommandLine command = answer.line();
-  command.preparation = answer.preparation;
   command.options = with_confirmation(std::move(command.options));
   std::string meaning = answer.answer_meaning();
   meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
@@ -125,7 +125,7 @@ void add_conflict_evidence(Prompt& prompt, const std::string& text, std::size_t 
 }
 
 void add_correction_lines(Prompt& prompt, const RunState& state, const OpenConflict& conflict,
-                          const Suggestion& first) {
+                          const Suggestion& applying) {
   const CorrectionList list = correction_list(state);
   if (list.entries.size() > 1) {
     prompt.choices.insert(std::ranges::find(prompt.choices, 'b', &Prompt::Choice::key),
@@ -135,7 +135,7 @@ void add_correction_lines(Prompt& prompt, const RunState& state, const OpenConfl
       {'x', "[x] leave", "prints the commands, to start over or decide later"});
   prompt.lines.insert(prompt.lines.begin() + 1, list.notes.begin(), list.notes.end());
   add_conflict_evidence(prompt, conflict.details, free_prompt_rows(prompt) / 2);
-  if (list.has_entries_unnamed_by(first)) {
+  if (list.has_entries_unnamed_by(applying)) {
     std::ranges::move(list.lines(state, free_prompt_rows(prompt)),
                       std::back_inserter(prompt.lines));
   }
@@ -168,7 +168,9 @@ Prompt conflict_prompt(const RunState& state, const std::string& run,
     }
   }
   if (is_correction) {
-    add_correction_lines(prompt, state, conflict, answers.front());
+    const auto applying = std::ranges::find_if(answers, &Suggestion::applies_change);
+    add_correction_lines(prompt, state, conflict,
+                         applying == answers.end() ? answers.front() : *applying);
     return prompt;
   }
   prompt.choices.push_back({'x', "[x] leave", "decide later; the state is saved"});

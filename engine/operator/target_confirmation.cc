@@ -8,8 +8,8 @@
 #include <variant>
 
 #include "engine/base/advice_text.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/repeated_command.h"
-#include "engine/session/session_record.h"
 
 namespace runbook {
 namespace {

@@ -2,6 +2,7 @@
 
 #include <iostream>
 #include <iterator>
+#include <system_error>
 
 #include <boost/algorithm/string/case_conv.hpp>
 
@@ -20,6 +21,13 @@ const std::string& GivenFile::bytes() const {
 
 std::string GivenFile::ending() const {
   return boost::to_lower_copy(path_.extension().string());
+}
+
+bool GivenFile::is_repeatable() const {
+  const std::string& name = path_.native();
+  std::error_code absent;
+  return !is_input() && name != "/dev/stdin" && !name.starts_with("/dev/fd/") &&
+         !name.starts_with("/proc/self/fd/") && std::filesystem::is_regular_file(path_, absent);
 }
 
 }  // namespace runbook

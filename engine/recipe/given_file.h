@@ -23,6 +23,9 @@ class GivenFile {
   std::string argument() const { return path_.string(); }
   /// Returns ".yaml", in lower case; "" if the name has no ending.
   std::string ending() const;
+  /// Returns whether a later command can read it under this name: it is a regular file, and not a
+  /// descriptor of this process.
+  bool is_repeatable() const;
 
  private:
   bool is_input() const { return path_ == "-"; }

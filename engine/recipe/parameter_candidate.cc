@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 
 #include "engine/base/fs/text_file.h"
@@ -32,6 +33,30 @@ ParameterReading read_candidate_data(const Parameter& parameter, const Json& dat
 }
 
 }  // namespace
+
+std::vector<std::pair<std::string, ParameterCandidate>> candidates_in_file(
+    const ParameterFile& file, const std::vector<Parameter>& declared) {
+  const auto named_by_variable = [&declared](const std::string& name) {
+    const auto found = std::ranges::find(declared, name, &Parameter::env);
+    return found == declared.end() ? name : found->name;
+  };
+  const std::string source = "file " + file.name;
+  std::vector<std::pair<std::string, ParameterCandidate>> candidates;
+  for (const auto& [name, data] : file.data.items()) {
+    const bool is_declared = std::ranges::count(declared, name, &Parameter::name) > 0;
+    const auto spelled = std::ranges::find(file.text, name, &EnvValue::name);
+    const FileValue origin{&file, name, spelled == file.text.end() ? nullptr : &*spelled};
+    candidates.emplace_back(is_declared ? name : named_by_variable(name),
+                            ParameterCandidate{data, source, origin});
+  }
+  if (file.is_env) {
+    for (const EnvValue& value : file.text) {
+      candidates.emplace_back(named_by_variable(value.name),
+                              ParameterCandidate{value.value, source, {&file, value.name, &value}});
+    }
+  }
+  return candidates;
+}
 
 ParameterReading read_candidate(const Parameter& parameter, const ParameterCandidate& candidate,
                                 EnvRules rules) {

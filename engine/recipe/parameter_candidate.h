@@ -2,6 +2,7 @@
 // The unchecked value of one parameter, with its source. Internal to engine/recipe.
 
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -19,6 +20,11 @@ struct ParameterCandidate {
   std::vector<std::string> replaced = {};  ///< texts that the same source gave before
   std::string problem = {};  ///< why the source has no value; reported only if it wins
 };
+
+/// Returns the values of a file in their order, each with the name of its parameter. A file may
+/// also name a parameter by its environment variable.
+std::vector<std::pair<std::string, ParameterCandidate>> candidates_in_file(
+    const ParameterFile& file, const std::vector<Parameter>& declared);
 
 /// Reads the value as the declared type. Paths stay relative.
 ParameterReading read_candidate(const Parameter& parameter, const ParameterCandidate& candidate,

@@ -38,6 +38,9 @@ class Check {
   CheckedParameters run() {
     take_defaults();
     take_environment();
+    for (const EarlierFile& earlier : given_.earlier_files) {
+      take_earlier_file(earlier);
+    }
     for (const GivenFile& file : given_.files) {
       take_file(file);
     }
@@ -114,40 +117,60 @@ class Check {
     }
   }
 
-  void take_file(const GivenFile& given) {
+  /// Returns null if it cannot be read, which is a problem if it `is_needed`.
+  const ParameterFile* load(const GivenFile& given, bool is_needed) {
     try {
       const ParseBudget budget(kLargestInput, "the file");
-      files_.push_back(read_parameter_file(given, given_.rules));
+      return &files_.emplace_back(read_parameter_file(given, given_.rules));
     } catch (const Error& error) {
-      add_problem(given.name(), error.message);
-      is_incomplete_ = true;
+      if (is_needed) {
+        add_problem(given.name(), error.message);
+        is_incomplete_ = true;
+      }
+      return nullptr;
+    }
+  }
+
+  void take_file(const GivenFile& given) {
+    const ParameterFile* file = load(given, true);
+    if (file == nullptr) {
       return;
     }
-    const ParameterFile& file = files_.back();
-    std::ranges::copy(file.notices, std::back_inserter(checked_.notices));
-    const std::string source = "file " + given.name();
-    for (const auto& [name, data] : file.data.items()) {
-      const auto spelled = std::ranges::find(file.text, name, &EnvValue::name);
-      take(find(name) != nullptr ? name : named_by_variable(name),
-           {data, source, {&file, name, spelled == file.text.end() ? nullptr : &*spelled}});
+    std::ranges::copy(file->notices, std::back_inserter(checked_.notices));
+    for (auto& [name, candidate] : candidates_in_file(*file, declared_)) {
+      if (file->is_env && find(name) == nullptr && given.ending() != ".toml") {
+        unknown_[given.name()].push_back(shown_name(*candidate.origin.env));
+      } else if (!is_placeholder(name, candidate.origin)) {
+        take(name, std::move(candidate));
+      }
     }
-    if (!file.is_env) {
+  }
+
+  void take_earlier_file(const EarlierFile& earlier) {
+    const ParameterFile* file = load(earlier.file, earlier.is_needed);
+    if (file == nullptr) {
       return;
     }
-    for (const EnvValue& value : file.text) {
-      const std::string name = named_by_variable(value.name);
-      if (find(name) == nullptr && given.ending() != ".toml") {
-        unknown_[given.name()].push_back(shown_name(value));
-      } else if (!is_placeholder(name, value.value)) {
-        take(name, {value.value, source, {&file, value.name, &value}});
+    for (auto& [name, candidate] : candidates_in_file(*file, declared_)) {
+      const Parameter* declared = find(name);
+      if (declared == nullptr || declared->fixed || is_placeholder(name, candidate.origin)) {
+        continue;
+      }
+      if (!given_.overriding.contains(name)) {
+        explicit_.insert(name);
+        candidates_[name] = std::move(candidate);
+      } else if (declared->type == ParameterType::secret &&
+                 (!is_set(name) || candidates_.at(name).origin.file != nullptr)) {
+        candidates_[name] = std::move(candidate);
       }
     }
   }
 
   /// `NAME=` in an env file is ignored if it is invalid and another source has a value.
-  bool is_placeholder(const std::string& name, const std::string& text) const {
+  bool is_placeholder(const std::string& name, const FileValue& value) const {
     const Parameter* parameter = find(name);
-    if (!text.empty() || parameter == nullptr || !is_never_empty(*parameter)) {
+    if (!value.file->is_env || !value.env->value.empty() || parameter == nullptr ||
+        !is_never_empty(*parameter)) {
       return false;
     }
     const auto other = candidates_.find(name);
@@ -201,12 +224,6 @@ class Check {
   const Parameter* find(std::string_view name) const {
     const auto declared = std::ranges::find(declared_, name, &Parameter::name);
     return declared == declared_.end() ? nullptr : &*declared;
-  }
-
-  /// An env file may name a parameter by its variable.
-  std::string named_by_variable(const std::string& name) const {
-    const auto by_variable = std::ranges::find(declared_, name, &Parameter::env);
-    return by_variable == declared_.end() ? name : by_variable->name;
   }
 
   void take(const std::string& name, ParameterCandidate candidate) {
@@ -275,7 +292,7 @@ class Check {
 
   ParameterReading resolve_paths(const Parameter& parameter, const Json& paths, bool is_typed) {
     const std::string& name = parameter.name;
-    const Json& recorded = parameter.fallback;
+    const Json recorded = given_.recorded.value(name, parameter.fallback);
     // Also true of ~/ in a run that started when that was a directory of the project.
     const bool is_recorded = given_.is_resume && resolved_paths(paths, root_) == recorded;
     ParameterReading reading{paths, {}};

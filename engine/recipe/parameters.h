@@ -19,8 +19,15 @@ namespace runbook {
 
 class Profile;
 
+/// A -P file of an earlier session. Its unknown names are ignored, because the recipe may have lost
+/// a parameter since.
+struct EarlierFile {
+  GivenFile file;
+  bool is_needed = false;  ///< otherwise it is ignored if it is invalid
+};
+
 /// What was given, unchecked. Later ones win: default, a secret's own file, environment, profile,
-/// files, -p.
+/// earlier files, files, -p.
 struct GivenParameters {
   std::vector<std::string> arguments;  ///< "name=value", as typed
   std::vector<GivenFile> files;        ///< .json .yaml .yml .toml, else NAME=VALUE lines
@@ -31,9 +38,13 @@ struct GivenParameters {
   /// Where the arguments were typed; empty: their relative paths start at the root.
   std::filesystem::path directory = {};
   Json typed_paths = {};  ///< on resume: CheckedParameters::typed_paths of earlier sessions
+  Json recorded = Json::object();  ///< on resume: the values of the latest session
   Profile* profile = nullptr;
   std::set<std::string> frozen = {};  ///< on resume: these ignore the profile and environment
   std::map<std::string, std::string> prompted = {};  ///< by name; used if no source has a value
+  std::vector<EarlierFile> earlier_files = {};
+  /// These have overridden the earlier files. A secret still uses them if nothing else has it.
+  std::set<std::string> overriding = {};
 };
 
 struct SecretPart {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
+#include "engine/base/fs/installed.h"
 #include "engine/base/fs/local_path.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/path.h"
@@ -16,10 +17,11 @@
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/path_parameters.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/context/differences.h"
 #include "engine/session/location/path_items.h"
+#include "engine/session/parameter_sources.h"
 #include "engine/session/renamed_children.h"
-#include "engine/session/session_record.h"
 
 namespace runbook {
 namespace {
@@ -147,6 +149,18 @@ class ChildInputs {
            changes_allowed(state(), options_).contains(full_name(parameter.name));
   }
 
+  /// Without the variable, a recorded value may have come from it, and so it stays.
+  bool keeps_value(const Parameter& parameter, bool has_variable) const {
+    if (is_kept_child_parameter(state(), options_, full_name(parameter.name))) {
+      return true;
+    }
+    const bool resolves = resolves_parameters_again(options_);
+    return has_variable ? !resolves && !parameter.may_change
+                        : !resolves || !parameter.env.empty() || parameter.fallback.is_null() ||
+                              is_installed(options_.root /
+                                           find_named_file(options_.root, call_.recipe.file));
+  }
+
   void reject_unknown() {
     std::vector<std::string_view> names;
     for (const Parameter& parameter : call_.declared) {
@@ -175,7 +189,7 @@ class ChildInputs {
       const Json source =
           variable != nullptr ? Json{{"env", parameter.env}} : Json{{"file", parameter.file}};
       values_[name] = lua::declare_secret(globals_, call_.scope, full_name(name), source);
-    } else if (!is_secret && is_recorded && (variable == nullptr || !parameter.may_change)) {
+    } else if (!is_secret && is_recorded && keeps_value(parameter, variable != nullptr)) {
       values_[name] = recorded_.at(name);
     } else if (variable != nullptr) {
       take_variable(parameter, variable);
@@ -278,7 +292,8 @@ class ChildInputs {
                                          .before = parameter_summary(recorded_.at(name)),
                                          .after = parameter_summary(values_.at(name))};
       const std::string sentence =
-          fmt::format("{} (env {})", sentence_text(difference.sentence()), parameter.env);
+          fmt::format("{} ({})", sentence_text(difference.sentence()),
+                      parameter.env.empty() ? "default" : "env " + parameter.env);
       if (options_.follows_answer) {
         throw SessionStop(RunPhase::interrupted,
                           advised_error(Code::parameters_changed, sentence,
@@ -305,14 +320,21 @@ class ChildInputs {
       }
       const std::string& run = parts_.run_id;
       constexpr std::size_t kCommandColumn = 32;
+      Json detail{{"parameters", Json::array({full_name(name)})}};
+      Advice::Answer keep{"restore the old value, then",
+                          {CommandLine{"resume", run}},
+                          Advice::Layout::beside,
+                          Advice::Ending::colon};
+      if (!is_passed(parameter) && !was_passed(parameter)) {
+        detail["is_untyped"] = true;
+        keep = {"keep the old value",
+                {CommandLine{"resume", run, {option_with_value("--keep", full_name(name))}}}};
+      }
       throw SessionStop(
           RunPhase::interrupted,
           advised_error(
               Code::parameters_changed, message + ", but its finished work used the old value",
-              {.answers = {{"restore the old value, then",
-                            {CommandLine{"resume", run}},
-                            Advice::Layout::beside,
-                            Advice::Ending::colon},
+              {.answers = {keep,
                            {"or keep that work and continue",
                             {CommandLine{"resume",
                                          run,
@@ -320,7 +342,7 @@ class ChildInputs {
                            {"or run the whole recipe again",
                             {CommandLine{"resume", run, {{"--rerun", call_.recipe.path}}}}}},
                .column = kCommandColumn},
-              Json{{"parameters", Json::array({full_name(name)})}}));
+              detail));
     }
   }
 

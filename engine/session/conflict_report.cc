@@ -13,6 +13,7 @@
 #include "engine/advice/correction_answers.h"
 #include "engine/advice/input_answers.h"
 #include "engine/advice/invocation.h"
+#include "engine/advice/offered_commands.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/fs/file.h"
@@ -129,7 +130,7 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
   if (first.row().is_about_finished_work) {
     error.detail["rerun_flags"] = options_text(rerun_flags);
   }
-  const Suggestions answers = with_change_applied_first(
+  const Suggestions answers = unattended_steps(
       state, answer_commands(state, {first}, resume.with(flags), resume.with(rerun_flags)));
   set_advice(error, advice_of_answers(answers, Advice::Layout::commented));
   return conflicts;

@@ -1,9 +1,8 @@
 #include "engine/session/inputs.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdlib>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <utility>
@@ -14,15 +13,11 @@
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/recipe/parameter_value.h"
-#include "engine/recipe/profile.h"
-#include "engine/recipe/profile_parameters.h"
 #include "engine/session/admission.h"
+#include "engine/session/changed_values.h"
 #include "engine/session/context/parameters.h"
-#include "engine/session/kept_value_notice.h"
 #include "engine/session/location/moved_project.h"
-#include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
-#include "engine/session/start_command.h"
 
 namespace runbook {
 namespace {
@@ -80,15 +75,9 @@ bool is_same(const Parameter& declared, const Json& recorded, const Json& given,
   return recorded == given || (reading.problem.empty() && vault.conceal(reading.value) == given);
 }
 
-/// What the run recorded when it began.
-struct RecordedInputs {
-  const Json& values;  ///< secrets as placeholders
-  const Json& fingerprints;
-};
-
 /// Whether a value in clear is another one than that of the record. False without a record.
 bool differs(const CheckedParameters& checked, const Parameter& declared,
-             const RecordedInputs& recorded, const SecretVault& vault) {
+             const RecordedParameters& recorded, const SecretVault& vault) {
   const std::string& name = declared.name;
   if (!checked.values.contains(name)) {
     return false;
@@ -104,7 +93,7 @@ bool differs(const CheckedParameters& checked, const Parameter& declared,
 /// Runs that runbook 0.1.0 began have what it read: a comment is part of a value, and so is the
 /// line end of a variable. The same file or variable is the same value still.
 void take_as_first_read(CheckedParameters& checked, const std::vector<Parameter>& declared,
-                        GivenParameters given, const RecordedInputs& recorded,
+                        GivenParameters given, const RecordedParameters& recorded,
                         const std::filesystem::path& root, const SecretVault& vault) {
   const auto is_other = [&](const Parameter& parameter) {
     return differs(checked, parameter, recorded, vault);
@@ -132,93 +121,6 @@ void take_as_first_read(CheckedParameters& checked, const std::vector<Parameter>
   }
 }
 
-/// Returns whether the run got the parameter from -p or -P.
-bool was_typed(const event::RunCreated& created, const std::string& name) {
-  return is_typed_source(string_field(created.sources, name.c_str()));
-}
-
-/// Keeps the profile from changing recorded values. A parameter with may_change follows the
-/// profile, unless the run overrode it with -p or -P.
-void freeze_profile(const std::vector<Parameter>& declared, const event::RunCreated& created,
-                    GivenParameters& given) {
-  for (const Parameter& parameter : declared) {
-    const std::string& name = parameter.name;
-    if (parameter.type == ParameterType::secret || !created.parameters.contains(name) ||
-        !is_in_profile(*given.profile, name)) {
-      continue;
-    }
-    if (!parameter.may_change || was_typed(created, name)) {
-      given.frozen.insert(name);
-    }
-  }
-}
-
-/// Returns the options that would start the run again.
-RunOptions with_recorded_options(RunOptions options, const event::RunCreated& created) {
-  if (options.limit.empty() && created.item_limit.is_string()) {
-    options.limit = created.item_limit.get<std::string>();
-  }
-  if (options.once_for.empty() && created.once_for.is_string()) {
-    options.once_for = created.once_for.get<std::string>();
-  }
-  return options;
-}
-
-/// Returns the values that a new run needs besides this command's -p and -P. The others are null.
-Json restart_values(Json recorded, const Inputs& inputs) {
-  for (const auto& entry : recorded.items()) {
-    if (is_typed_source(string_field(inputs.sources, entry.key().c_str()))) {
-      entry.value() = nullptr;
-    } else if (inputs.values.contains(entry.key())) {
-      entry.value() = inputs.values.at(entry.key());
-    }
-  }
-  return recorded;
-}
-
-/// A dry run only plans the new run, and so cancels nothing.
-Advice::Answer start_over_answer(const Invocation& start, bool can_restart) {
-  Advice::Answer answer{.meaning = "Start over", .layout = Advice::Layout::below};
-  if (const std::optional<CommandLine> restart = restart_command(start); restart && can_restart) {
-    answer.commands = {*restart};
-    return answer;
-  }
-  if (!start.has("--dry-run")) {
-    answer.commands = {CommandLine{"cancel", start.run}};
-  }
-  // The --once-for value of a cancelled run can be reused only with --fresh.
-  answer.commands.emplace_back(start.has("--once-for") ? fresh_start_command(start)
-                                                       : start_command(start));
-  return answer;
-}
-
-/// Only a person can tell a key that was rotated from one that is mistyped or of another account.
-[[noreturn]] void refuse_changed(const std::set<std::string>& secrets, const RunOptions& options) {
-  CommandLine::Options allowed;
-  for (const std::string& name : secrets) {
-    allowed.push_back(option_with_value("--may-change", name));
-  }
-  const Invocation accepting = invocation_of(options, options.run).with(allowed);
-  std::vector<Advice::Answer> answers{
-      {"if it was rotated or corrected, continue with the new value",
-       {repeated_command(accepting)}}};
-  if (options.purpose == Purpose::run && options.rerun.empty() && options.from.empty()) {
-    answers.push_back({"to also repeat a step with its side effects, name that step",
-                       {repeated_command(accepting, {{"--rerun STEP"}})}});
-  }
-  const CommandLine cancel{
-      "cancel", options.run,
-      options.purpose == Purpose::cancel ? CommandLine::Options{{"--force"}} : allowed};
-  answers.push_back(
-      {"if the new value is a mistake, restore the original one, and repeat your command"});
-  answers.push_back({"to give up, cancel the run", {cancel}});
-  answers.push_back({"if it differs in every session, declare it with may_change = true"});
-  throw answered_error(Code::secret_changed,
-                       fmt::format("{} {} changed since the run was started",
-                                   fmt::join(secrets, ", "), secrets.size() == 1 ? "has" : "have"),
-                       std::move(answers), Json{{"secrets", secrets}});
-}
-
 /// Updates the record of path parameters (moved_project.h) for one that has a new value.
 void replace_recorded_path(Json& record, const Inputs& inputs, const std::string& name,
                            bool has_other_root) {
@@ -232,106 +134,76 @@ void replace_recorded_path(Json& record, const Inputs& inputs, const std::string
   }
 }
 
+Inputs resolved_inputs(const Header& header, const RunOptions& options,
+                       const RecordedParameters& recorded, SecretVault& vault) {
+  std::vector<Parameter> declared = header.parameters;
+  GivenParameters given = given_by(options);
+  Json kept_sources = prepare_resumed_parameters(declared, given, recorded, options);
+  CheckedParameters checked;
+  try {
+    checked = check_parameters(declared, given, options.base());
+  } catch (Error& error) {
+    if (error.code == Code::parameters_invalid && resolves_parameters_again(options)) {
+      if (auto names = keepable_parameters(error, header.parameters, recorded, options);
+          !names.empty()) {
+        add_answer(error, {"or continue with the recorded values",
+                           {keeping_command(options, std::move(names))}});
+      }
+    }
+    throw;
+  }
+  take_as_first_read(checked, declared, given, recorded, options.base(), vault);
+  Inputs inputs = conceal(checked, declared, vault);
+  inputs.kept_sources = std::move(kept_sources);
+  inputs.recorded_files = recorded.files;
+  std::ranges::transform(given.earlier_files, std::back_inserter(inputs.files), &EarlierFile::file);
+  std::ranges::copy(given.files, std::back_inserter(inputs.files));
+  return inputs;
+}
+
+/// Gives each value that is only spelled differently, or has moved with the project, its recorded
+/// form. A parameter that has lost its value is recorded without one.
+void match_recorded_values(Inputs& inputs, const Header& header, const RunOptions& options,
+                           const RecordedParameters& recorded, SecretVault& vault) {
+  const Json relative_before = recorded.paths.value("relative", Json::object());
+  const Json relative_now = inputs.paths.value("relative", Json::object());
+  for (const Parameter& parameter : header.parameters) {
+    const std::string& name = parameter.name;
+    const Json before = recorded.values.value(name, Json());
+    if (!inputs.values.contains(name) && recorded.values.contains(name)) {
+      inputs.kept_sources.emplace(name, "default");
+    } else if (!before.is_null()) {
+      const bool is_same_path = relative_now.contains(name) && !is_typed_parameter(options, name) &&
+                                relative_now.at(name) == relative_before.value(name, Json());
+      if (is_same_path ||
+          is_same(parameter, before, inputs.values.at(name), options.base(), vault)) {
+        inputs.values[name] = before;
+      }
+    }
+  }
+}
+
 }  // namespace
 
 Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault& vault) {
   Inputs inputs = conceal(check_parameters(header.parameters, given_by(options), options.base()),
                           header.parameters, vault);
-  inputs.current = context_parameters(header, options, inputs, {}, vault);
+  inputs.files = options.parameter_files;
+  inputs.current = context_parameters(header, options, inputs, vault);
   return inputs;
 }
 
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
-                      const event::RunCreated& created, SecretVault& vault, const Json& added,
-                      const Json& typed_paths, const std::set<std::string>& overriding,
-                      bool can_restart) {
-  const Json& fingerprints = created.secrets;
-  const Json values = vault.from_references(created.parameters);
-  const Json later = vault.from_references(added);
-  std::vector<Parameter> declared = header.parameters;
-  std::set<std::string, std::less<>> changing;
-  for (Parameter& parameter : declared) {
-    if (parameter.may_change) {
-      changing.insert(parameter.name);
-    }
-    const bool is_secret = parameter.type == ParameterType::secret;
-    if (!is_secret && values.contains(parameter.name)) {
-      // A job cannot repeat the -p that has overridden the cluster's variable.
-      if (!parameter.may_change ||
-          (options.submission != 0 && was_typed(created, parameter.name))) {
-        parameter.env.clear();
-      }
-      parameter.fallback = values[parameter.name];
-      parameter.required = false;
-    } else if (!is_secret && later.contains(parameter.name)) {
-      parameter.fallback = later[parameter.name];
-      parameter.required = false;
-    }
-    parameter.fixed = options.own_parameters && !parameter.may_change && !is_secret &&
-                      (values.contains(parameter.name) || later.contains(parameter.name));
-  }
-  GivenParameters given = given_by(options);
-  given.is_resume = true;
-  given.typed_paths = typed_paths;
-  given.frozen = overriding;
-  if (given.profile != nullptr) {
-    freeze_profile(declared, created, given);
-  }
-  CheckedParameters checked = check_parameters(declared, given, options.base());
-  take_as_first_read(checked, declared, given, {values, fingerprints}, options.base(), vault);
-  Inputs inputs = conceal(checked, declared, vault);
-  std::set<std::string> changed;
-  for (const auto& [name, print] : fingerprints.items()) {
-    const std::string parameter = name.substr(0, name.find('.'));  // of a part of a URL
-    if (!changing.contains(parameter) && inputs.fingerprints.contains(name) &&
-        inputs.fingerprints[name] != print) {
-      changed.insert(parameter);
-    }
-  }
-  if (!changed.empty()) {
-    refuse_changed(changed, options);
-  }
-  for (const Parameter& parameter : declared) {
-    if (values.contains(parameter.name) && inputs.values.contains(parameter.name) &&
-        is_same(parameter, values[parameter.name], inputs.values[parameter.name], options.base(),
-                vault)) {
-      inputs.values[parameter.name] = values[parameter.name];
-    }
-  }
-  std::vector<std::string> sentences;
-  for (const auto& [name, value] : values.items()) {
-    const bool is_compared = !changing.contains(name) && !fingerprints.contains(name);
-    if (is_compared && inputs.values.contains(name) && inputs.values[name] != value) {
-      const auto parameter = std::ranges::find(declared, name, &Parameter::name);
-      const bool is_hidden = may_hold_secret(*parameter, nullptr);  // a URL has placeholders
-      changed.insert(name);
-      sentences.push_back(is_hidden
-                              ? fmt::format("{} has changed since the run was started", name)
-                              : fmt::format("{} was {} when the run was started, but is now {}",
-                                            name, value.dump(), inputs.values[name].dump()));
-    }
-  }
-  if (!changed.empty()) {
-    const Invocation start = typed_invocation(with_recorded_options(options, created),
-                                              header.parameters, restart_values(values, inputs));
-    throw answered_error(Code::parameters_changed, fmt::format("{}", fmt::join(sentences, "; ")),
-                         {{"Keep the old value", {plain_resume(start)}, Advice::Layout::below},
-                          start_over_answer(start, can_restart)},
-                         Json{{"parameters", changed}});
-  }
+                      const RecordedParameters& recorded, SecretVault& vault, bool can_restart) {
+  Inputs inputs = resolved_inputs(header, options, recorded, vault);
+  reject_changed_secrets(header, options, recorded.fingerprints, inputs);
+  match_recorded_values(inputs, header, options, recorded, vault);
+  reject_changed_values(header, options, recorded, inputs, can_restart);
   for (const Parameter& parameter : header.parameters) {
     const std::string& name = parameter.name;
-    const bool is_given = inputs.values.contains(name) && checked.sources[name] != "default";
-    if (!values.contains(name) && is_given && inputs.values[name] != later.value(name, Json())) {
+    if (inputs.values.contains(name) && inputs.sources.at(name) != "default" &&
+        !recorded.values.contains(name)) {
       inputs.late.push_back(name);
-    }
-    if (values.contains(name) && !is_given && parameter.type != ParameterType::secret &&
-        !overriding.contains(name)) {
-      if (std::string change = kept_value_notice(parameter, given.profile, created, values[name],
-                                                 vault, can_restart);
-          !change.empty()) {
-        inputs.notices.emplace_back(std::move(change));
-      }
     }
   }
   return inputs;
@@ -340,41 +212,46 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
 Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,
                       SecretVault& vault) {
   SessionPaths paths = session_paths(header, options, state, vault);
-  event::RunCreated created = state.created;
-  created.root = paths.record.value("root", created.root);
-  for (const auto& secret : created.secrets.items()) {
+  const event::RunCreated& created = state.created;
+  RecordedParameters recorded{
+      .values = added_parameters(state),
+      .sources = created.sources,
+      .fingerprints = created.secrets,
+      .paths = paths.record,
+      .files = recorded_parameter_files(state, header, options),
+      .limit = created.item_limit.is_string() ? value_text(created.item_limit) : "",
+      .once_for = created.once_for.is_string() ? value_text(created.once_for) : "",
+      .awaits_first_session = awaits_first_session(state)};
+  for (const auto& secret : recorded.fingerprints.items()) {
     secret.value() = lua::latest_fingerprint(state, secret.key());
   }
-  Json added = added_parameters(state);
+  for (const auto& [name, value] : created.parameters.items()) {
+    recorded.values[name] = value;
+  }
   auto previous = recorded_context(state)
                       .value_or(SessionContext())
                       .parameters.value_or(SessionContext::Parameters());
   for (const auto& [name, parameter] : previous) {
-    Json& recorded = created.parameters.contains(name) ? created.parameters : added;
-    if (recorded.contains(name)) {
-      recorded[name] = parameter.value;
-      created.sources[name] = parameter.source;
-    }
+    recorded.values[name] = parameter.value;
+    recorded.sources[name] = parameter.source;
   }
   for (const auto& [name, value] : paths.values.items()) {
-    Json& recorded = created.parameters.contains(name) ? created.parameters : added;
-    recorded[name] = value;
+    recorded.values[name] = value;
     if (previous.contains(name)) {
       previous[name].value = value;
     }
   }
+  recorded.values = vault.from_references(recorded.values);
+  recorded.overriding = overriding_parameters(header, previous, vault);
   const bool can_restart = options.once_for.empty() && !created.once_for.is_string() &&
                            !runs_on_cluster(state) && !refusal_to_restart(state, options.run);
-  Inputs inputs =
-      resumed_inputs(header, options, created, vault, added, paths.record.value("typed", Json()),
-                     overriding_parameters(header, previous, vault), can_restart);
+  Inputs inputs = resumed_inputs(header, options, recorded, vault, can_restart);
   inputs.previous = std::move(previous);
-  inputs.current = context_parameters(header, options, inputs, created.sources, vault);
-  for (const auto& [name, parameter] : inputs.current) {
-    const bool is_replaced =
-        created.parameters.contains(name) && created.parameters[name] != parameter.value;
-    if (is_replaced || std::ranges::count(inputs.late, name) > 0) {
-      replace_recorded_path(paths.record, inputs, name, options.root != created.root);
+  inputs.current = context_parameters(header, options, inputs, vault);
+  for (const auto& [name, value] : inputs.values.items()) {
+    if (inputs.current.contains(name) && value != recorded.values.value(name, Json())) {
+      replace_recorded_path(paths.record, inputs, name,
+                            options.root != paths.record.value("root", created.root));
     }
   }
   inputs.paths = std::move(paths.record);

@@ -3,7 +3,6 @@
 // resumed.
 
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +11,7 @@
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/run_state.h"
 #include "engine/recipe/header.h"
+#include "engine/session/parameter_sources.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {
@@ -20,6 +20,9 @@ struct Inputs {
   Json values = Json::object();        ///< as the recipe gets them: secrets as placeholders
   Json fingerprints = Json::object();  ///< of the secrets, by name
   Json sources = Json::object();       ///< by name: "default", "env RPC_URL", "-p" …
+  Json kept_sources = Json::object();  ///< of the values that the session may take from the journal
+  std::vector<RecordedFile> recorded_files;  ///< the -P files of earlier sessions
+  std::vector<GivenFile> files;              ///< those of them that were read, and then its own
   std::map<std::string, std::string>
       url_secrets;                     ///< parts of URLs, to be kept in the run's secret file
   std::vector<Sentence> notices;       ///< sentences about what was given and does not count
@@ -35,15 +38,15 @@ struct Inputs {
 /// Error(parameters_invalid), which lists all that is wrong.
 Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault& vault);
 
-/// Returns the parameters of a run that began with those of `created`; `added` is
-/// added_parameters(). Throws Error(parameters_invalid) as first_inputs(), so also if a secret is
-/// not supplied again; Error(parameters_changed), or secret_changed for a secret, if one without
-/// may_change has another value now. REQUIRES: allow_changes(header, …), for --may-change.
-/// `overriding` is overriding_parameters(). With `can_restart`, messages suggest --restart.
+/// Resolves the parameters again, and compares them with `recorded`. Throws
+/// Error(parameters_invalid) as first_inputs(), so also if a secret is not supplied again;
+/// Error(parameters_changed), or secret_changed for a secret, if one without may_change has another
+/// value now. The detail of the former has `is_untyped` unless -p or -P has given such a value.
+/// REQUIRES: allow_changes(header, …), for --may-change. With `can_restart`, messages suggest
+/// --restart.
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
-                      const event::RunCreated& created, SecretVault& vault,
-                      const Json& added = Json::object(), const Json& typed_paths = {},
-                      const std::set<std::string>& overriding = {}, bool can_restart = false);
+                      const RecordedParameters& recorded, SecretVault& vault,
+                      bool can_restart = false);
 /// Returns the same for a recorded run, starting from the values of its latest session. Adjusts
 /// path parameters if the project has moved. Also throws as session_paths() does.
 Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,

@@ -12,6 +12,7 @@
 #include "engine/journal/records/input_records.h"
 #include "engine/lua/source.h"
 #include "engine/module/parse_limit.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/edits/changed_parameters.h"
 #include "engine/session/edits/secret_users.h"
 #include "engine/session/loop_options.h"
@@ -126,7 +127,8 @@ lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {
   hooks.may_change = [this](const std::string& name) {
     const RunState& state = parts.journal.state();
     return changes_allowed(state, options_).contains(name) || children.may_change(name) ||
-           !was_used(state, parts.vault, name);
+           (!was_used(state, parts.vault, name) &&
+            steps_with_old_secret(parts.session, options_, name).empty());
   };
   hooks.root = parts.host.root;
   hooks.has_old_lists = !hides_null_fields(parts.journal.state());

@@ -54,6 +54,7 @@ struct RunOptions {
   std::string paths;                ///< --paths: "old", "new", "parameters" or empty
   /// --may-change NAME: parameters and secrets that may have another value than the run began with.
   std::vector<std::string> may_change;
+  std::vector<std::string> keep;  ///< --keep NAME: parameters that no longer follow their sources
   /// The run keeps the parameters that it began with, whatever is given here. Secrets are taken all
   /// the same, and so is what may change.
   bool own_parameters = false;

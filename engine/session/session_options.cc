@@ -53,6 +53,7 @@ std::span<const SessionOption> session_option_table() {
       {"--same", &RunOptions::as_same, "same"},
       {"--new", &RunOptions::as_new, "new"},
       {"--may-change", &RunOptions::may_change, "may_change"},
+      {"--keep", &RunOptions::keep, "keep"},
       {"--except", &RunOptions::except, "except"},
       {"--include-failed", &RunOptions::include_failed, "include_failed"},
       {"--despite", &RunOptions::despite, ""},

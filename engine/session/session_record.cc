@@ -16,7 +16,6 @@
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/base/text/suggestion.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/io/process/process_table.h"
@@ -28,12 +27,13 @@
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/recipe/profile.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/parameters.h"
-#include "engine/session/context/variables.h"
 #include "engine/session/given_answers.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/session/location/working_directory.h"
+#include "engine/session/recorded_files.h"
 #include "engine/session/start_command.h"
 #include "engine/session/title_record.h"
 #include "engine/step/loops/item_limit.h"
@@ -96,6 +96,7 @@ std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunO
       std::ranges::equal(inputs.current, inputs.previous, is_same)) {
     return earlier;
   }
+  options.parameter_files = inputs.files;
   const std::set<std::string> supplied = keep_repeatable_arguments(options, inputs);
   Json values = inputs.values;
   for (const auto& entry : values.items()) {
@@ -257,15 +258,14 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     journal.append(language_rules_event());
   }
   record_kubeconfig_target(parts);
+  record_parameter_files(journal, inputs.recorded_files, options);
   record_root_warning(parts, options);
   record_titles(parts, options, journal.state().created.recipe);
   const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
   if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {
     record_limit(journal, options.limit);
   }
-  for (const std::string& name : options.may_change) {
-    journal.append(records::kMayChange.event(true, name));
-  }
+  record_allowed_changes(journal, options, inputs.current);
   for (const std::string& name : inputs.corrected) {
     lua::record_rotation(parts.session, name, inputs.fingerprints.at(name).get<std::string>());
   }
@@ -280,45 +280,6 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
 
 Json added_parameters(const RunState& state) {
   return records::kParameter.all(state);
-}
-
-std::set<std::string> changes_allowed(const RunState& state, const RunOptions& options) {
-  std::set<std::string> names(options.may_change.begin(), options.may_change.end());
-  for (const auto& entry : records::kMayChange.all(state)) {
-    names.insert(entry.first);
-  }
-  return names;
-}
-
-void allow_changes(Header& header, const RunState& state, const RunOptions& options) {
-  std::vector<std::string> known;  // parameters, and what the recipe asked for by secret()
-  for (const Parameter& parameter : header.parameters) {
-    known.push_back(parameter.name);
-  }
-  for (const auto& entry : records::kSecretFingerprint.all(state)) {
-    known.push_back(entry.first);
-  }
-  if (!options.may_change.empty()) {
-    for (const auto& target : state.targets) {
-      known.push_back(target.first);
-    }
-    for (const auto& child : records::kChildCall.all(state)) {
-      for (const auto& parameter : child.value.parameters.items()) {
-        known.push_back(child.value.prefix + "/" + parameter.key());
-      }
-    }
-  }
-  for (const std::string& name : options.may_change) {
-    if (std::ranges::find(known, name) == known.end() && !is_system_variable(name)) {
-      throw Error(Code::parameters_invalid,
-                  fmt::format("--may-change {}: the run has no such parameter or secret{}", name,
-                              did_you_mean(name, known)));
-    }
-  }
-  const std::set<std::string> allowed = changes_allowed(state, options);
-  for (Parameter& parameter : header.parameters) {
-    parameter.may_change = parameter.may_change || allowed.contains(parameter.name);
-  }
 }
 
 std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<std::string>& steps) {
@@ -364,6 +325,9 @@ bool record_source(EngineParts& parts, const std::string& path, const std::strin
 
 void record_end(EngineParts& parts, const RunReport& ending) {
   record_kubeconfig_target(parts);  // the run itself may have changed it
+  if (!is_for_good(ending.phase)) {
+    record_edited_parameter_files(parts.journal);
+  }
   Json error;
   if (ending.error) {
     error = recordable(parts.vault, ending.error->to_json());

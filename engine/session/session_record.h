@@ -27,13 +27,6 @@ bool hides_null_fields(const RunState& state);
 /// as the journal has them: secrets as references.
 Json added_parameters(const RunState& state);
 
-/// Returns what may have another value than the run began with, because a person has said so: by
-/// --may-change, now or in a session before.
-std::set<std::string> changes_allowed(const RunState& state, const RunOptions& options);
-/// Sets may_change in the header for what changes_allowed() returns. Throws
-/// Error(parameters_invalid) if --may-change names no parameter or secret of the run.
-void allow_changes(Header& header, const RunState& state, const RunOptions& options);
-
 /// Forgets each step of --rerun, what is under it, and the results of what is around it. Returns
 /// the results that the steps had. The open calls of all that is done again are given up, since the
 /// operator has decided so; but those that use up a resource stay open, and are settled by their

@@ -119,13 +119,7 @@ std::string typed_recipe(const RunOptions& options) {
 }
 
 std::set<std::string> keep_repeatable_arguments(RunOptions& options, const Inputs& inputs) {
-  const auto is_stream = [](const GivenFile& file) {
-    const std::string name = file.argument();
-    std::error_code absent;
-    return is_inherited_descriptor(file) || name == "/dev/stdin" ||
-           !std::filesystem::is_regular_file(name, absent);
-  };
-  if (std::ranges::any_of(options.parameter_files, is_stream)) {
+  if (!std::ranges::all_of(options.parameter_files, &GivenFile::is_repeatable)) {
     options.parameter_files.clear();  // all of them, because they override each other
   }
   const Json typed = inputs.paths.value("typed", Json::object());

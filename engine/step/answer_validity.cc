@@ -45,7 +45,8 @@ void review_changed_question(Session& session, const StepState& step, const Ques
   const bool is_unused = step.state == State::ok && !step.marked && !has_begun_since(state, step);
   // Cleanup must not stop for a second answer, and reopening a closed group would start its steps.
   const bool may_reopen = !is_ending(step.path) && !is_closed(state, step.path);
-  if (is_unused || (shows_other_values && may_reopen && question.inputs_changed > step.started)) {
+  const bool is_stale = question.follows_edits || question.inputs_changed > step.started;
+  if (is_unused || (shows_other_values && may_reopen && is_stale)) {
     reopen_question(session, step.path, "the question has changed since it was answered");
   } else if (shows_other_values && !question.decisions.empty()) {
     const QuestionDecision& decision = question.decisions.back();

@@ -16,9 +16,10 @@ void keep_digest_if_only_moved(const Session& session, const std::string& path,
 
 /// Forgets the step's end, so that it asks again, in these cases:
 /// - The question has changed, and nothing has begun since the answer.
-/// - Its text or values have changed, and so has an input (Question::inputs_changed).
+/// - Its text or values have changed. An `ask` or `manual` step also needs a changed input
+///   (Question::inputs_changed), so that reworded instructions do not repeat a task.
 /// - It restricts who may answer, but was marked or skipped before it was asked.
-/// Any other change of the text or values is only reported: it may come from `setup`.
+/// Any other change of the text or values is only reported.
 void forget_invalid_end(Session& session, const std::string& path, const event::GateOpened& asked);
 
 }  // namespace runbook

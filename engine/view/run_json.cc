@@ -1,6 +1,5 @@
 #include "engine/view/run_json.h"
 
-#include "engine/advice/correction_answers.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
@@ -177,7 +176,7 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
     json["open"].push_back(open_call_json(state.calls[index]));
   }
   json["next"] = OrderedJson::array();
-  const Suggestions next = with_change_applied_first(state, suggested_steps(state, facts));
+  const Suggestions next = unattended_steps(state, suggested_steps(state, facts));
   for (const Suggestion& step : safe_steps(next)) {
     json["next"].push_back(facts.state_option.render(step));
   }

@@ -224,6 +224,9 @@ Suggestions suggested_steps(const RunState& state, const RunFacts& facts) {
 
 Suggestions steps_for_operator(const RunState& state, const RunFacts& facts, bool confirms) {
   Suggestions steps = offered_steps(state, facts.row.id, suggested_steps(state, facts), confirms);
+  if (!steps.empty() && steps.front().command == "status") {  // the page shows the same
+    steps.erase(steps.begin());
+  }
   if (!facts.row.is_own || !facts.lost_events.empty()) {
     std::erase_if(steps, [](const Suggestion& step) { return step.command == "run"; });
   }

@@ -5,7 +5,7 @@ export function advice(output) {
   const next = output.slice(output.lastIndexOf('Next:'));
   const single = /^Next:\s+(runbook .*)/.exec(next);
   if (single) return [single[1]];
-  return [...next.matchAll(/^((?: {2}\S.*\n)+) {4}(runbook .*)/gm)].map(([, above, command]) => {
+  return [...next.matchAll(/^((?: {2}\S.*\n)+) {4}((?:git tag .* && )?runbook .*)/gm)].map(([, above, command]) => {
     const text = above.trim().replace(/\s+/g, ' ');
     return `${command.trimEnd()}  # ${text[0].toLowerCase()}${text.slice(1, -1)}`;
   });

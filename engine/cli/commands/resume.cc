@@ -326,6 +326,7 @@ Command resume_command() {
            kHereParameter,
            kUpdateParameter,
            kMayChangeParameter,
+           kKeepParameter,
            kIfHeadParameter}),
       resume};
 }

@@ -244,6 +244,7 @@ Command run_command() {
             optional},
            kOnceForParameter,
            kMayChangeParameter,
+           kKeepParameter,
            kScheduleParameter,
            kScheduleNameParameter,
            kScheduleWaitParameter,

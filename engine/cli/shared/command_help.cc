@@ -21,7 +21,8 @@ struct OptionTopic {
 /// An option that is not listed here is an everyday option.
 std::vector<OptionTopic> option_topics() {
   return {{"Recovery",
-           {"--from", "--rerun", "--yes", "--retry-failed", "--reuse", "--repeat", "--may-change"}},
+           {"--from", "--rerun", "--yes", "--retry-failed", "--reuse", "--repeat", "--may-change",
+            "--keep"}},
           {"Output and state", {"--output", "--color", "--state"}},
           {"Cron and CI",
            {"--continue", "--once-for", "--no-input", "--timeout", "--grace", "--cancel-on-failure",

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "engine/advice/correction_answers.h"
 #include "engine/advice/next_commands.h"
+#include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/id.h"
@@ -211,7 +211,7 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
     notification.cause = text.empty() ? "the step needs an answer" : one_line(masked(text), 500);
   }
   const Suggestions steps =
-      with_change_applied_first(*state, next_steps(*state, run, phase, context_.clock.now()));
+      unattended_steps(*state, next_steps(*state, run, phase, context_.clock.now()));
   notification.must_choose = must_choose(steps);
   notification.next.clear();
   for (const Suggestion& step : safe_steps(steps)) {

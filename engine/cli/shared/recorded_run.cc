@@ -16,8 +16,8 @@
 #include "engine/journal/undo_order.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/recipe/header_reader.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/inputs.h"
-#include "engine/session/session_record.h"
 #include "engine/store/shared_store.h"
 #include "engine/view/ending.h"
 
@@ -77,6 +77,11 @@ std::optional<Error> refusal_of_resume(Context& context, const Project& project,
     }
   }
   return std::nullopt;
+}
+
+bool has_other_parameters(const std::optional<Error>& refusal) {
+  return refusal && refusal->code == Code::parameters_changed &&
+         !refusal->detail.contains("is_untyped");
 }
 
 void print_recorded_results(Context& context, const Project& project, Store& store,

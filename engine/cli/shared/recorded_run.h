@@ -16,6 +16,9 @@ namespace runbook {
 std::optional<Error> refusal_of_resume(Context& context, const Project& project, Store& store,
                                        const RunState& state, const RunOptions& resumed);
 
+/// Returns whether -p or -P asks for another run. Any other difference may be a correction.
+bool has_other_parameters(const std::optional<Error>& refusal);
+
 /// Prints the outputs of a successful run on stdout again, as its last session did.
 void print_recorded_results(Context& context, const Project& project, Store& store,
                             const std::string& run);

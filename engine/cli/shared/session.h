@@ -30,6 +30,11 @@ inline constexpr CommandParameter kMayChangeParameter{
     "allow this parameter, secret or environment variable to differ from its original value, such "
     "as after a rotation",
     CommandParameter::Count::many};
+inline constexpr CommandParameter kKeepParameter{
+    "--keep", "NAME",
+    "keep this parameter's recorded value for the rest of the run, although its file, profile, "
+    "environment variable or default has changed",
+    CommandParameter::Count::many};
 /// A parameter of every command that continues or changes a run that uses mocks.
 inline constexpr CommandParameter kMocksParameter{
     .name = "--mocks",

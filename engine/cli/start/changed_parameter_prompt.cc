@@ -15,6 +15,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/choice_prompt.h"
 #include "engine/operator/rerun_selection.h"
+#include "engine/session/parameter_sources.h"
 #include "engine/view/errors/stop_card.h"
 
 namespace runbook {
@@ -96,9 +97,7 @@ bool select_parameter_reruns(Context& context, const Json& selection, RunOptions
 /// Returns whether -p has named the changed parameters, and no kept step has used them.
 bool is_already_decided(const Error& error, const RunOptions& options) {
   const auto is_typed = [&options](const Json& name) {
-    const std::string prefix = name.get<std::string>() + "=";
-    return std::ranges::any_of(options.parameters,
-                               [&](const std::string& typed) { return typed.starts_with(prefix); });
+    return is_typed_parameter(options, name.get<std::string>());
   };
   return answers_with_keys(error).front().kind == AnswerKind::proceed &&
          std::ranges::all_of(error.detail.at("parameters"), is_typed);
@@ -107,12 +106,14 @@ bool is_already_decided(const Error& error, const RunOptions& options) {
 char ask_for_key(Context& context, const Error& error, const Style& style) {
   context.err.write(stop_findings(error, style, "Continue with the new value?"));
   // The answer that applies the change has no key if it needs a preparation.
-  if (const Advice::Answer& first = error.advice->answers.front();
-      first.kind == AnswerKind::other && !first.commands.empty()) {
-    const std::string command =
-        context.state_option.line(std::get<CommandLine>(first.commands.front()));
-    context.err.write(screen_paragraph(context, first.meaning + ". Leave, and run:") + "  " +
-                      plain_text(command) + "\n");
+  for (const Advice::Answer& answer : error.advice->answers) {
+    const auto* command =
+        answer.commands.empty() ? nullptr : std::get_if<CommandLine>(&answer.commands.front());
+    if (answer.kind == AnswerKind::other && command != nullptr && command->needs_confirmation &&
+        command->command == "resume") {
+      context.err.write(screen_paragraph(context, answer.meaning + ". Leave, and run:") + "  " +
+                        plain_text(context.state_option.line(*command)) + "\n");
+    }
   }
   return ask_choice(context, parameter_choices(error));
 }

@@ -55,7 +55,7 @@ std::string difference_of_run(Context& context, Store& store, const RunRow& row,
   go_on_with(options, project, store, row);
   choose_profile(context, store, options);
   const std::optional<Error> refusal = refusal_of_resume(context, project, store, state, options);
-  if (refusal && refusal->code == Code::parameters_changed) {
+  if (has_other_parameters(refusal)) {
     return "succeeded with different parameters: " + refusal->message;
   }
   return {};

@@ -41,10 +41,6 @@
 namespace runbook {
 namespace {
 
-bool has_other_parameters(const RunReport& report) {
-  return report.error && report.error->code == Code::parameters_changed;
-}
-
 /// Returns whether the run can continue after an operator's decision, so it must not be cancelled.
 bool awaits_decision(const RunReport& report) {
   const Code code = report.error ? report.error->code : Code::internal;
@@ -255,11 +251,11 @@ std::optional<int> RunStart::finish_requested(const RunRow& row, const RunState&
           "finished steps. No new run was started.\n",
           row.id, ago(row.created, context_.clock.now())));
     }
-    return has_other_parameters(ended);
+    return has_other_parameters(ended.error);
   };
   const RunReport report =
       report_session(context_, project_, notifier_, store_, std::move(options), before_report);
-  if (has_other_parameters(report)) {
+  if (has_other_parameters(report.error)) {
     return std::nullopt;
   }
   if (commits && !is_for_good(report.phase)) {

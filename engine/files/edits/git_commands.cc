@@ -31,17 +31,18 @@ std::string git_command_text(const std::filesystem::path& directory,
   return command;
 }
 
-std::string switch_command_text(const std::filesystem::path& root, const std::string& commit) {
+std::string switch_command_text(const std::filesystem::path& root, const std::string& commit,
+                                const std::string& wanted) {
   if (!git_succeeds(root, {"cat-file", "-e", commit})) {
     return git_command_text(root, {"fetch", "origin", commit}) + " && " +
            git_command_text(root, {"switch", "--detach", commit.substr(0, 12)});
   }
   // Git refuses to switch to a branch that another worktree has checked out.
   const std::string format = "--format=%(if)%(worktreepath)%(then)%(else)%(refname:strip=2)%(end)";
-  const std::string branches =
-      run_git(root, {"for-each-ref", format, "--points-at=" + commit, "refs/heads"})
-          .value_or(ProcessResult())
-          .out;
+  const std::string branches = run_git(root, {"for-each-ref", format, "--points-at=" + commit,
+                                              wanted.empty() ? "refs/heads" : wanted})
+                                   .value_or(ProcessResult())
+                                   .out;
   // A later step may push the current branch, so never choose among several.
   const std::string branch = branches.substr(0, branches.find('\n'));
   return !branch.empty() && branch + "\n" == branches

@@ -14,8 +14,9 @@ namespace runbook {
 std::string git_command_text(const std::filesystem::path& directory,
                              const std::vector<std::string>& arguments);
 /// Returns the command that checks out a commit, on a local branch if one is at that commit. Runs
-/// git.
-std::string switch_command_text(const std::filesystem::path& root, const std::string& commit);
+/// git. If `wanted` is the full name of a branch, no other one is chosen.
+std::string switch_command_text(const std::filesystem::path& root, const std::string& commit,
+                                const std::string& wanted = {});
 
 struct UncommittedFiles {
   std::vector<std::string> names;

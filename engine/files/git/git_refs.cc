@@ -144,7 +144,7 @@ std::string GitRefs::resolve(const std::string& name) const {
     const Values& refs = reftable_refs();
     return refs.contains(name) ? refs.at(name) : "";
   }
-  std::string target = name == "HEAD" ? git_file_line(own_ / name) : std::string(kSymbolic) + name;
+  std::string target = name == "HEAD" ? head_line() : std::string(kSymbolic) + name;
   for (int depth = 0; depth < 5 && target.starts_with(kSymbolic); ++depth) {
     const std::string ref = target.substr(kSymbolic.size());
     target = git_file_line(common_ / ref);
@@ -155,11 +155,20 @@ std::string GitRefs::resolve(const std::string& name) const {
   return commit_or_empty(target);
 }
 
+const std::string& GitRefs::head_line() const {
+  const std::optional<ChangeStamp> stamp = change_stamp(link_status(own_, "HEAD"));
+  if (!stamp || stamp != head_stamp_) {
+    head_line_ = git_file_line(own_ / "HEAD");
+    head_stamp_ = stamp;
+  }
+  return head_line_;
+}
+
 std::string GitRefs::current_branch() const {
   if (has_reftable_) {
     return resolve(kCurrentBranch);
   }
-  const std::string head = own_.empty() ? "" : git_file_line(own_ / "HEAD");
+  const std::string head = own_.empty() ? "" : head_line();
   const std::string name = head.starts_with(kSymbolic) ? head.substr(kSymbolic.size()) : "";
   return name.starts_with(kBranchPrefix) ? name : "";
 }

@@ -62,6 +62,8 @@ class GitRefs {
   void mark_fetched(GitChanges& changes) const;
 
  private:
+  /// Opens the file only if it has changed, because an open counts for the running commands.
+  const std::string& head_line() const;
   void read_loose_refs(const std::string& directory, Values& refs);
   void add_repacked_refs();
   /// Returns all refs, HEAD and kCurrentBranch; none if git cannot read the repository.
@@ -71,6 +73,8 @@ class GitRefs {
   bool has_reftable_ = false;
   mutable std::string table_names_;  ///< of the tables that `table_refs_` was read from
   mutable Values table_refs_;
+  mutable std::string head_line_;
+  mutable std::optional<ChangeStamp> head_stamp_;
   std::filesystem::path own_, common_;  ///< they differ in a worktree; empty without a repository
   Values known_;        ///< HEAD, the current branch, and the loose and repacked refs
   HeldGitFile packed_;  ///< opened by the first take_changes()

@@ -137,8 +137,7 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
     }
   }
   StepUsage& usage = unfinished_[step.index];
-  usage.has_run_git = usage.has_run_git || call.runs_git;
-  usage.may_save = usage.may_save || call.may_save;
+  usage.exports_output = usage.exports_output || call.exports_output;
   usage.may_generate = usage.may_generate || call.may_generate;
   if (call.has_effect) {
     usage.has_several_effects = usage.has_several_effects || (usage.has_effect && !call.is_nested);
@@ -147,6 +146,9 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
 }
 
 void InputTracker::add_reads(const StepState& step, CommandReads reads) {
+  if (reads.has_opened_head) {
+    unfinished_[step.index].has_run_git = true;
+  }
   for (CommandReads::Names* names : {&reads.files, &reads.listings, &reads.patterns}) {
     if (std::erase_if(*names, [](const std::string& name) { return !is_utf8(name); }) > 0) {
       reads.problem = "a name is not valid UTF-8";

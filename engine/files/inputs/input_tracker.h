@@ -31,9 +31,8 @@ struct CallUsage {
   bool is_command = false;
   bool is_nested = false;  ///< a primitive in Lua makes it
   // As in StepUsage.
-  bool may_save = false;
+  bool exports_output = false;
   bool may_generate = false;
-  bool runs_git = false;
 };
 
 /// Loop thread only.

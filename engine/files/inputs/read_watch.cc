@@ -74,6 +74,7 @@ class ReadWatch::Watch {
     drain();
     if (running_.empty() && problem_.empty()) {
       restore_watches();
+      drain();  // it may have opened HEAD
     }
     auto reads = std::make_shared<CommandReads>();
     reads->problem = problem_;
@@ -114,6 +115,7 @@ class ReadWatch::Watch {
  private:
   /// Names the watch of each directory with an index. No directory of the project has this name.
   static constexpr const char* kGitDirectory = ".";
+  static constexpr const char* kOwnGitDirectory = "./";  ///< the one with the checkout's HEAD
 
   void watch_checkout() {
     constexpr std::size_t kQuicklyScannedDirectories = 100;
@@ -136,7 +138,10 @@ class ReadWatch::Watch {
         break;
       }
       if (link_status(root_, join_path(directory, ".git")).st_mode != 0) {
-        inotify_.add(GitRefs(root_ / directory).own_directory(), kGitDirectory, IN_OPEN);
+        const std::filesystem::path own = GitRefs(root_ / directory).own_directory();
+        std::error_code absent;
+        const bool has_head = std::filesystem::equivalent(own, refs_.own_directory(), absent);
+        inotify_.add(own, has_head ? kOwnGitDirectory : kGitDirectory, IN_OPEN);
       }
     }
     if (!run_directory_.starts_with("..")) {
@@ -177,7 +182,12 @@ class ReadWatch::Watch {
   }
 
   void receive(const Inotify::Event& event) {
-    if (event.directory == kGitDirectory) {
+    if (event.directory == kOwnGitDirectory && event.entry == "HEAD" && scans_ == 0) {
+      for (const std::weak_ptr<CommandReads>& reads : running_) {
+        reads.lock()->has_opened_head = true;
+      }
+    }
+    if (event.directory == kGitDirectory || event.directory == kOwnGitDirectory) {
       if (event.entry == "index" && !is_holding_index_) {
         note_opened_index();
       }

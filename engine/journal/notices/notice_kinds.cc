@@ -58,7 +58,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"written_mask"},
 
     // Sessions, recorded
-    {"changed_branch", until_repeated},
     {"changed_parameter", until_repeated},
     {"check", until_resolved, kNotInQuiet},
     {"commit_after_approval", until_repeated, kAlways, "changed_commit"},

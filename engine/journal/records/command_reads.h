@@ -24,6 +24,7 @@ struct CommandReads {
   /// Set if Git has scanned the checkout during a command, perhaps for an editor: the listings of
   /// the other commands.
   std::optional<Names> certain_listings{};
+  bool has_opened_head = false;  ///< of one command; it is recorded as StepUsage::has_run_git
 
   bool has_read(std::string_view file) const;
   /// Returns whether this file, or one below this directory, was read.

@@ -54,12 +54,17 @@ void add_edited_values(const RunState& state, const InputHistory& history,
 
 void add_old_commits(const RunState& state, const InputHistory& history,
                      std::vector<InputChange>& changes) {
+  std::map<std::string, InputHistory::Steps> by_fact;
   for (const auto& [path, key, work] : records::kOldCommitWork.all(state)) {
     const StepState* step = state.find_step(path);
     if (step != nullptr && work.is_asked && !work.fact.empty() &&
         work.found > history.current_at(*step)) {
-      changes.push_back({.cause = InputChange::Cause::commit, .file = work.fact, .steps = {step}});
+      by_fact[work.fact].push_back(step);
     }
+  }
+  for (auto& [fact, steps] : by_fact) {
+    std::ranges::sort(steps, {}, &StepState::index);
+    changes.push_back({.cause = InputChange::Cause::commit, .file = fact, .steps = steps});
   }
 }
 

@@ -21,7 +21,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(OldCommitWork, found, fact, is_asked, tags)
 
 namespace records {
 
-/// The key is "result" or "tag".
+/// The key is "result", "tag" or "git".
 inline constexpr ScopedRecord<OldCommitWork> kOldCommitWork{"later sources", "old commit "};
 /// Of a finished step: the event at which a resume found another function for it, and its hash.
 inline constexpr ScopedRecord<std::pair<Sequence, std::int64_t>> kEditedCode{"later sources",

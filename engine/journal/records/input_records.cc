@@ -17,7 +17,7 @@ void to_json(Json& json, const StepUsage& usage) {
           {"effect", usage.has_effect},
           {"keeps", usage.accepts_untracked},
           {"several", usage.has_several_effects}};
-  if (usage.may_save) {
+  if (usage.exports_output) {
     json["saves"] = true;
   }
   if (usage.may_generate) {
@@ -41,7 +41,7 @@ void from_json(const Json& json, StepUsage& usage) {
   usage.accepts_untracked = json.at("keeps").get<bool>() && !json.value("repeat", false);
   usage.has_several_effects = json.value("several", usage.has_effect);
   usage.has_run_git = json.value("git", false);
-  usage.may_save = json.value("saves", false);
+  usage.exports_output = json.value("saves", false);
   usage.may_generate = json.value("generates", false);
   usage.secrets = json.value("secrets", std::set<std::string>());
   if (json.contains("reads")) {

@@ -21,10 +21,10 @@ struct StepUsage {
   bool has_effect = false;
   bool accepts_untracked = false;  ///< it has on_replay = 'reuse'
   bool has_several_effects = false;
-  bool may_save = false;      ///< a call looks like a backup, or has exported a command's output
-  bool may_generate = false;  ///< a call has returned a secret or random bytes
+  bool exports_output = false;  ///< a command has `stdout_file`, even if it only reads
+  bool may_generate = false;    ///< a call has returned a secret or random bytes
   CommandReads reads{};
-  bool has_run_git = false;         ///< see files/git/git_invocations.h
+  bool has_run_git = false;         ///< a command has opened the checkout's HEAD
   std::set<std::string> secrets{};  ///< the secret parameters in its calls
 
   bool operator==(const StepUsage&) const = default;

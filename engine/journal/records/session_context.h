@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/base/json.h"
+#include "engine/journal/records/record.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -43,6 +44,11 @@ struct SessionContext {
   std::optional<GitState> git{};
 };
 void to_json(Json& json, const SessionContext& value);
+
+namespace records {
+/// A command has opened ~/.kube/config, so kKubeconfigTarget also describes that file.
+inline constexpr RunRecord<bool> kDefaultKubeconfigUsed{"later sources", "default kubeconfig"};
+}  // namespace records
 
 /// Returns a parameter's value on one line. Lists and objects may hold secrets, so they are
 /// counted.

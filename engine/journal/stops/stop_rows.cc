@@ -150,8 +150,9 @@ constexpr auto kStopTable = std::to_array<StopRow>({
     {.kind = StopKind::changed_commit,
      .name = "changed_commit",
      .code = Code::run_outdated,
-     .condition = "Another working directory is not at the commit that the last session left, or "
-                  "has uncommitted changes of other tracked files",
+     .condition = "The checkout is on another branch, or another working directory is not at the "
+                  "commit that the last session left, or has uncommitted changes of other tracked "
+                  "files",
      .answers = {{{Answer::other, "`git switch` or `git stash`"},
                   {Answer::other, "`--accept-changes`"}}}},
     {.kind = StopKind::other_container,
@@ -169,8 +170,8 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .answers = {{{Answer::other, "`git stash`"}, {Answer::other, "`--accept-changes`"}}}},
     {.kind = StopKind::old_commit,
      .name = "old_commit",
-     .condition = "HEAD has moved, and a finished step has tagged the old commit, or has it in its "
-                  "result",
+     .condition = "HEAD has moved, and a finished step has run Git in the checkout, or has the old "
+                  "commit in its result",
      .answers = {{{Answer::update_inputs}, {Answer::reuse}}}},
     {.kind = StopKind::newer_run,
      .name = "newer_run",
@@ -254,13 +255,14 @@ constexpr auto kStopTable = std::to_array<StopRow>({
     {.kind = StopKind::stored_secret,
      .name = "stored_secret",
      .code = Code::secret_changed,
-     .condition = "A secret parameter without `may_change` has changed after a finished step with "
-                  "side effects used it",
+     .condition = "A secret without `may_change` has changed after a finished step with side "
+                  "effects used it",
      .answers = {{{Answer::update_inputs}, {Answer::other, "`--may-change NAME`"}}}},
     {.kind = StopKind::changed_variable,
      .name = "changed_variable",
      .code = Code::target_unconfirmed,
-     .condition = "An environment variable that selects a system has changed",
+     .condition = "An environment variable that selects a system has changed, or the context of "
+                  "the default kubeconfig",
      .answers = {{{Answer::other, "`--may-change VARIABLE`"}}}},
     {.kind = StopKind::other_state,
      .name = "other_state",

@@ -9,8 +9,7 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
-#include "engine/files/git/git_invocations.h"
-#include "engine/journal/records/backup_names.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/step/replay/attempt_replay.h"
 
@@ -67,32 +66,6 @@ std::vector<std::string> declared_inputs(const std::filesystem::path& root,
   return paths;
 }
 
-bool runs_git(const std::filesystem::path& root, const Primitive& primitive, const Json& options) {
-  if (primitive.module->name != "process") {
-    return false;
-  }
-  std::string command = string_field(options, "script");
-  for (const Json& word : options.value("argv", Json::array())) {
-    command += word.is_string() ? " " + word.get<std::string>() : "";
-  }
-  return runs_git_in_checkout(command, root / directory_of_call(options), root);
-}
-
-/// Searches the commands and paths among the options, but not the data that the call writes.
-bool names_backup(const Json& options) {
-  for (const auto& [name, value] : options.items()) {
-    if (name == "content" || name == "body" || name == "stdin") {
-      continue;
-    }
-    for (const Json& item : value) {  // a string is its own only item
-      if (item.is_string() && mentions_backup(item.get_ref<const std::string&>())) {
-        return true;
-      }
-    }
-  }
-  return false;
-}
-
 void add_secret_parameters(const Session& session, const Json& value,
                            std::set<std::string>& names) {
   const auto* text = value.get_ptr<const std::string*>();
@@ -100,6 +73,12 @@ void add_secret_parameters(const Session& session, const Json& value,
     for (const auto& secret : session.state().created.secrets.items()) {
       if (text->find(session.vault.placeholder(secret.key())) != std::string::npos) {
         names.insert(secret.key().substr(0, secret.key().find('.')));  // of a part of a URL
+      }
+    }
+    for (const auto& secret : session.vault.known()) {
+      if (records::kSecretFingerprint.exists(session.state(), secret.first) &&
+          text->find(session.vault.placeholder(secret.first)) != std::string::npos) {
+        names.insert(secret.first);  // of secret()
       }
     }
   } else if (value.is_structured()) {
@@ -164,7 +143,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                  .is_command = options.contains("argv") || options.contains("script"),
                  .is_nested = is_call_of_module(attempt)};
   if (!call.is_nested) {
-    call.may_save = options.contains("stdout_file") || (call.has_effect && names_backup(options));
+    call.exports_output = options.contains("stdout_file");
     call.may_generate = options.contains("keep") || function.name == "random";
   }
   if (!reads_no_input(L, session, attempt, primitive, options)) {
@@ -173,19 +152,28 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
       call.patterns = function.listed_patterns(session.settings.root, options);
     }
   }
-  call.runs_git = call.is_command && runs_git(session.settings.root, primitive, options);
   session.inputs.add_call(*step, call);
 }
 
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call) {
   const Host& host = call.host();
+  const auto argv = call.options().find("argv");
+  const bool is_git = argv != call.options().end() && !argv->empty() && argv->front() == "git";
   if (scope == nullptr || scope->mode != Mode::act || !scope->in_step() ||
-      is_call_of_module(*scope->attempt) || call.keeps() || session.dry_run != nullptr ||
-      host.answers != nullptr || session.settings.root.empty() || is_ending(scope->attempt->path)) {
+      (is_call_of_module(*scope->attempt) && !is_git) || call.keeps() ||
+      session.dry_run != nullptr || host.answers != nullptr || session.settings.root.empty() ||
+      is_ending(scope->attempt->path)) {
     return nullptr;
   }
   const StepState* step = session.state().find_step(scope->attempt->path);
   return step == nullptr || only_waits(step->kind) ? nullptr : step;
+}
+
+CommandReads counted_reads(const Scope& scope, CommandReads reads) {
+  if (is_call_of_module(*scope.attempt)) {
+    return {.has_opened_head = reads.has_opened_head};
+  }
+  return reads;
 }
 
 }  // namespace runbook::lua

@@ -19,5 +19,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
 /// Returns the step for which the reads of this call's command count; null if they count for none.
 /// A module declares its inputs instead, and a command with `keep` reads credentials.
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call);
+/// Returns those reads. Of a module's Git command, only whether it has opened HEAD counts.
+CommandReads counted_reads(const Scope& scope, CommandReads reads);
 
 }  // namespace runbook::lua

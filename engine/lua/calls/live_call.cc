@@ -5,8 +5,10 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/inputs/read_watch.h"
+#include "engine/files/kubeconfig_watch.h"
 #include "engine/journal/locations/path_prefixes.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/session_context.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/file_recorder.h"
@@ -60,6 +62,11 @@ void refuse_reference(const SecretVault& vault, const std::string& key, const Js
         fmt::format("the project state key {} refers to a secret of the run that wrote it", key),
         "save the key again, with the secret's location (a path or a name) instead of the secret");
   }
+}
+
+/// A module's call names its context, or has a handle that checks the target.
+bool is_plain_command(const Call& call) {
+  return (call.has("argv") || call.has("script")) && !call.has("context");
 }
 
 }  // namespace
@@ -168,14 +175,21 @@ void LiveCall::begin_observing_reads() {
   if (observed_step(session_, scope_, *this) != nullptr) {
     reads_ =
         host().of_session<ReadWatch>().begin_command(session_.loop, host().root, host().run_folder);
+    if (is_plain_command(*this)) {
+      host().of_session<KubeconfigWatch>().begin_command();
+    }
   }
 }
 
 void LiveCall::end_observing_reads() {
+  if (reads_ && is_plain_command(*this) && host().of_session<KubeconfigWatch>().end_command() &&
+      !records::kDefaultKubeconfigUsed.exists(session_.state())) {
+    session_.journal.append(records::kDefaultKubeconfigUsed.event(true));
+  }
   if (const StepState* step = reads_ ? observed_step(session_, scope_, *this) : nullptr) {
     auto& watch = host().of_session<ReadWatch>();
     watch.drain();
-    session_.inputs.add_reads(*step, std::move(*reads_));
+    session_.inputs.add_reads(*step, counted_reads(*scope_, std::move(*reads_)));
     if (watch.take_store_read()) {
       session_.warn(
           "read_of_store",

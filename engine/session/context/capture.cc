@@ -75,6 +75,10 @@ SessionContext capture_context(const PreparedRun& run, const RunOptions& options
         return run.parts.vault.is_masked_in(mask_credentials(value)) ||
                run.parts.vault.name_of(value) || is_secret_source(run, name);
       });
+  const std::optional<Header>& header = run.opened.file.header;
+  if (header && std::ranges::count(header->parameters, kDatabaseUrl, &Parameter::env) > 0) {
+    context.variables->erase(kDatabaseUrl);  // the parameter is compared instead
+  }
   const std::optional<Submission>& submission = run.parts.journal.state().submission;
   if (options.submission == 0) {
     // The comparison of the sources shares this listing, or repeats it and reports its failure.
@@ -181,10 +185,7 @@ bool is_own_commit(const RunState& state, const std::optional<GitState>& git) {
     const std::string text = dump_json(call->arguments);
     return text.find("git ") != std::string::npos || text.find("\"git\"") != std::string::npos;
   };
-  const InputHistory history(state);
-  const StepUsage* usage = history.usage_of(*step);
-  return (usage != nullptr && usage->has_run_git) ||
-         std::ranges::any_of(state.calls_of(*step), names_git);
+  return std::ranges::any_of(state.calls_of(*step), names_git);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "engine/base/advice_text.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/session/context/variables.h"
 
 namespace runbook {
 namespace {
@@ -25,6 +26,9 @@ std::string displayed_part(const std::string& value) {
   return value.empty() ? "set" : one_line(value);
 }
 std::string displayed_part(const SessionContext::Parameter& parameter) {
+  if (parameter.value.is_null()) {
+    return "not set";
+  }
   return fmt::format("{} ({})", parameter_summary(parameter.value), one_line(parameter.source));
 }
 
@@ -46,7 +50,8 @@ void compare_named_values(DifferenceKind kind, const std::optional<Map>& before,
     };
     const bool looks_equal = before->contains(name) && after->contains(name) &&
                              compared_part(before->at(name)) == compared_part(after->at(name));
-    if (!looks_equal ||
+    const bool is_unset = display(*before) == "not set" && display(*after) == "not set";
+    if ((!looks_equal && !is_unset) ||
         (kind == DifferenceKind::variable && display(*before) == SessionContext::kSecret)) {
       found.push_back({kind, one_line(name), display(*before), display(*after), looks_equal,
                        before->contains(name), after->contains(name)});
@@ -109,7 +114,8 @@ Sentence ContextDifference::sentence() const {
     case Kind::option:
       return fmt::format("the option {} {}", name, change);
     case Kind::variable:
-      return fmt::format("the environment variable {} {}", name, change);
+      return file.empty() ? fmt::format("the environment variable {} {}", name, change)
+                          : fmt::format("{} {}", one_line(file), change);
     case Kind::cluster_setting:
       return fmt::format("the cluster setting {} {}", name, verdict);
     case Kind::commit:
@@ -136,6 +142,11 @@ std::vector<ContextDifference> context_differences(const SessionContext& before,
   compare_named_values(DifferenceKind::option, before.options, after.options, found);
   compare_named_values(DifferenceKind::variable, before.variables, after.variables, found);
   std::erase_if(found, is_nomad_default);
+  // Earlier versions did not record it, and neither does a session in which it sets a parameter.
+  std::erase_if(found, [](const ContextDifference& difference) {
+    return difference.kind == DifferenceKind::variable && difference.name == kDatabaseUrl &&
+           !difference.was_set;
+  });
   compare_named_values(DifferenceKind::cluster_setting, before.cluster, after.cluster, found);
   if (before.git && after.git) {
     compare_git_states(*before.git, *after.git, found);

@@ -17,6 +17,7 @@ struct ContextDifference {
   std::string before{}, after{};  ///< for display
   bool is_unknown = false;        ///< one side is unknown, so the two may be equal
   bool was_set = true, is_set = true;
+  std::string file{};  ///< of a variable that is not set: the default file, which has changed
 
   /// Returns, for example, "the environment variable PGHOST was db1 and is now db2".
   Sentence sentence() const;

@@ -11,7 +11,9 @@
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/files/kubeconfig_watch.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/session_context.h"
 #include "engine/session/context/variables.h"
 
 namespace runbook {
@@ -51,8 +53,12 @@ Json kubeconfig_entry(const std::vector<Json>& configs, const std::string& kind,
 
 /// Returns an empty string if the selection is unknown.
 std::string kubeconfig_target(const EngineParts& parts) {
-  const char* list = std::getenv("KUBECONFIG");
-  if (list == nullptr || parts.session.settings.has_mocks) {
+  const char* variable = std::getenv("KUBECONFIG");
+  std::string list = variable == nullptr ? "" : variable;
+  if (list.empty() && records::kDefaultKubeconfigUsed.exists(parts.journal.state())) {
+    list = default_kubeconfig();
+  }
+  if (list.empty() || parts.session.settings.has_mocks) {
     return {};
   }
   const std::vector<Json> configs = read_kubeconfigs(parts.host.root, list);
@@ -89,7 +95,11 @@ void compare_kubeconfig_targets(const EngineParts& parts,
     return difference.kind == ContextDifference::Kind::variable && difference.name == "KUBECONFIG";
   });
   if (before != now) {
-    differences.push_back({ContextDifference::Kind::variable, "KUBECONFIG", before, now});
+    differences.push_back({.kind = ContextDifference::Kind::variable,
+                           .name = "KUBECONFIG",
+                           .before = before,
+                           .after = now,
+                           .file = default_kubeconfig()});
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Compares KUBECONFIG by the server and namespace that it selects. Each CI job may write the same
-// configuration to another path, or another configuration to the same path.
+// configuration to another path, or another configuration to the same path. The default file
+// counts once a command has opened it.
 
 #include <vector>
 

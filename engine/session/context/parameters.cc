@@ -24,7 +24,7 @@ std::string variable_fingerprint(const Parameter& parameter, const SecretVault& 
 }  // namespace
 
 bool is_typed_source(const std::string& source) {
-  return source == "-p" || source.starts_with("file ");
+  return source == "-p" || source == kKeptSource || source.starts_with("file ");
 }
 
 std::set<std::string> overriding_parameters(const Header& header,
@@ -46,18 +46,20 @@ std::set<std::string> overriding_parameters(const Header& header,
 }
 
 SessionContext::Parameters context_parameters(const Header& header, const RunOptions& options,
-                                              const Inputs& inputs, const Json& kept_sources,
-                                              const SecretVault& vault) {
+                                              const Inputs& inputs, const SecretVault& vault) {
+  const Json& kept_sources = inputs.kept_sources;
   SessionContext::Parameters parameters;
   for (const Parameter& declared : header.parameters) {
     const std::string& name = declared.name;
-    if (declared.type == ParameterType::secret || !inputs.values.contains(name)) {
+    if (declared.type == ParameterType::secret ||
+        (!inputs.values.contains(name) && !kept_sources.contains(name))) {
       continue;
     }
     SessionContext::Parameter& parameter = parameters[name];
-    parameter.value = vault.to_references(inputs.values.at(name));
+    parameter.value = vault.to_references(inputs.values.value(name, Json()));
     parameter.source = valid_text(string_field(inputs.sources, name.c_str()));
-    if (parameter.source == "default" && kept_sources.contains(name)) {
+    if ((parameter.source == "default" || parameter.value.is_null()) &&
+        kept_sources.contains(name)) {
       parameter.source = string_field(kept_sources, name.c_str());
       if (inputs.previous.contains(name)) {
         parameter.overridden = inputs.previous.at(name).overridden;

@@ -8,7 +8,7 @@
 
 namespace runbook {
 
-/// Returns whether a parameter's source is -p or -P.
+/// Returns whether a parameter's source is -p, -P or --keep.
 bool is_typed_source(const std::string& source);
 
 /// Returns the parameters that keep a value from -p or -P although their environment variable is
@@ -17,10 +17,8 @@ std::set<std::string> overriding_parameters(const Header& header,
                                             const SessionContext::Parameters& previous,
                                             const SecretVault& vault);
 
-/// Returns the value of Inputs::current. `kept_sources` has the sources of the values that the
-/// session took from the journal.
+/// Returns the value of Inputs::current.
 SessionContext::Parameters context_parameters(const Header& header, const RunOptions& options,
-                                              const Inputs& inputs, const Json& kept_sources,
-                                              const SecretVault& vault);
+                                              const Inputs& inputs, const SecretVault& vault);
 
 }  // namespace runbook

@@ -24,6 +24,7 @@ constexpr std::array kSystemVariables{"ARM_SUBSCRIPTION_ID",
                                       "COMPOSE_FILE",
                                       "COMPOSE_PROJECT_NAME",
                                       "CONSUL_HTTP_ADDR",
+                                      kDatabaseUrl,
                                       "DOCKER_CONTEXT",
                                       "DOCKER_HOST",
                                       "GOOGLE_CLOUD_PROJECT",
@@ -112,8 +113,12 @@ SessionContext::Values system_variables(
     const std::string_view value = text;
     const bool is_document =
         value.size() > 500 || value.find_first_of("\n{") != std::string_view::npos;
+    // Connection strings have many other forms, in which a password cannot be found reliably.
+    const bool is_opaque = std::string_view(name) == kDatabaseUrl &&
+                           (value.find("://") == std::string_view::npos ||
+                            value.find_first_of("; ") != std::string_view::npos);
     variables[name] =
-        is_document || is_secret(name, value)
+        is_document || is_opaque || is_secret(name, value)
             ? SessionContext::kSecret
             : valid_text(mask_credentials(with_relative_entries(value, root.string() + "/")));
   }

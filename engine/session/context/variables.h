@@ -10,6 +10,8 @@
 
 namespace runbook {
 
+inline constexpr const char* kDatabaseUrl = "DATABASE_URL";
+
 /// Masks the credentials in a URL or a connection string.
 std::string mask_credentials(std::string_view text);
 

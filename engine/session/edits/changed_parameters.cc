@@ -20,6 +20,7 @@
 #include "engine/advice/input_answers.h"
 #include "engine/advice/invocation.h"
 #include "engine/advice/kept_steps.h"
+#include "engine/advice/offered_commands.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/repetition_risks.h"
@@ -34,11 +35,11 @@
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/step_titles.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/edits/other_corrections.h"
 #include "engine/session/edits/secret_users.h"
 #include "engine/session/edits/step_comparison.h"
 #include "engine/session/repeated_command.h"
-#include "engine/session/session_record.h"
 #include "engine/session/start_command.h"
 
 namespace runbook {
@@ -50,11 +51,11 @@ Advice::Answer parameter_answer(const RunState& state, const Invocation& invocat
   const std::string prompt = titled_message(StepTitles(state), suggestion.shown_meaning());
   std::string meaning = prompt;
   meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
-  const CommandLine command{
-      .command = "resume",
-      .run = invocation.run,
-      .options = suggestion.options,
-      .needs_confirmation = kind == AnswerKind::from && !suggestion.applies_change};
+  const CommandLine command{.command = "resume",
+                            .run = invocation.run,
+                            .options = suggestion.options,
+                            .preparation = suggestion.preparation,
+                            .needs_confirmation = suggestion.has("--from") && suggestion.is_choice};
   return {.meaning = std::move(meaning),
           .commands = {complete(command, invocation, CommandUse::repeat)},
           .layout = Advice::Layout::below,
@@ -151,13 +152,15 @@ void add_other_findings(const RunState& state, const OtherCorrections& others, A
   }
 }
 
+/// REQUIRES: the first of `answers` keeps the finished work.
 void prepend_answers(const RunState& state, const Invocation& invocation,
                      const Suggestions& applying, std::vector<Advice::Answer>& answers,
                      Json& detail) {
   if (!applying.empty() && applying.front().is_recommended) {
     detail["recommended"] = true;
   }
-  auto position = answers.begin();
+  const bool keeps_first = !applying.empty() && applying.front().repeats_calls;
+  auto position = std::next(answers.begin(), keeps_first ? 1 : 0);
   for (const Suggestion& one : applying) {
     const AnswerKind kind = answer_options(state, one).empty() ? AnswerKind::other
                             : one.has("--from")                ? AnswerKind::from
@@ -166,6 +169,11 @@ void prepend_answers(const RunState& state, const Invocation& invocation,
       position =
           std::next(answers.insert(position, parameter_answer(state, invocation, kind, one)));
     }
+  }
+  if (!applying.empty() && !applying.front().is_recommended) {
+    const Suggestion status = status_suggestion(invocation.run);
+    answers.insert(answers.begin(), parameter_answer(state, invocation, AnswerKind::other, status));
+    answers.front().commands = {status.line()};
   }
 }
 
@@ -231,15 +239,17 @@ void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options) {
 void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Error& error) {
   const RunState& state = run.parts.journal.state();
   RunOptions allowed = options;
-  Json earlier = Json::object();
-  for (const std::string& name : error.detail.at("parameters").get<std::vector<std::string>>()) {
-    allowed.may_change.push_back(name);
-    earlier[name] = state.created.parameters.at(name);
-  }
+  const auto names = error.detail.at("parameters").get<std::vector<std::string>>();
+  allowed.may_change.insert(allowed.may_change.end(), names.begin(), names.end());
   Header header = run.opened.file.header.value();
   allow_changes(header, state, allowed);
-  StepComparison comparison(run.parts, options, {},
-                            resumed_inputs(header, allowed, state, run.parts.vault).values, {});
+  const Inputs inputs = resumed_inputs(header, allowed, state, run.parts.vault);
+  Json earlier = Json::object();
+  for (const std::string& name : names) {
+    earlier[name] = inputs.previous.contains(name) ? inputs.previous.at(name).value
+                                                   : state.created.parameters.value(name, Json());
+  }
+  StepComparison comparison(run.parts, options, {}, inputs.values, {});
   const ComparedSteps compared = comparison.compare_with_parameters(earlier);
   std::set<std::string> users;
   for (const auto& [path, finding] : compared.findings) {

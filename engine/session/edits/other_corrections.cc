@@ -7,6 +7,7 @@
 #include "engine/base/error.h"
 #include "engine/base/log.h"
 #include "engine/journal/records/input_changes.h"
+#include "engine/session/allowed_changes.h"
 #include "engine/session/context/capture.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/location/earlier_files.h"

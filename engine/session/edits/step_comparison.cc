@@ -80,6 +80,14 @@ std::map<std::size_t, EvaluatedRecipe> steps_by_baseline(const RunState& state,
   return by_session;
 }
 
+/// A null value means that the parameter was not set.
+void set_evaluated_parameter(EvaluatedRecipe& recipe, const std::string& name, const Json& value) {
+  recipe.parameters[name] = value;
+  if (value.is_null()) {
+    recipe.parameters.erase(name);
+  }
+}
+
 }  // namespace
 
 RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths) {
@@ -146,7 +154,7 @@ EvaluatedRecipe StepComparison::baseline(EvaluatedRecipe recipe, std::size_t ses
   for (const auto& [name, value] : then.parameters.items()) {
     const bool is_replaced = with_parameters && records::kMayChange.exists(state_, name);
     if (recipe.scope.empty() && (is_replaced || !recipe.parameters.contains(name))) {
-      recipe.parameters[name] = context_.parts.session.locations.present_form(value);
+      set_evaluated_parameter(recipe, name, context_.parts.session.locations.present_form(value));
     }
   }
   return recipe;
@@ -260,7 +268,9 @@ ComparedSteps StepComparison::compare_with_parameters(const Json& earlier) {
     return result;
   }
   const Evaluation now = evaluate_recipe(context_, recipe);
-  recipe.parameters.update(earlier);
+  for (const auto& [name, value] : earlier.items()) {
+    set_evaluated_parameter(recipe, name, value);
+  }
   recipe.current = &now;
   const Evaluation then = evaluate_recipe(context_, recipe);
   for (const std::string& path : recipe.wanted) {
@@ -317,7 +327,7 @@ EditRepair StepComparison::repair(std::set<std::string> paths) {
   paths.insert(reads.begin(), reads.end());
   Suggestion command = rerun_paths();
   const OutdatedSteps work(outdated);
-  if (work.has_doubt()) {  // otherwise they are the finished items of a corrected list
+  if (work.has_consumers()) {  // otherwise they are the finished items of a corrected list
     const std::set<std::string_view> repeated(paths.begin(), paths.end());
     for (const StepState* step : work.later()) {
       if (!is_under_any(step->path, repeated)) {

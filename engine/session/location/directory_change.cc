@@ -116,15 +116,18 @@ void DirectoryChange::check_commit() {
   if (old_commit_ && options_.dry_run != nullptr) {
     add_commit_warning(kOutdatedCommit, *old_commit_);
   }
-  old_git_use_ = find_old_git_use(store_, state_, options_);
-  if (old_git_use_) {
-    add_commit_warning(kCommitAfterGit, *old_git_use_);
+  old_git_uses_ = find_old_git_uses(store_, state_, options_);
+  std::erase_if(old_git_uses_, [this](const OldCommit& use) {
+    return old_commit_ && use.step == old_commit_->step;
+  });
+  if (!old_git_uses_.empty() && options_.dry_run != nullptr) {
+    add_commit_warning(kCommitAfterGit, old_git_uses_.front());
   }
 }
 
 void DirectoryChange::add_commit_warning(const std::string& kind, const OldCommit& old) {
   Sentence text = old.step + ": " + old.finding();
-  if (const auto repeat = command_for_new_commit(state_, kind, old.step)) {
+  if (const auto repeat = command_to_repeat_from(state_, {}, old.step)) {
     CommandLine resume =
         plain_resume(invocation_of(options_, options_.run).without("--from").without("--dry-run"));
     resume.options.insert(resume.options.end(), repeat->options.begin(), repeat->options.end());
@@ -172,13 +175,9 @@ void DirectoryChange::check_sources() {
 }
 
 void DirectoryChange::check_files() {
-  if (has_moved_ && options_.purpose == Purpose::run && options_.submission == 0) {
-    if (!options_.accept_changes && !options_.accept_files) {
-      check_other_files();
-    }
-    if (!commit_warning_) {
-      branch_warning_ = other_branch_warning(state_, options_);
-    }
+  if (has_moved_ && options_.purpose == Purpose::run && options_.submission == 0 &&
+      !options_.accept_changes && !options_.accept_files) {
+    check_other_files();
   }
   files.check(notices, warnings);
   if (options_.purpose == Purpose::run && options_.call_answers == nullptr) {
@@ -222,12 +221,15 @@ void DirectoryChange::record() {
   }
   if (options_.purpose == Purpose::run && !latest_start_commit(state_).empty()) {
     update_commit_warnings(run_.parts.journal, kOutdatedCommit, old_commit_, options_.run);
-    update_commit_warnings(run_.parts.journal, kCommitAfterGit, old_git_use_, options_.run);
+    // Version 0.7.0 only warned of the steps that have run git.
+    update_commit_warnings(run_.parts.journal, kCommitAfterGit, std::nullopt, options_.run);
     const OldCommit old = old_commit_.value_or(OldCommit());
     record_old_commit_result(run_.parts.session, old.step, old.commit, old.head);
-  }
-  if (branch_warning_) {
-    run_.parts.session.warn("changed_branch", *branch_warning_);
+    std::map<std::string, std::string> heads;
+    for (const OldCommit& use : old_git_uses_) {
+      heads[use.step] = use.head;
+    }
+    record_old_git_uses(run_.parts.session, heads);
   }
   if (!sources_) {
     return;

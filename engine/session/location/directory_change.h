@@ -58,8 +58,7 @@ class DirectoryChange {
   std::optional<event::ValueRecorded> commit_warning_;
   std::optional<event::ValueRecorded> files_warning_;
   std::optional<OldCommit> old_commit_;
-  std::optional<OldCommit> old_git_use_;
-  std::optional<std::string> branch_warning_;
+  std::vector<OldCommit> old_git_uses_;
   std::string origin_;  ///< "host:/root" of the previous session
   std::optional<std::map<std::string, std::string>> sources_;  ///< of reachable_sources()
 };

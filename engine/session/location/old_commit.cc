@@ -14,6 +14,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
+#include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/rewind.h"
@@ -94,9 +95,8 @@ bool has_only_committed(const RunState& state, const StepState& step, const Step
 }
 
 /// Reading the journal again is slow, and needless unless HEAD has moved: now, or so that the run
-/// has a warning of this kind. Returns an empty string otherwise.
-std::string head_to_compare(const RunState& state, const RunOptions& options,
-                            std::string_view kind) {
+/// has a finding. Returns an empty string otherwise.
+std::string head_to_compare(const RunState& state, const RunOptions& options) {
   if (options.purpose != Purpose::run || state.sessions == 0 || options.call_answers != nullptr) {
     return {};
   }
@@ -104,8 +104,14 @@ std::string head_to_compare(const RunState& state, const RunOptions& options,
       options.submission == 0
           ? read_git_head(options.root).commit
           : string_field(state.submission.value().request.value("git", Json()), "commit");
-  const bool has_moved = head != latest_start_commit(state) ||
-                         std::ranges::count(replay_warnings(state), kind, &ReplayWarning::kind) > 0;
+  const auto is_warning = [](const ReplayWarning& warning) {
+    return warning.kind == kOutdatedCommit || warning.kind == kCommitAfterGit;
+  };
+  const bool has_moved =
+      head != latest_start_commit(state) ||
+      std::ranges::any_of(replay_warnings(state), is_warning) ||
+      std::ranges::any_of(records::kOldCommitWork.all(state),
+                          [](const auto& one) { return !one.value.fact.empty(); });
   return has_moved ? head : "";
 }
 
@@ -135,7 +141,7 @@ bool is_discarded_by(const RunOptions& options, const RunState& state, const std
 
 std::optional<OldCommit> find_old_commit(Store& store, const RunState& state,
                                          const RunOptions& options) {
-  const std::string head = head_to_compare(state, options, kOutdatedCommit);
+  const std::string head = head_to_compare(state, options);
   if (head.empty()) {
     return std::nullopt;
   }
@@ -150,30 +156,30 @@ std::optional<OldCommit> find_old_commit(Store& store, const RunState& state,
   return std::nullopt;
 }
 
-std::optional<OldCommit> find_old_git_use(Store& store, const RunState& state,
-                                          const RunOptions& options) {
-  const std::string head = head_to_compare(state, options, kCommitAfterGit);
+std::vector<OldCommit> find_old_git_uses(Store& store, const RunState& state,
+                                         const RunOptions& options) {
+  const std::string head = head_to_compare(state, options);
   if (head.empty()) {
-    return std::nullopt;
+    return {};
   }
   const SupersededCommits superseded(state, recorded_commands(store, options.run, state), head);
   const InputHistory history(state);
   const auto tags = outdated_tags(state, options.root);
+  const auto has_old_tag = [&](const std::string& step) {
+    return tags.contains(step) ||
+           !records::kOldCommitWork.find(state, step, "tag").value_or(OldCommitWork()).fact.empty();
+  };
+  std::vector<OldCommit> uses;
   for (const StepState& step : state.steps) {
-    if (step.is_moved || is_ending(step.path)) {
-      continue;
-    }
     const StepUsage* usage = step.state == State::ok ? history.usage_of(step) : nullptr;
-    const bool is_reported = tags.contains(step.path) || !superseded.named_by(step).empty();
-    const bool is_outdated = usage != nullptr && usage->has_run_git &&
-                             !has_only_committed(state, step, *usage) &&
-                             superseded.includes(history.current_at(step));
-    if ((is_reported || is_outdated) && !is_discarded_by(options, state, step.path)) {
-      // The advice about an old commit or tag covers the later steps too.
-      return is_reported ? std::nullopt : std::optional(OldCommit{step.path, {}, head, false});
+    if (usage != nullptr && usage->has_run_git && !step.is_moved && !is_ending(step.path) &&
+        !has_only_committed(state, step, *usage) && !has_old_tag(step.path) &&
+        superseded.includes(step.finished) && superseded.includes(history.current_at(step)) &&
+        !is_discarded_by(options, state, step.path)) {
+      uses.push_back({step.path, {}, head, false});
     }
   }
-  return std::nullopt;
+  return uses;
 }
 
 }  // namespace runbook

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/base/advice.h"
 #include "engine/journal/run_state.h"
@@ -27,10 +28,10 @@ std::string latest_start_commit(const RunState& state);
 std::optional<OldCommit> find_old_commit(Store& store, const RunState& state,
                                          const RunOptions& options);
 
-/// Returns the first kept step that has run git at such a commit, unless another warning covers it.
-/// REQUIRES: as above.
-std::optional<OldCommit> find_old_git_use(Store& store, const RunState& state,
-                                          const RunOptions& options);
+/// Returns the kept steps whose commands have opened HEAD at such a commit, without those of
+/// outdated_tags(). REQUIRES: as above.
+std::vector<OldCommit> find_old_git_uses(Store& store, const RunState& state,
+                                         const RunOptions& options);
 
 /// Returns whether --rerun or --from discards the step's result.
 bool is_discarded_by(const RunOptions& options, const RunState& state, const std::string& step);

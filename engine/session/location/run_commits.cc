@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <utility>
 #include <variant>
 
@@ -54,12 +55,71 @@ bool keeps_approval(const RunState& state, const RunOptions& options) {
   });
 }
 
-/// In the run's own directory, another commit is usually a fix. A new container may instead be a CI
-/// job of another branch that reuses the workspace.
+/// Returns "the branch main" or "a detached HEAD".
+std::string branch_text(const std::string& branch) {
+  return branch.starts_with(kBranchPrefix)
+             ? "the branch " + one_line(branch.substr(kBranchPrefix.size()))
+             : "a detached HEAD";
+}
+
+/// Returns the branch that the last session left, if the checkout has another one now, and the run
+/// has work that belongs to it. An empty name stands for a detached HEAD.
+std::optional<std::string> left_branch(const RunState& state, const std::string& here) {
+  const bool has_work = !state.calls.empty() || !state.questions.empty() ||
+                        std::ranges::any_of(state.steps, has_result, &StepState::state);
+  if (!has_work || is_job_session(state.session) ||
+      !state.session.options.contains(kSessionBranch)) {
+    return std::nullopt;
+  }
+  const std::string& first = string_field(state.session.options, kSessionBranch);
+  const std::map<std::string, LeftRef> refs = left_refs(state, {});
+  const std::string& last = refs.contains(kCurrentBranch) ? refs.at(kCurrentBranch).id : first;
+  return here == first || here == last ? std::nullopt : std::optional(last);
+}
+
+/// In the run's own directory, another commit on the same branch is usually a fix. A new container
+/// may instead be a CI job with a detached HEAD that reuses the workspace.
 bool stops_at_other_commit(const RunState& state, const RunOptions& options, bool is_elsewhere) {
   return is_elsewhere ||
          (options.call_answers == nullptr && !is_job_session(state.session) &&
-          is_other_container(options, state.session) && keeps_approval(state, options));
+          (left_branch(state, GitRefs(options.root).current_branch()) ||
+           (is_other_container(options, state.session) && keeps_approval(state, options))));
+}
+
+/// `place` is "at this commit" or "on this branch".
+Error other_head_error(const RunOptions& options, const std::string& cluster,
+                       const std::string& message, const char* place, std::string preparation,
+                       const std::string& left) {
+  Invocation invocation = invocation_of(options, options.run);
+  if (!cluster.empty()) {
+    invocation = invocation.with({option_with_value("--on", cluster)});
+  }
+  CommandLine resume = repeated_command(invocation);
+  resume.preparation = std::move(preparation);
+  return answered_error(
+      Code::run_outdated, message,
+      {{"check out the run's commit", {resume}},
+       {fmt::format("or run the remaining steps {}, under the approvals already given", place),
+        {repeated_command(invocation, {{"--accept-changes"}})}}},
+      Json{{"run", options.run}, {"commit", left}});
+}
+
+/// A step that commits or pushes HEAD would use the other branch. A detached HEAD has none. The
+/// branches of a run that has switched are compared with its other work.
+void reject_other_branch(const RunState& state, const RunOptions& options,
+                         const std::string& cluster, const std::string& commit) {
+  if (options.accept_changes || options.call_answers != nullptr) {
+    return;
+  }
+  const std::string here = GitRefs(options.root).current_branch();
+  const std::string left = left_branch(state, here).value_or("");
+  if (!here.empty() && !left.empty() && !left_refs(state, {}).contains(kCurrentBranch)) {
+    throw other_head_error(options, cluster,
+                           fmt::format("run {} last ran on {}, but this checkout is on {}",
+                                       options.run, branch_text(left), branch_text(here)),
+                           "on this branch", switch_command_text(options.root, commit, left),
+                           commit);
+  }
 }
 
 }  // namespace
@@ -102,12 +162,14 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
   const std::string here = read_git_head(options.root).commit;
   std::string left = commit_or_empty(
       recorded_context(state).value_or(SessionContext()).git.value_or(GitState()).commit);
-  if (options.purpose != Purpose::run || here.empty() || left.empty() || here == left) {
+  if (options.purpose != Purpose::run || here.empty() || left.empty()) {
     return std::nullopt;
   }
-  const std::vector<RecordedCommand> sessions = recorded_commands(store, options.run, state);
+  const std::vector<RecordedCommand> sessions =
+      here == left ? std::vector<RecordedCommand>() : recorded_commands(store, options.run, state);
   const std::vector<std::string> commits = commits_since_move(sessions);
-  if (std::ranges::count(commits, here) > 0) {
+  if (here == left || std::ranges::count(commits, here) > 0) {
+    reject_other_branch(state, options, cluster, here);
     return std::nullopt;
   }
   if (!sessions.back().later_commits.empty()) {  // a killed session has no recorded end
@@ -119,20 +181,16 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
     const bool is_unavailable =
         !recorded_heads(state).empty() && !git_succeeds(options.root, {"cat-file", "-e", left});
     const std::string offered = is_unavailable ? commit_or_empty(commits.at(0)) : left;
-    Invocation invocation = invocation_of(options, options.run);
-    if (!cluster.empty()) {
-      invocation = invocation.with({option_with_value("--on", cluster)});
-    }
-    CommandLine resume = repeated_command(invocation);
-    resume.preparation = switch_command_text(options.root, offered);
-    throw answered_error(
-        Code::run_outdated,
-        fmt::format("run {} last ran at commit {:.12} in {}, but this checkout is at {:.12}",
-                    options.run, left, directory_text(state, state.last), here),
-        {{"check out the run's commit", {resume}},
-         {"or run the remaining steps at this commit, under the approvals already given",
-          {repeated_command(invocation, {{"--accept-changes"}})}}},
-        Json{{"run", options.run}, {"commit", left}});
+    const std::string branch = GitRefs(options.root).current_branch();
+    const std::optional<std::string> earlier = left_branch(state, branch);
+    throw other_head_error(
+        options, cluster,
+        fmt::format("run {} last ran at commit {:.12} in {}, but this checkout is at {:.12}{}",
+                    options.run, left, directory_text(state, state.last), here,
+                    earlier ? ", on " + branch_text(branch) : ""),
+        "at this commit",
+        switch_command_text(options.root, offered, is_unavailable ? "" : earlier.value_or("")),
+        left);
   }
   if (recorded_other_commit(state).value_or(OtherCommit()).requested == here) {
     return std::nullopt;  // `run --continue` has recorded its own warning
@@ -146,19 +204,6 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
           fmt::format("the run was at commit {:.12}, and was resumed at commit {:.12}", left, here),
       .notice = is_unreviewed ? "commit_after_approval" : ""};
   return records::kReplayWarning.event(warning, warning.kind + " " + here);
-}
-
-std::optional<std::string> other_branch_warning(const RunState& state, const RunOptions& options) {
-  const std::string before = string_field(state.session.options, kSessionBranch);
-  const std::string here = GitRefs(options.root).current_branch();
-  if (!before.starts_with(kBranchPrefix) || here.empty() || here == before ||
-      left_refs(state, {}).contains(kCurrentBranch)) {
-    return std::nullopt;
-  }
-  return plain_text(
-      fmt::format("the run was on the branch {0}, and was resumed on {1}. A step that commits or "
-                  "pushes HEAD uses {1}",
-                  before.substr(kBranchPrefix.size()), here.substr(kBranchPrefix.size())));
 }
 
 }  // namespace runbook

@@ -30,15 +30,11 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
                                                const RunState& state);
 
 /// Compares the checkout with the commit that the last session left. Returns the warning to record
-/// if the run continues at another one. In another working directory, throws Error(run_outdated)
-/// instead, unless --accept-changes is given. Its commands submit the run to `cluster`, if one is
-/// given.
+/// if the run continues at another one. In another working directory or on another branch, throws
+/// Error(run_outdated) instead, unless --accept-changes is given. Its commands submit the run to
+/// `cluster`, if one is given.
 std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
                                                      const RunOptions& options, bool is_elsewhere,
                                                      const std::string& cluster = {});
-
-/// For another working directory: returns a warning if it is on another branch, although no step
-/// has switched.
-std::optional<std::string> other_branch_warning(const RunState& state, const RunOptions& options);
 
 }  // namespace runbook

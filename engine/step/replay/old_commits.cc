@@ -15,6 +15,7 @@ namespace {
 
 constexpr const char* kResultKey = "result";
 constexpr const char* kTagKey = "tag";
+constexpr const char* kGitKey = "git";
 
 /// An unchanged fact keeps its event, so that --reuse holds until HEAD moves again.
 void record_old_commit_work(Session& session, const std::string& step, const char* key,
@@ -51,6 +52,18 @@ void record_old_commit_result(Session& session, const std::string& step, const s
         session, step, kResultKey,
         {.fact =
              fmt::format("has {:.12} in its result, but HEAD has moved to {:.12}", commit, head)});
+  }
+}
+
+void record_old_git_uses(Session& session, const std::map<std::string, std::string>& heads) {
+  for (const auto& earlier : records::kOldCommitWork.all(session.state())) {
+    if (earlier.key == kGitKey && !heads.contains(earlier.scope)) {
+      record_old_commit_work(session, earlier.scope, kGitKey, {});
+    }
+  }
+  for (const auto& [step, head] : heads) {
+    record_old_commit_work(session, step, kGitKey,
+                           {.fact = fmt::format("ran git before HEAD moved to {:.12}", head)});
   }
 }
 

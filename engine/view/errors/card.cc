@@ -164,12 +164,13 @@ void Card::next(const Suggestions& steps, const StepTitles& titles, bool prints_
     answer(titled_message(titles, step.shown_meaning()) + ".",
            {state_option_.render(step, titles)});
   }
-  if (const Suggestion& first = printed.front(); first.applies_change && !first.is_recommended) {
+  if (const auto applying = std::ranges::find_if(printed, &Suggestion::applies_change);
+      applying != printed.end() && !applying->is_recommended) {
     answer("To repeat only some steps, use --rerun STEP for each.", {});
   }
   const auto named =
       std::ranges::find_if(steps, [](const auto& one) { return one.command != "run"; });
-  if (printed.size() < steps.size() && named != steps.end()) {
+  if (printed.size() < steps.size() && named != steps.end() && named->command != "status") {
     text_ += fmt::format("More choices: {}\n", state_option_.render({"status", named->run}));
   }
 }

@@ -9,7 +9,6 @@
 
 #include "engine/advice/after_failure.h"
 #include "engine/advice/command_scanner.h"
-#include "engine/advice/correction_answers.h"
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
@@ -291,7 +290,7 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
 
 Suggestions card_steps(const CardFacts& facts, Suggestions steps) {
   return facts.is_for_scripts
-             ? with_change_applied_first(facts.state, std::move(steps))
+             ? unattended_steps(facts.state, std::move(steps))
              : offered_steps(facts.state, facts.run, std::move(steps), !facts.can_ask);
 }
 

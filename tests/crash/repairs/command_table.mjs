@@ -55,7 +55,8 @@ export const OTHER_FLAGS = {
   ],
   'needs a terminal, or suppresses its prompts': ['--step', '--no-input'],
   'supplies or selects inputs': [
-    '--param', '--params-file', '--profile', '--may-change', '--answer', '--result', '--limit', '--once-for', '--allow-unknown-step',
+    '--param', '--params-file', '--profile', '--may-change', '--keep', '--answer', '--result', '--limit', '--once-for',
+    '--allow-unknown-step',
   ],
   'concerns only tolerated failures and suspended waits': ['--retry-failed'],
   'only records or formats text': ['--reason', '--comment', '--verbose', '--output', '--color', '--add-mask'],

@@ -96,7 +96,7 @@ test('a cancelled run keeps the warning without a command', async (t) => {
 test('the --from answer of a correction starts at the step that holds the old commit', async (t) => {
   const project = await fixed(t, `${COMMIT} step('build', function() sh 'cp app built' end) ${PAY} ${DEPLOY}`);
   const output = await project.exits(11, 'resume');
-  await project.exits(0, .../Next:[^]*runbook (resume \S+ --from .*)/.exec(output)[1].split(' '), '--yes');
+  await project.exits(0, .../Next:[^]*runbook (resume \S+ --from .*)/.exec(output)[1].split(' '));
   assert.equal(project.read('built'), 'good\n');
   await assertLive(project, 'HEAD');
 });

@@ -38,6 +38,7 @@ const CHANGES = {
   '--may-change': { params: 'n = param.integer { default = 10 }', amount: 'p.n', flags: ['-p', 'n=99', '--may-change', 'n'] },
   'a parameter that may change': { params: 'n = param.integer { default = 10, may_change = true }', amount: 'p.n', flags: ['-p', 'n=99'] },
   'a change of AWS_PROFILE': { amount: SETUP, change: (project) => (project.env.AWS_PROFILE = 'prod'), flags: ['--may-change', 'AWS_PROFILE'] },
+  'a change of a value from setup': { amount: "setup(function() return fs.exists 'fixed' and 99 or 10 end)" },
   'an edit': { amount: '10', change: (project) => edit(project, '= 10', '= 99') },
 };
 
@@ -97,10 +98,28 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     assert.deepEqual(moved.lines('paid'), ['10']);
   });
 
-  test('a value from setup is only reported, also after a rerun of a later step and a rotated secret', async (t) => {
-    const project = await approvedPayment(t, { amount: SETUP, params: "token = param.secret { env = 'TOKEN' }" });
-    project.env.TOKEN = 'second-token';
-    assert.match(await project.exits(0, 'resume', '--rerun', 'reserve', '--may-change', 'token'), /send has changed.*10 -> 99/);
+  test('one printed command approves the gates whose values change in every session', async (t) => {
+    const project = new Project(t);
+    project.write('r.lua', `local sh = require('process').sh
+      local load = setup(function() return sh { 'echo $$', reads = true }.text end)
+      gate('a', { show = { load } }) step('one', function() end)
+      gate('b', { show = { load } }) step('two', function() sh 'test -e fixed' end)`);
+    await project.exits(1, 'run', 'r.lua', '--approve', 'a', '--approve', 'b');
+    project.write('fixed', '');
+    assert.doesNotMatch(await project.exits(10, 'resume'), /whatever these gates/);
+    const report = await project.exits(10, 'resume', '--approve', 'a');
+    assert.match(report, /read such a value in a step/);
+    await project.exits(0, .../runbook (resume \S+ --approve a --approve b)/.exec(report)[1].split(' '));
+  });
+
+  test('a gate that shows the time, an environment variable or a result keeps its approval', async (t) => {
+    const project = await approvedPayment(t, {
+      amount: "step('read', function() return fs.exists 'fixed' and 99 or 10 end)",
+      gate: "gate('send', { show = { amount, now(), env 'HOME' } })",
+    });
+    project.env.HOME = project.path('other');
+    await project.exits(0, 'resume');
+    assert.deepEqual(project.lines('paid'), ['10']);
   });
 
   test('a value that became a secret after the approval has not changed', async (t) => {

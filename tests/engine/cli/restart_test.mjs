@@ -231,7 +231,7 @@ test('a blocked start and a changed parameter suggest it', async (t) => {
   assert.match(await project.exits(12, ...RUN), /Or cancel it and start over\.\s+runbook run r.lua --restart\n/);
   assert.doesNotMatch(await project.exits(12, ...RUN, '--once-for', 'monday'), /--restart/);
   writeRecipe(project, `${BUILD} ${CHECK}`, params('b'));
-  assert.match(await project.exits(1, 'resume'), /--may-change site -p site=….*--restart/);
+  assert.match(await project.exits(12, 'resume'), /--may-change site[^]*--restart/);
   const [, command] = /--may-change site[^]*Start over.*\.\s+runbook (.*--restart)/.exec(await project.exits(12, 'resume', '-p', 'site=c'));
   project.write('online', '');
   await project.exits(0, ...command.split(' '));
@@ -272,8 +272,8 @@ for (const [script, result] of [['sed -i s/shop/my-shop/ app.yaml', 'my-shop:1']
       shell('apply', 'test -e $OUTSIDE/online && cat app.yaml >>$DONE')`);
     await ci.job(1, ...RUN);
     ci.write('online', '');
-    if (script !== ':') assert.match(await ci.job(12, ...RESTART), /git restore .*RB1225 the new run was not started/);
-    await ci.job(0, ...RESTART);
+    if (script !== ':') assert.match(await ci.job(12, ...RESTART, '--yes'), /git restore .*RB1225 the new run was not started/);
+    await ci.job(0, ...RESTART, '--yes');
     assert.deepEqual(ci.done(), [result]);
   });
 }

@@ -47,11 +47,12 @@ test('a shallow clone of a newer commit is told to fetch the commit of the run',
   assert.deepEqual(ci.done(), ['shop:1']);
 });
 
-for (const [name, isElsewhere, flags] of [["the run's own directory", false, []], ['--accept-changes', true, ['--accept-changes']]]) {
-  test(`another commit is a note, which status keeps: ${name}`, async (t) => {
+for (const [name, isElsewhere] of [["the run's own directory", false], ['another checkout', true]]) {
+  test(`another branch needs --accept-changes, which status keeps: ${name}`, async (t) => {
     const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
     await (isElsewhere ? ci.clone(EXPERIMENT) : ci.sh(`cd work; ${EXPERIMENT}`));
-    const output = await ci.here(10, ...APPROVE, ...flags);
+    assert.match(await ci.here(12, ...APPROVE), /RB1235.* on the branch experiment/);
+    const output = await ci.here(10, ...APPROVE, '--accept-changes');
     assert.match(output, /Changed since this gate last asked: app\.yaml/);
     assert.match(output, /the Git commit was \w{12} and is now \w{12}/);
     assert.doesNotMatch(await ci.here(0, ...APPROVE), /warning/);
@@ -112,11 +113,13 @@ test("the suggested switch works while another worktree has the run's branch", a
   assert.deepEqual(ci.done(), ['shop:1']);
 });
 
-test("another branch at the run's commit leaves a warning", async (t) => {
-  const ci = await gated(t, ':', ':');
+test("another branch at the run's commit stops, and the printed command returns to the run's branch", async (t) => {
+  const ci = await gated(t, ':', 'git branch --show-current >$DONE');
   await ci.clone('git switch -qc feature');
-  assert.match(await ci.here(0, ...APPROVE), /warning: the run was on the branch main, and was resumed on feature/);
-  assert.deepEqual(await warnings(ci), ['changed_branch']);
+  const output = await ci.here(12, ...APPROVE);
+  assert.match(output, /last ran on the branch main, but this checkout is on the branch feature/);
+  await type(ci, output, FIRST_ANSWER);
+  assert.deepEqual(ci.done(), ['main']);
 });
 
 test("without the run's unpushed commit, another branch is led to the commit before it", async (t) => {

@@ -66,7 +66,7 @@ test('a pushed commit must be checked out, and a successor must be accepted', as
   assert.match(await ci.job(12, ...APPROVE), /commit \w{12}: it is not checked out \(step "bump"\) Next/);
   await ci.clone(`git merge -q v2; ${COMMIT}`);
   assert.match(await ci.here(12, ...APPROVE), /RB1235/);
-  assert.doesNotMatch(await ci.here(0, ...APPROVE, '--accept-changes', '--reuse', 'bump'), /lacks/);
+  assert.doesNotMatch(await ci.here(0, ...APPROVE, '--accept-changes', '--reuse', 'bump', '--reuse', 'push'), /lacks/);
 });
 
 test('a commit on another branch counts, and a deleted tag does not', async (t) => {

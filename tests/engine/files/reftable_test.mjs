@@ -21,10 +21,10 @@ test("another commit stops the resume, and the run's commit does not", async (t)
   assert.doesNotMatch(await ci.job(0, ...APPROVE), /warning/);
 });
 
-test('the warning names another branch', async (t) => {
+test('the stop names another branch', async (t) => {
   const ci = await gated(t, ':');
   await ci.clone('git switch -qc experiment');
-  assert.match(await ci.here(0, ...APPROVE), /was resumed on experiment/);
+  assert.match(await ci.here(12, ...APPROVE), /last ran on the branch \w+, but this checkout is on the branch experiment/);
 });
 
 test("a checkout needs the run's commit and tag", async (t) => {

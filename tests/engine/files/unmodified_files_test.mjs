@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
 import { checkout, COMMIT } from './inputs/checkout.mjs';
-import { advice } from './inputs/project.mjs';
 
 const FILES = { conf: 'locked\n', other: 'text\n', 'site/a/page': 'a\n', 'site/b/page': 'b\n', 'unused/page': 'c\n' };
 const AGAIN = 'rm conf; git checkout -q conf';
@@ -39,7 +38,7 @@ describe('a resume stops, and the rerun has the new content', { concurrency: 2 }
     test(name, async (t) => {
       const project = await changed(t, options);
       assert.doesNotMatch(await project.exits(11, 'resume'), /does not track/);
-      await project.follow(0, advice(await project.exits(11, 'resume')).find((line) => line.includes('--rerun')));
+      await project.applyChange(await project.exits(11, 'resume'));
       assert.match(project.read('out'), options.result);
     });
   }

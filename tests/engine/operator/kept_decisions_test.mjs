@@ -213,13 +213,14 @@ test('a nested failure that was handled does not change the exit code of a gate 
 const KEYED = `step('pay', function() sh { 'echo paid >>ledger', env = { KEY = uuid() }, idempotent = true } end)`;
 const TOP_LEVEL_KEY = `local key = uuid() ${KEYED.replace('uuid()', 'key')}`;
 const EARLIER_KEY = `local key = step('key', function() return uuid() end) ${KEYED.replace('uuid()', 'key')}`;
-const BACKUP = `step('back up', function() sh { 'echo saved >>ledger', idempotent = true } end)`;
+const BACKUP = `step('back up', function() sh { 'echo saved >>ledger', idempotent = true } end)
+  step('migrate', function() sh { ':', idempotent = true } end)`;
 
 for (const [what, body, risk] of [
   ['the key of a step', KEYED, /"pay" \(with a new uuid/],
   ['a key of the whole run', TOP_LEVEL_KEY, /"pay" \(with a new uuid/],
   ['the key of an earlier step', EARLIER_KEY, /"pay" \(with a new uuid/],
-  ['a backup', BACKUP, /"back up" \(which may overwrite a backup/],
+  ['a backup', BACKUP, /"back up" \(which would see later changes/],
 ]) {
   test(`--restart needs --yes to replace ${what}`, async (t) => {
     const project = new RepairProject(t, `${body} step('check', function() fail 'down' end)`);

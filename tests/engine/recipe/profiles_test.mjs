@@ -74,7 +74,7 @@ end)`);
   assert.equal(project.lines('used').length, 1);
 });
 
-test('a killed run reuses its profile, and keeps its parameters after the file changes', async (t) => {
+test('a killed run reuses its profile, and asks about a parameter after the file changes', async (t) => {
   const project = setUp(t);
   project.write('hold', '');
   const started = project.start(runbook, ...RUN);
@@ -90,8 +90,8 @@ test('a killed run reuses its profile, and keeps its parameters after the file c
   project.write('suffix', '-rotated');
   assert.match(await project.exits(12, 'resume'), /--may-change token/);
   project.write('suffix', '');
-  const resumed = await project.exits(0, 'resume');
-  assert.match(resumed, /host keeps its original value although it has changed in profile prod/);
+  assert.match(await project.exits(12, 'resume'), /RB0108 +host was "web1" .* "web9" \(profile prod\)/);
+  const resumed = await project.exits(0, 'resume', '--keep', 'host');
   assert.match(resumed, /host: web1\s+jobs: 5/);
   await assertNotStored(project, SECRET);
 });

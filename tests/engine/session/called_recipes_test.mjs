@@ -40,7 +40,8 @@ test('a child resumes with its parent, returns its outputs, and cleans up when t
   await project.exits(1, 'run', 'main.lua');
   project.write('online', '');
   project.env.LEVEL = '9';
-  await project.exits(1, 'resume');
+  assert.match(await project.exits(12, 'resume'), /Keeps the old value.\n.* --keep db:backup\/level/);
+  await project.exits(1, 'resume', '--keep', 'db:backup/level');
   project.write('ready', '');
   await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects'), ['dump shop', 'alarm shop', 'last', 'clean shop', 'first']);

@@ -47,6 +47,7 @@ test('a changed variable or a -P file replaces a -p value, but an unset variable
   project.write('test.env', 'DB=test\n');
   await resume(project, ['-P', 'test.env'], /is now test \(file \S*test.env\)/);
   await resume(project);
+  await project.sh('rm test.env');
   project.env.DB = 'replica';
   await resume(project, ['-o', 'quiet'], /is now replica \(env DB\)/);
   delete project.env.DB;
@@ -130,7 +131,7 @@ test("later commits and edits are differences, but the run's own are not", async
   assert.match(await project.exits(11, 'resume'), /app\.yaml has changed since "a"/);
   await project.exits(10, 'resume', '--reuse', 'a');
   await project.sh(COMMIT);
-  await resume(project, [], /Git commit was \w{12} and is now \w{12}/);
+  await resume(project, ['--reuse', 'a'], /Git commit was \w{12} and is now \w{12}/);
 });
 
 test('edits in a submodule are differences', async (t) => {

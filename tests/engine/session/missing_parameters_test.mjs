@@ -30,7 +30,7 @@ async function failedProject(t) {
   const project = projectWith(t);
   project.write('values', `count=2\ntoken=${TOKEN}\n`);
   await project.exits(1, 'run', 'r.lua', '-P', 'values');
-  project.write('ok', '');
+  await project.sh('rm values; touch ok');
   return project;
 }
 

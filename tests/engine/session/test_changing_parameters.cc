@@ -66,7 +66,7 @@ TEST_CASE("an address stays as the run recorded it, however it is given again") 
   header.parameters = {parse_parameter("to", {{"type", "address"}}),
                        parse_parameter("team", {{"type", "list"}, {"of", "address"}})};
   const Json values = {{"to", recorded}, {"team", {recorded}}};
-  const event::RunCreated began{.parameters = values};
+  const RecordedParameters began{.values = values};
   Redactor redactor;
   SecretVault vault("run", redactor);
   RunOptions options;
@@ -81,7 +81,7 @@ TEST_CASE("an address stays as the run recorded it, however it is given again") 
 TEST_CASE("JSON that has changed is not quoted, for it may hold a secret") {
   Header header;
   header.parameters = {parse_parameter("list", {{"type", "list"}, {"of", "json"}})};
-  const event::RunCreated began{.parameters = {{"list", {"hunter22"}}}};
+  const RecordedParameters began{.values = {{"list", {"hunter22"}}}};
   Redactor redactor;
   SecretVault vault("run", redactor);
   RunOptions options;
@@ -111,7 +111,7 @@ TEST_CASE("a secret is rotated where the recipe says that it may be") {
   CHECK(report.error->code == Code::secret_changed);
 }
 
-TEST_CASE("a variable that has changed is named with the way to use it, which then helps") {
+TEST_CASE("a variable that has changed stops a resume, unless its parameter may change") {
   const char* const kDeclaration = "param.url { env = 'RUNBOOK_TEST_RPC' }";
   ::setenv("RUNBOOK_TEST_RPC", "http://user:first-secret@one.test/", 1);
   AskedRun run(with_parameter(kDeclaration));
@@ -119,11 +119,7 @@ TEST_CASE("a variable that has changed is named with the way to use it, which th
   CHECK(run.session().exit == 10);
   CHECK(run.notices.empty());
   ::setenv("RUNBOOK_TEST_RPC", "http://two.test/", 1);
-  CHECK(run.session().exit == 10);
-  CHECK(run.notices ==
-        std::vector<std::string>{
-            "rpc keeps its original value although the environment variable RUNBOOK_TEST_RPC has "
-            "changed; to use the new value, resume with --may-change rpc"});
+  CHECK(error_of(run.session()).code == Code::parameters_changed);
   run.write(with_parameter("param.url { env = 'RUNBOOK_TEST_RPC', may_change = true }"));
   run.typed = {{"a"}};
   CHECK(run.session().exit == 0);
@@ -131,23 +127,18 @@ TEST_CASE("a variable that has changed is named with the way to use it, which th
   ::unsetenv("RUNBOOK_TEST_RPC");
 }
 
-TEST_CASE("a default that has changed in the recipe is named, and the run keeps the former one") {
+TEST_CASE("a default that has changed stops a resume, unless its parameter may change") {
   AskedRun run(with_parameter("param.string { default = 'eu' }"));
   CHECK(run.session().exit == 10);
   CHECK(run.session().exit == 10);
   CHECK(run.notices.empty());
   run.write(with_parameter("param.string { default = 'us' }"));
-  CHECK(run.session().exit == 10);
-  CHECK(run.notices ==
-        std::vector<std::string>{
-            "rpc keeps its original default although the default in the recipe has changed; to "
-            "use the new value, resume with --may-change rpc -p rpc=…"});
+  CHECK(error_of(run.session()).code == Code::parameters_changed);
   run.write(with_parameter("param.string { default = 'us', may_change = true }"));
-  run.options.parameters = {"rpc=us"};
   run.typed = {{"a"}};
   CHECK(run.session().exit == 0);
-  CHECK(run.notices.size() == 2);
-  CHECK(run.notices.back() == "the parameter rpc was eu (default) and is now us (-p)");
+  CHECK(run.notices ==
+        std::vector<std::string>{"the parameter rpc was eu (default) and is now us (default)"});
   CHECK(run.result_of("first") == "eu");
   CHECK(run.result_of("second") == "us");
 }
@@ -166,6 +157,8 @@ TEST_CASE("finished steps have not seen what is first given to a resume, and tha
   AskedRun run(with_parameter("param.string { required = false }"));
   CHECK(run.session().exit == 10);
   run.options.parameters = {"rpc=mine"};
+  CHECK(error_of(run.session()).code == Code::parameters_changed);
+  run.write(with_parameter("param.string { required = false, may_change = true }"));
   CHECK(run.session().exit == 10);
   CHECK(run.notices ==
         std::vector<std::string>{
@@ -183,13 +176,13 @@ TEST_CASE("finished steps have not seen what is first given to a resume, and tha
 TEST_CASE("a run that keeps its own parameters keeps what it got on a resume, too") {
   Header header;
   header.parameters = {parse_parameter("region", {{"type", "string"}, {"env", "RUNBOOK_TEST_IN"}})};
-  const event::RunCreated began{.parameters = Json::object()};
+  const RecordedParameters began{.values = {{"region", "eu"}}};
   Redactor redactor;
   SecretVault vault("run", redactor);
   RunOptions options;
   options.own_parameters = true;
   ::setenv("RUNBOOK_TEST_IN", "us", 1);
-  const Inputs inputs = resumed_inputs(header, options, began, vault, {{"region", "eu"}});
+  const Inputs inputs = resumed_inputs(header, options, began, vault);
   ::unsetenv("RUNBOOK_TEST_IN");
   CHECK(inputs.values.at("region") == "eu");
   CHECK(inputs.late.empty());
@@ -206,9 +199,9 @@ TEST_CASE("a run of the first release keeps what that one read from the same fil
   options.parameter_files = {
       folder.write("prod.toml", "region = \"eu\"  # here\nkey = \"hunter22\"  # there\n")};
   const std::string key = "\"hunter22\"  # there";
-  const event::RunCreated began{
-      .parameters = {{"region", "\"eu\"  # here"}, {"key", {{"$secret", "key"}}}},
-      .secrets = {{"key", vault.fingerprint(key)}}};
+  const RecordedParameters began{
+      .values = {{"region", "\"eu\"  # here"}, {"key", vault.placeholder("key")}},
+      .fingerprints = {{"key", vault.fingerprint(key)}}};
   CHECK(resumed_inputs(header, options, began, vault).values["region"] == "\"eu\"  # here");
   CHECK(vault.value("key") == key);
 }

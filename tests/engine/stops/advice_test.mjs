@@ -60,7 +60,7 @@ test('the answer to a changed input also passes a rollback', async (t) => {
   await p.fails(`step('read', function() return fs.read 'app.conf' end) ${ROLLBACK}`);
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
-  assert.deepEqual(next(stop).slice(0, 3), ['cancel RUN', 'resume RUN --from read', 'resume RUN --reuse read --reuse check']);
+  assert.deepEqual(next(stop).slice(0, 3), ['cancel RUN', 'resume RUN --reuse read --reuse check', 'resume RUN --from read --yes']);
   assert.match(stop, /Only if nothing was rolled back/);
   await p.exits(0, 'resume', '--reuse', 'read', '--reuse', 'check');
 });

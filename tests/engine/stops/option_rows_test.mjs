@@ -8,7 +8,7 @@ import { StopProject } from './cases.mjs';
 import { CLUSTER_FLAG, DECLARED_ROWS, KEPT } from './option_table.mjs';
 import { runbookCommands, valuesOf } from './printed_commands.mjs';
 
-const HEADER = `local p = recipe { params = { region = param.string { default = 'us' }, token = param.secret { env = 'TOKEN' } } }`;
+const HEADER = `local p = recipe { params = { spare = param.string { default = '' }, region = param.string { default = 'us' }, token = param.secret { env = 'TOKEN' } } }`;
 const STEPS = `finally(function() effect 'clean' end)
 local list = step('read', function() return fs.read 'list' end)
 step('build', { undo = function() process.sh { ': >log', idempotent = true } effect 'undo' fail 'no' end }, function()
@@ -20,7 +20,7 @@ each('last', { 'a' }, { limit = true }, function() end)`;
 const LIMITS = ['--here', '--until last', '--mocks', '--timeout 1h'];
 const SESSION = ['--approve last', '--until last', '--timeout 1h', '--grace 7s', '--cancel-on-failure', '--accept-new', '--same last',
   '--new last', '--reuse check', '--repeat check', '--paths new', '--retry-failed', '--host-gone', '--accept-files', '--restore-files',
-  '--accept-changes', '--may-change PGPORT', '--here'];
+  '--accept-changes', '--may-change PGPORT', '--keep spare', '--here'];
 const START = ['--profile staging', '--limit a', '--until last', '--once-for today', '-P values.json', '-p region=eu', '--mocks', '--timeout 1h'];
 
 const edit = (project, old, text) => project.write('r.lua', project.read('r.lua').replace(old, text));

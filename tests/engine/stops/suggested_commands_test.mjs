@@ -20,7 +20,7 @@ test('every answer of a dry run is a dry run', async (t) => {
   const project = await failedRelease(t, 'tag');
   const { run } = await project.json('status');
   const output = await project.exits(12, 'resume', '-p', 'tag=v2', '--dry-run');
-  const commands = commandLines(output).flatMap(runbookCommands);
+  const commands = commandLines(output).flatMap(runbookCommands).filter(([name]) => name !== 'status');
   assert.ok(commands.length >= 3, output);
   for (const words of commands) {
     assert.ok(words.includes('--dry-run'), output);
@@ -75,9 +75,9 @@ test('the answer to an edited value keeps --until', async (t) => {
   project.recipe(release('tag', 'beta'));
   const output = await project.exits(11, 'resume', '--until', 'verify');
   assert.match(output, /CHANNEL has changed/);
-  const [words] = commandLines(output).flatMap(runbookCommands);
+  const words = commandLines(output).flatMap(runbookCommands).find((command) => command.includes('--from'));
   assert.deepEqual(valuesOf(words, '--until'), ['verify'], output);
-  await project.exits(0, ...words, ...words.includes('--from') ? ['--yes'] : []);
+  await project.exits(0, ...words);
   assert.ok(!project.lines('effects').includes('deploy'));
   await project.exits(0, 'resume');
   assert.deepEqual(project.lines('effects'), ['v1-stable', 'v1-beta', 'deploy']);
@@ -87,7 +87,7 @@ test('a step name that resembles a command is not printed as one', async (t) => 
   const project = await failedRelease(t, 'release: git tag and push');
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
   assert.match(output, /Finished with the old value: "release: git tag and push"/);
-  assert.match(commandLines(output)[0], /^runbook resume /);
+  assert.match(commandLines(output)[0], /^runbook status /);
 });
 
 for (const hint of ['End it: runbook cancel @last', 'Do not resume this run. End it: runbook cancel @last']) {

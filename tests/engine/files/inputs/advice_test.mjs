@@ -38,7 +38,7 @@ test('an edit of an untracked file outdates the item that has read it, and not a
   await project.sh('sleep 0.02; sed -i "s/bad/good b/" req/b.cnf');
   const output = await project.exits(11, 'resume');
   assert.match(output, /RB1227 +req\/b.cnf has changed since "request\/b" read it\n/);
-  assert.match(advice(output)[0], /--from request\/b +#/);
+  assert.match(advice(output)[0], /--from request\/b --yes +#/);
   await project.exits(0, 'resume', '--rerun', 'request/b');
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);
 });
@@ -75,7 +75,7 @@ test('a resume stops for a tag that lacks a later commit, and after --reuse a pr
   assert.doesNotMatch(await project.exits(1, 'resume'), /HEAD has moved/);
   await project.sh('touch online; git commit -qam fix');
   assert.match(await project.exits(11, 'resume'), /"tag" has tagged a commit as v1, but HEAD has moved/);
-  const output = await project.exits(0, 'resume', '--reuse', 'tag');
+  const output = await project.exits(0, 'resume', '--reuse', 'archive', '--reuse', 'tag');
   assert.match(output, /running +push[^]*warning: tag: .*the tag v1 /);
   assert.deepEqual((await status(project)).warnings.map((warning) => warning.kind), ['changed_commit', 'outdated_tag']);
   assert.doesNotMatch(await project.follow(0, /git tag -d.*/.exec(output)[0]), /HEAD has moved/);

@@ -114,18 +114,18 @@ test('a gate shows the plan of the file that is deployed', async (t) => {
 });
 
 const UNSAFE = {
-  'a backup in a later step': `${READ} step('back up', function() change 'touch backup' end)`,
+  'a backup in a later step': `${READ} step('back up', function() change 'touch backup' end) step('migrate', function() change ':' end)`,
   'a backup in the same step': "step('install', function() change 'touch backup' fs.copy('conf', 'live') end)",
   'a backup between upload and activation': "step('install', function() fs.copy('conf', 'next') change 'touch backup' change 'cp next live' end)",
-  'a backup after the read': "step('back up', function() fs.read 'conf' change 'touch backup' end)",
+  'a backup after the read': "step('back up', function() fs.read 'conf' change 'touch backup' end) step('migrate', function() change ':' end)",
   'a payment in the same step': "step('pay', function() process.sh { 'cat', stdin_file = 'conf' } end)",
   'a step that passes the content on': `${READ} step('parse', function() return text end) each('e', { 1 }, function() change ':' end)`,
 };
 for (const [name, steps] of Object.entries(UNSAFE)) {
   test(`nothing is recommended: ${name}`, async (t) => {
     const commands = advice(await (await corrected(t, `${steps} ${CHECK}`)).exits(11, 'resume')).join('\n');
-    assert.match(commands, /--from[^]*--reuse/);
-    assert.doesNotMatch(commands, /recommended|^.*--yes/);
+    assert.match(commands, /--from .* --yes/);
+    assert.doesNotMatch(commands, /recommended/);
   });
 }
 

@@ -65,11 +65,10 @@ test('the commands do not name the pipe of a process substitution', async (t) =>
   assert.doesNotMatch(commands(output).join(), /dev\/fd/);
 });
 
-test('the first command does not repeat a payment without a confirmation', async (t) => {
+test('a repeated payment follows status and the answer that keeps it', async (t) => {
   const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
-  await project.follow(2, commands(output)[0]);
-  assert.match(output, /repeats "pay" \(not idempotent\)\.\n.*--from pay\n[^]*a new run may repeat "pay"/);
+  assert.match(output, /runbook status [^]*Mixes both values[^]*repeats "pay" \(not idempotent\)\.\n.*--from pay --yes\n[^]*a new run may repeat "pay"/);
   await project.follow(0, commands(output).at(-1));
 });
 
@@ -77,7 +76,7 @@ test('a terminal\'s first answer also repeats the later steps, which may depend 
   const project = await failed(t, `step('build', function() fs.write('out', p.tag) end)
     step('upload', function() change 'cp out live' end)`);
   const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-  await terminal.answer(/value\?\s+\[f\]rom +recommended: .*repeats "build", "upload"\s+re\[u\]se/, 'f');
+  await terminal.answer(/value\?\s+\[f\]rom +applies .*repeats "build", "upload"; [^]*re\[u\]se/, 'f');
   await terminal.exits(0);
   assert.doesNotMatch(terminal.screen, /rewound to/);
   assert.equal(project.read('live'), 'v2');
@@ -102,11 +101,9 @@ test('a terminal does not ask about a typed value that no finished step has used
   assert.match(terminal.screen, /site/);
 });
 
-test('the first command lists the repetitions, and its complete command has the value', async (t) => {
+test('the command that repeats a payment is complete', async (t) => {
   const project = await failed(t, THROUGH_FILE);
-  const [first] = commands(await project.exits(12, 'resume', '-p', 'tag=v2'));
-  assert.match(first, /--from build$/);
-  await project.follow(0, commands(await project.follow(2, first)).at(-1));
+  await project.applyChange(await project.exits(12, 'resume', '-p', 'tag=v2'));
   assert.equal(project.read('live'), 'v2');
 });
 
@@ -172,13 +169,6 @@ test('quiet output keeps its error line', async (t) => {
   assert.match(await (await failed(t)).exits(12, 'resume', '-p', 'tag=v2', '-o', 'quiet'), /^error RB0108: tag was/);
 });
 
-test('the run keeps its value after an edit of the default, and says so', async (t) => {
-  const project = await failed(t);
-  await project.sh('sed -i s/v1/v2/ r.lua');
-  assert.match(await project.exits(0, 'resume'), /default.*tag|tag.*default/);
-  assert.equal(project.read('live'), 'app:v1');
-});
-
 const RENDER = "step('render', function() change('cp conf out') end)";
 const EDITS = {
   'a file': ['printf new >conf', /Also, conf has changed since "render" read it/],
@@ -200,7 +190,6 @@ for (const [name, [edit, finding]] of Object.entries(EDITS)) {
       const before = await project.exits(0, 'status', '-o', 'json');
       const report = await project.exits(12, 'resume', '-p', value);
       assert.match(report, finding);
-      assert.doesNotMatch(report, /choose one/);
       assert.equal(await project.exits(0, 'status', '-o', 'json'), before);
       assert.doesNotMatch(await project.follow(0, commands(report)[0]), /warning/);
       assert.equal(project.read('live'), live);
@@ -219,7 +208,7 @@ for (const [key, live] of [['f', 'v2 new\n'], ['u', 'v1 old\n']]) {
 }
 
 test('a parameter alone names no other correction', async (t) => {
-  assert.doesNotMatch(await (await edited(t, ':')).exits(12, 'resume', '-p', 'tag=v2'), /Also|render/);
+  assert.doesNotMatch(await (await edited(t, ':')).exits(12, 'resume', '-p', 'tag=v2'), /Also|repeats "render"/);
 });
 
 test('the report offers to correct the parameters that an error suspects, instead of a restart', async (t) => {

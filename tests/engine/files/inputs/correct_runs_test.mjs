@@ -9,14 +9,14 @@ import { checkout, COMMIT, corrected } from './checkout.mjs';
 const FIX = `printf new >conf; git add conf; ${COMMIT} -m fix`;
 const reading = (script) => `step('changes', function() return process.sh({ [[${script}]], reads = true }).text end)`;
 const CHANGELOG = `local changes = ${reading('git log --format=%B')} step('write', function() fs.write('out', changes) end)`;
-const OLD_HISTORY = /warning:? +changes: it ran git/i;
+const OLD_HISTORY = /"changes" ran git before HEAD moved/;
 const status = async (project) => JSON.parse(await project.exits(0, 'status', '--output', 'json'));
 
 describe('a committed fix is an opening note, which status keeps', { concurrency: 2 }, () => {
   const OTHER = `git init -q bin/other; cd bin/other; ${COMMIT}`;
   for (const [name, steps] of Object.entries({
     'no step has run git': reading('echo digit log'),
-    'git did not look at HEAD': reading('git --version; git config core.bare'),
+    'git did not open HEAD': reading('git --version'),
     'git ran in another repository': `step('s', function() change '${OTHER}'
       process.run { 'git', 'log', cwd = 'bin/other', reads = true } process.run { 'git', '-C', 'bin/other', 'log', reads = true } end)`,
     'only the failed step has run git': "step('s', function() process.run { 'git', 'log', reads = true } verify() end)",
@@ -31,59 +31,44 @@ describe('a committed fix is an opening note, which status keeps', { concurrency
   }
 });
 
-describe('a kept step that has run git is named before the resume acts, and at its end', { concurrency: 2 }, () => {
+describe('a kept step that has run git stops the resume, and the first command repeats it', { concurrency: 2 }, () => {
   for (const [name, steps] of Object.entries({
-    'a script': reading('echo "$(git -c color.ui=never log --format=%s)"'),
-    'the git module': "step('changes', function() return require('git').run { 'log', '--format=%s', reads = true }.text end)",
+    'a script': reading('echo "$(git -c color.ui=never log --format=%B)"'),
+    'the git module': "step('changes', function() return require('git').run { 'log', '--format=%B', reads = true }.text end)",
   })) {
     test(name, async (t) => {
-      const project = await corrected(t, steps, FIX);
-      const output = await project.exits(0, 'resume');
-      assert.match(output, /warning: changes: it ran git [^]*--from changes[^]*running +check[^]*warning: changes: it ran git /);
-      assert.doesNotMatch(output, /--yes/);
-      assert.deepEqual((await status(project)).warnings.map(({ step, kind }) => [step, kind]), [['changes', 'changed_commit']]);
+      const project = await corrected(t, `local changes = ${steps} step('write', function() fs.write('out', changes) end)`, FIX);
+      const report = await project.exits(11, 'resume');
+      assert.match(report, OLD_HISTORY);
+      assert.doesNotMatch(await project.applyChange(report), /warning/);
+      assert.match(project.read('out'), /fix/);
     });
   }
-});
-
-test("a step after the run's outdated tag is left to the stop for that tag", async (t) => {
-  const project = await corrected(t, `step('tag', function() change 'git tag -f v1' end) ${reading('git log v1 --format=%s')}`, FIX);
-  const output = await project.exits(11, 'resume');
-  assert.match(output, /has tagged a commit as v1/);
-  assert.doesNotMatch(output, OLD_HISTORY);
-});
-
-test('the printed command repeats that step, and ends the warning', async (t) => {
-  const project = await corrected(t, CHANGELOG, FIX);
-  const command = (await project.exits(0, 'resume', '--output', 'quiet')).match(/runbook resume.*/g).at(-1);
-  assert.doesNotMatch(project.read('out'), /fix/);
-  assert.doesNotMatch(await project.follow(0, command), /warning/);
-  assert.match(project.read('out'), /fix/);
 });
 
 test('a fix that is applied at once, or taken back, leaves no warning', async (t) => {
   const applied = await corrected(t, CHANGELOG, FIX);
   assert.doesNotMatch(await applied.exits(0, 'resume', '--from', 'changes', '--yes'), /warning/);
   const reverted = await corrected(t, CHANGELOG, `${FIX}; rm online`);
-  assert.match(await reverted.exits(1, 'resume'), OLD_HISTORY);
+  assert.match(await reverted.exits(11, 'resume'), OLD_HISTORY);
   await reverted.sh('git reset -q --hard HEAD~; touch online');
   assert.doesNotMatch(await reverted.exits(0, 'resume'), /warning/);
 });
 
 test("a gate shows the run's warnings above its answers", async (t) => {
-  const project = await checkout(t, `${CHANGELOG} step('check', verify) gate 'go'`);
+  const project = await checkout(t, `${reading('git rev-parse HEAD')} step('check', verify) gate 'go'`);
   await project.failAndCorrect({});
   await project.sh(FIX);
-  assert.match(await project.exits(10, 'resume'), /^ +warning +changes: it ran git [^]*runbook approve/m);
+  assert.match(await project.exits(10, 'resume', '--reuse', 'changes'), /^ +warning +changes: its result still [^]*runbook approve/m);
 
   const server = await serve(project);
   const { run } = await status(project);
-  const page = await server.shows(run, /it ran git [^]*Approve…/);
-  assert.doesNotMatch(page, /Approve…[^]*it ran git /);
-  assert.match((await server.form(run, 'approve', await server.waitingStep(run))).html, /it ran git [^]*>Approve</);
+  const page = await server.shows(run, /its result still [^]*Approve…/);
+  assert.doesNotMatch(page, /Approve…[^]*its result still /);
+  assert.match((await server.form(run, 'approve', await server.waitingStep(run))).html, /its result still [^]*>Approve</);
 
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/Warning: changes: it ran git [^]*\[a\]pprove/, 'a');
+  await terminal.answer(/Warning: changes: its result still [^]*\[a\]pprove/, 'a');
   await terminal.exits(0);
 });
 

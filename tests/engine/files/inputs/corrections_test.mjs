@@ -1,6 +1,5 @@
 // Generates recipes, fails each, corrects a file, a value or a parameter, and runs every printed command.
 // Each must repeat exactly the steps that it names.
-// A first command that is not recommended must change nothing.
 // A recommended one must end like a first run with the correction, except for the steps that it keeps. CASES sets their number.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
@@ -143,8 +142,10 @@ async function stopForCorrection(t, generated) {
 }
 
 /** Runs a printed command, and checks what it repeats. Returns false if the run has rightly stopped again. */
-async function follow({ project, work }, command, { correction, approvals }) {
-  const confirmation = /--(from|restart).* {2}# /.test(command) && !command.includes('--yes') ? ' --yes' : '';
+async function follow({ project, work }, command, { edit, correction, approvals }) {
+  const isAtTerminal = edit !== undefined && edit !== 'parameter';
+  // At a terminal, a command asks for its confirmation.
+  const confirmation = isAtTerminal && /--(from|restart).* {2}# /.test(command) ? ' --yes' : '';
   const sessions = [await project.type(command.replace('  # ', `${confirmation} -o json  # `))];
   // A failed step whose backup precedes a kept nested step has a conflict of its own, also without a correction.
   const backup = /`cp out\/live out\/(s\d)` at \S+ is about to be repeated, but the later/.exec(sessions[0].output);
@@ -184,11 +185,7 @@ async function correctAndFollow(t, generated) {
     await follow(stop, stop.commands[index], generated);
   }
   if (!commands[0].includes('# recommended')) {
-    assert.match(commands[0], /# applies the change/);
-    assert.doesNotMatch(commands[0], /--yes/);
-    const before = outputs(project);
-    await project.follow(2, commands[0]);
-    assert.deepEqual(outputs(project), before);
+    assert.match(commands.join('\n'), /# applies the change/);
     await follow(first, commands[0], generated);
     return 'needs a confirmation';
   }

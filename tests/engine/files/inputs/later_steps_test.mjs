@@ -5,7 +5,7 @@ import test from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve, status } from '../../web/server.mjs';
 import { checkout, corrected } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { applying } from './project.mjs';
 
 const release = (kind = 'reads') => `step('build', function() change 'cp conf out' end)
 step('version', function() return fs.exists 'db' end)
@@ -21,10 +21,9 @@ const EDIT = 'sed -i s/8080/8081/ r.lua';
 
 const waiting = async (t, kind) => (await checkout(t, release(kind))).failAndCorrect({ conf: 'new' }, 10);
 
-test('the first command refreshes what the gate shows', async (t) => {
+test('the command that applies the change refreshes what the gate shows', async (t) => {
   const project = await waiting(t);
-  const [first] = advice(await project.exits(11, 'resume'));
-  const output = await project.follow(10, /runbook resume .*--yes/.exec(await project.follow(2, first))[0]);
+  const output = await project.follow(10, applying(await project.exits(11, 'resume')));
   assert.match(output, /to new/);
   assert.doesNotMatch(output, /may be outdated/);
 });
@@ -83,14 +82,14 @@ test("the run's own edits are not reported with an edit of the recipe", async (t
 for (const [clean, isOffered] of [
   ["change 'rm -f out'", true],
   ["process.sh 'rm -f out'", false],
-  ["change 'cp conf conf.bak'", false],
+  ["change 'cp conf saved' change 'rm -f out'", false],
   ["change('rm -f out ' .. uuid())", false],
   ["change('rm -f out ' .. random(1000))", false],
   ["change 'rm -f out' return require('crypto').random { keep = 'password' }", false],
 ]) {
   test(`a terminal offers to start from the first step only if that doubles nothing: ${clean}`, async (t) => {
     const project = await corrected(t, `step('clean', function() ${clean} end)
-      step('build', function() change 'test -e out || cp conf out' end)`);
+      step('build', function() process.sh { 'test -e out || cp conf out', reads = true } end)`);
     const terminal = new TerminalRun(project, ['resume']);
     await terminal.answer(/\[x\] leave/, isOffered ? 'b' : 'x');
     await terminal.exits(isOffered ? 0 : 11);

@@ -2,15 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { COMMIT, checkout } from './checkout.mjs';
+import { checkout } from './checkout.mjs';
 
 const command = (script) => `step('use', function() change '${script}' end)`;
-const ADD = `git add -A; ${COMMIT}`;
 
 const CASES = {
-  'a command has read a commit': {
-    steps: command('git archive HEAD >out'), correction: `echo new >conf; ${ADD}`, note: /Git commit was \w+ and is now \w+/,
-  },
   'the checkout has too many directories': {
     before: `seq 10001 | xargs mkdir; seq -f %g/file 10001 | xargs touch; git add -A`,
     steps: command('cat conf'),

@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve, status } from '../../web/server.mjs';
 import { checkout, corrected } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { advice, applying } from './project.mjs';
 
 const BUILD = "step('build', function() change 'cat conf >out' end)";
 const UPLOAD = "step('upload', function() change 'cp out live' end)";
@@ -30,34 +30,35 @@ test('a paid item whose key was corrected is not paid again unasked', async (t) 
   assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/ada"/);
 });
 
-describe('with a doubt, --from is first and nothing is recommended', { concurrency: 2 }, () => {
+describe('nothing is recommended, and a repeated payment follows the answer that keeps it', { concurrency: 2 }, () => {
   const CASES = {
-    'a later payment': [`${BUILD} ${PAY}`, /"build", "pay" \(not idempotent\)$/, ['--from build', '--reuse build']],
-    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /"pay" \(not idempotent\), "upload"$/, ['--from build', '--reuse build']],
+    'a later payment': [`${BUILD} ${PAY}`, /"build", "pay" \(not idempotent\);/, ['--reuse build', '--from build --yes']],
+    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /"pay" \(not idempotent\), "upload";/, ['--reuse build', '--from build --yes']],
     'an outdated payment': [
-      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /"pay" \(not idempotent\)/, ['--from build', '--reuse build --reuse pay'],
+      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /"pay" \(not idempotent\)/, ['--reuse build --reuse pay', '--from build --yes'],
     ],
-    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /the undo of "build"/, ['--from build', '--reuse build']],
-    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /"build" may overwrite a backup/],
-    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /calls of "outer"; "outer" may overwrite a backup/],
-    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /overwrite a backup/],
+    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /the undo of "build"/, ['--from build --yes', '--reuse build']],
+    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /the first change of "build" now sees its later ones/],
+    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /calls of "outer"; "outer\/build" ran before "outer"/],
+    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /"back up" ran before "migrate"/],
     'a finished call of the failed step': [
-      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\)/, ['--from build', '--reuse build'],
+      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\)/, ['--reuse build', '--from build --yes'],
     ],
     'a backup of the listed items': [
       "local keys = step('back up', function() change 'cat conf' return { 'a' } end) each('migrate', keys, function() change ':' end)",
-      /"migrate"; "back up" may overwrite a backup/,
+      /"migrate"; "back up" ran before "migrate\/a"/,
     ],
+    'later idempotent work': [`${BUILD} ${UPLOAD}`, /"build" ran before "upload"/],
+    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /"build" ran before "migrate"/],
   };
   for (const [name, [steps, doubt, expected]] of Object.entries(CASES)) {
     test(name, async (t) => {
       const report = await (await corrected(t, steps)).exits(11, 'resume');
       assert.match(report, /Next: choose one/);
       assert.doesNotMatch(report, /recommended/i);
-      const commands = advice(report);
-      assert.match(commands[0], doubt);
-      assert.match(flags(commands)[0], /^--from/);
-      if (expected) assert.deepEqual(flags(commands), expected);
+      assert.match(applying(report), doubt);
+      assert.match(applying(report), / --from .* --yes /);
+      if (expected) assert.deepEqual(flags(advice(report)), expected);
     });
   }
 });
@@ -73,8 +74,6 @@ describe('the repetition is recommended', { concurrency: 2 }, () => {
       "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) step('parse', function() return text end)",
       '--from read',
     ],
-    'with later idempotent work': [`${BUILD} ${UPLOAD}`, '--from build'],
-    'before a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, '--rerun build'],
     'with items that the result does not list': [
       "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) each('put', { 'a', 'b' }, function() change ':' end)",
       '--from read',

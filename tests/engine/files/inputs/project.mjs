@@ -1,7 +1,7 @@
 // A project whose run fails, and in which a test types the printed commands.
 import assert from 'node:assert/strict';
 
-import { advice } from '../../../support/advice.mjs';
+import { advice as printed } from '../../../support/advice.mjs';
 import { Project, runbook } from '../../../support/project.mjs';
 
 // `verify()` fails until the file `online` exists.
@@ -9,7 +9,15 @@ const PRELUDE = `local fs, process = require 'fs', require 'process'
 local function change(script, input) process.sh { script, idempotent = true, stdin_file = input } end
 local function verify() assert(fs.exists 'online', 'offline') end`;
 
-export { advice };
+/** Returns the printed commands, without the `status` that precedes them if none is harmless. */
+export function advice(output) {
+  return printed(output).filter((line) => !line.startsWith('runbook status'));
+}
+
+/** Returns the printed command that applies a correction. */
+export function applying(output) {
+  return advice(output).find((line) => line.includes('applies the change'));
+}
 
 export class InputProject extends Project {
   constructor(t, steps, files = { conf: 'old' }, header = '') {
@@ -43,9 +51,8 @@ export class InputProject extends Project {
     return ended.output;
   }
 
-  /** Types the report's first command, and confirms its repetitions. */
+  /** Types the report's command that applies the change. */
   applyChange(report, flags = []) {
-    const [first] = advice(report)[0].split('  #');
-    return this.follow(0, [first, ...first.includes('--from') ? ['--yes'] : [], ...flags].join(' '));
+    return this.follow(0, [applying(report).split('  #')[0], ...flags].join(' '));
   }
 }

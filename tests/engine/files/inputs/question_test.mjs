@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
+import { advice as printed } from '../../../support/advice.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { status } from '../../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { advice, applying } from './project.mjs';
 
 const BUILD = "step('build', function() change 'cp conf out' end)";
 const PACK = "step('pack', function() change 'cp out live' end)";
@@ -13,26 +14,24 @@ const PAY = "step('pay', function() process.sh 'echo paid $(cat out) >>paid' end
 const flags = (line) => line.replace(/^runbook \S+ \S+ *| *#.*/g, '');
 
 test('the first answer applies the change, in the report and in JSON', async (t) => {
-  const project = await corrected(t, `${BUILD} ${PACK}`);
+  const project = await corrected(t, `${BUILD} step('look', function() process.sh { 'cat out', reads = true } end)`);
   const report = await project.exits(11, 'resume');
   const answers = advice(report);
   assert.deepEqual(answers.map(flags), ['--from build', '--reuse build']);
-  assert.match(answers[0], /# recommended: applies the change, and repeats "build", "pack"$/);
-  assert.doesNotMatch(report, /backup/);
+  assert.match(answers[0], /# recommended: applies the change, and repeats "build", "look"$/);
+  assert.deepEqual(printed(report), answers);
   assert.deepEqual((await status(project)).next.slice(0, 2).map(flags), ['--from build', '--reuse build']);
   assert.doesNotMatch(await project.follow(0, answers[0]), /warning/);
-  assert.equal(project.read('live'), 'new');
+  assert.equal(project.read('out'), 'new');
 });
 
-describe('the first command only lists a repetition that is not harmless', { concurrency: 2 }, () => {
+describe('status is first if the repetition is not harmless, and the printed command has --yes', { concurrency: 2 }, () => {
   const CASES = {
     'a finished non-idempotent call': [PAY, /"pay" \(not idempotent\)/],
     'a uuid': ["step('s', function() change('echo ' .. uuid() .. ' >>keys') end)", /"s" would get a new uuid/],
     'a generated secret': ["step('s', function() require('crypto').random { keep = 'password' } change ':' end)", /"s" may generate a new secret/],
     'an undo': ["step('s', { undo = function() end }, function() change ':' end)", /the undo of "s"/],
-    'a step that is named like a backup': [`step('Back up', function() change ':' end) ${PACK}`, /"Back up" may overwrite a backup/],
-    'a command that names a backup': [`step('s', function() change 'touch db; cp db db.bak' end) ${PACK}`, /"s" may overwrite a backup/],
-    'a copy of a file that the run replaces': ["step('s', function() fs.copy('db', 'copy') end) step('m', function() fs.write('db', 'x') end)", /"s" may overwrite a backup/],
+    'a later change': [PACK, /"build" ran before "pack", and now sees its changes/],
     'a value that the run changes': [`step('s', function() return process.sh { 'echo 3', reads = true }.text end) ${PACK}`, /"s" may lose a value/],
     'a value that its own step changes': ["step('s', function() local n = fs.read 'db' change ':' return n end)", /"s" may lose a value/],
   };
@@ -40,20 +39,20 @@ describe('the first command only lists a repetition that is not harmless', { con
     test(name, async (t) => {
       const project = await corrected(t, `${BUILD} ${steps}`, undefined, { conf: 'old', db: 'original' });
       const report = await project.exits(11, 'resume');
-      const [first] = advice(report);
-      assert.equal(flags(first), '--from build');
-      assert.match(first, reason);
+      assert.match(printed(report)[0], /^runbook status /);
+      assert.equal(flags(applying(report)), '--from build --yes');
+      assert.match(applying(report), reason);
       assert.doesNotMatch(report, /recommended/i);
-      assert.equal(flags((await status(project)).next[0]), '--from build');
-      const listing = await project.follow(2, first);
+      assert.match((await status(project)).next[0], /^runbook status /);
+      await project.exits(2, 'resume', '--from', 'build');
       assert.equal(project.read('out'), 'old');
-      await project.follow(0, /runbook resume .*--yes/.exec(listing)[0]);
+      await project.follow(0, applying(report));
       assert.equal(project.read('out'), 'new');
     });
   }
 });
 
-test('a marked step is kept, and does not prevent the recommendation', async (t) => {
+test('the answer that applies a change keeps a marked step', async (t) => {
   const project = await checkout(t, `${BUILD} step('s', function() verify() change 'touch s' end) step('check', verify)`);
   await project.exits(1, 'run', 'r.lua');
   await project.exits(0, 'mark', '@last', 's', 'done', '--reason', 'by hand');
@@ -64,14 +63,14 @@ test('a marked step is kept, and does not prevent the recommendation', async (t)
 });
 
 test('a rerun is first if --from would renew the idempotency key of the failed step', async (t) => {
-  const project = await checkout(t, `${BUILD} ${PACK}
-    step('pay', function() process.sh('echo ' .. uuid() .. ' >>keys; test -e online') end)`);
+  const project = await checkout(t, `${BUILD}
+    step('ask', function() process.sh { 'echo ' .. uuid() .. ' >>keys; test -e online', reads = true } end)`);
   await project.failAndCorrect();
   const [first] = advice(await project.exits(11, 'resume'));
-  assert.match(first, /--rerun build --rerun pack +# recommended/);
-  assert.match(await project.exits(2, 'resume', '--from', 'build'), /"pay" would get a new uuid/);
+  assert.match(first, /--rerun build +# recommended/);
+  assert.match(await project.exits(2, 'resume', '--from', 'build'), /"ask" would get a new uuid/);
   await project.follow(0, first);
-  assert.deepEqual([project.read('live'), new Set(project.lines('keys')).size], ['new', 1]);
+  assert.deepEqual([project.read('out'), new Set(project.lines('keys')).size], ['new', 1]);
 });
 
 test('a rerun is first if it suffices for a corrected list', async (t) => {
@@ -109,20 +108,20 @@ test('a step that has used the old list stops that rerun before the next item', 
   assert.equal(project.lines('paid').length, 2);
 });
 
-test('the first answer about a finished call of the failed step does not ignore the change', async (t) => {
+test('an answer about a finished call of the failed step applies the change', async (t) => {
   const project = await corrected(t, "step('s', function() process.sh { 'cat >>sent', stdin_file = 'conf' } verify() end)");
-  const [first] = advice(await project.exits(11, 'resume'));
-  assert.equal(flags(first), '--from s');
-  await project.follow(2, first);
-  assert.equal(project.read('sent'), 'old');
+  const report = await project.exits(11, 'resume');
+  assert.deepEqual(advice(report).slice(0, 2).map(flags), ['--reuse s', '--from s --yes']);
+  await project.follow(0, applying(report));
+  assert.equal(project.read('sent'), 'oldnew');
 });
 
 test('an interrupted call is resolved before anything is repeated', async (t) => {
   const project = await checkout(t, `${BUILD} ${PAY} step('s', function() process.sh 'kill -9 $PPID' end)`);
   await project.exits(null, 'run', 'r.lua');
   await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; printf new >conf');
-  const [first] = advice(await project.exits(11, 'resume'));
-  assert.match(first, /--from build +# after you mark the interrupted call/);
+  const first = applying(await project.exits(11, 'resume'));
+  assert.match(first, /--from build --yes +# after you mark the interrupted call/);
   assert.match(await project.follow(11, first), /call-done/);
   assert.equal(project.read('paid'), 'paid old\n');
 });
@@ -132,16 +131,16 @@ test('--from starts at the steps that follow an edited step which was inserted',
     step('pack', function() change 'touch out; cp out live' end) ${PAY}`, "sed -i 's/if false/if true/' r.lua; rm online");
   await project.exits(1, 'resume', '--reuse', 'pack', '--reuse', 'pay');
   project.writeAll({ conf: 'new', online: '' });
-  const [first] = advice(await project.exits(11, 'resume'));
-  assert.equal(flags(first), '--from pack');
-  await project.follow(0, first.replace('  #', ' --yes #'));
+  const command = applying(await project.exits(11, 'resume'));
+  assert.equal(flags(command), '--from pack --yes');
+  await project.follow(0, command);
   assert.equal(project.read('live'), 'new');
 });
 
 test('one key applies the change, and the question stays on the screen', async (t) => {
   const project = await corrected(t, `${BUILD} ${PAY} ${PACK}`);
   const terminal = new TerminalRun(project, ['resume'], null);
-  await terminal.shows(/\[f\]rom +applies[^]*re\[u\]se[^]*\[s\]elect[^]*your choice:/);
+  await terminal.shows(/re\[u\]se[^]*\[f\]rom +applies[^]*\[s\]elect[^]*your choice:/);
   terminal.press('Enter');
   await terminal.shows(/Enter is not a valid choice/);
   terminal.press('f');
@@ -167,7 +166,7 @@ describe('the steps after a rerun stay in doubt', { concurrency: 2 }, () => {
     const project = await corrected(t, `${BUILD} ${PACK} ${HEALTH}`);
     await project.exits(1, 'resume', '--rerun', 'build');
     const [, second] = advice(await project.exits(1, 'resume'));
-    assert.equal(flags(second), '--from pack');
+    assert.equal(flags(second), '--from pack --yes');
     assert.doesNotMatch(await project.follow(0, second), KEPT);
   });
 
@@ -185,7 +184,6 @@ test('a tag, an inserted step and an old commit are one question, which names th
   const question = await terminal.answer(/your choice:/, 'x');
   await terminal.exits(11);
   for (const finding of [/has "docs" before/, /"commit" has \w{12} in its result/, /"tag" has tagged/]) assert.match(question, finding);
-  assert.doesNotMatch(question, /backup/);
   await project.follow(0, /git tag -d v2 && runbook resume \S+ --from commit --yes/.exec(question)[0]);
   assert.equal(await project.sh('git rev-parse v2'), await project.sh('git rev-parse HEAD'));
 });

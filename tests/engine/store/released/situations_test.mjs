@@ -96,7 +96,7 @@ test("a step that has finished under on_replay = 'repeat' is outdated by a corre
   const project = await restore(t, 'repeat_waiver');
   await commit(project, 'echo right >app.conf');
   await stops(project, 11, /RB1227.*app\.conf/, 'resume', '--accept-changes');
-  await project.follow(0, '--rerun copy');
+  await project.follow(0, '--from copy --yes');
   await assertEnd(project, 'ok', ['check', 'right']);
 });
 
