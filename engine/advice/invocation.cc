@@ -17,7 +17,7 @@ struct KeptOptions {
 
 // Released versions have printed and stored these orders.
 constexpr std::array<KeptOptions, 14> kKeptOptions{{
-    {CommandUse::plain, "resume", "--here --until --from --mocks --dry-run *"},
+    {CommandUse::plain, "resume", "--here --until --allow-unknown-step --from --mocks --dry-run *"},
     {CommandUse::plain, "undo", "--here --mocks --dry-run *"},
     {CommandUse::plain, "cancel", "--here --mocks *"},
     {CommandUse::plain, "rewind", "* --mocks"},
@@ -25,21 +25,24 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
     // A cancel rejects most options of the command that has started it.
     {CommandUse::repeat, "cancel", "--may-change --accept-changes --mocks *"},
     {CommandUse::repeat, "",
-     "--approve --step --until --paths --timeout --grace --cancel-on-failure --rerun --reuse "
+     "--approve --step --until --allow-unknown-step --paths --timeout --grace --cancel-on-failure "
+     "--rerun --reuse "
      "--repeat --limit --retry-failed --accept-new --host-gone --accept-files --restore-files "
      "--accept-changes --from --same --new --may-change --except --include-failed --despite -P -p "
      "--here "
      "--on --update --mocks --dry-run *"},
     {CommandUse::new_values, "", "-P -p --mocks *"},
     {CommandUse::after_session, "",
-     "--approve --step --until --timeout --grace --cancel-on-failure --reuse --repeat "
+     "--approve --step --until --allow-unknown-step --timeout --grace --cancel-on-failure --reuse "
+     "--repeat "
      "--accept-new --same --new --include-failed *"},
-    {CommandUse::start, "", "--profile --limit --until --once-for -P -p * --on --mocks --dry-run"},
+    {CommandUse::start, "",
+     "--profile --limit --until --allow-unknown-step --once-for -P -p * --on --mocks --dry-run"},
     {CommandUse::start_beside, "",
-     "* --profile --limit --until --once-for -P -p --on --mocks --dry-run"},
+     "* --profile --limit --until --allow-unknown-step --once-for -P -p --on --mocks --dry-run"},
     {CommandUse::start_again, "", "--limit -p * --once-for --profile --on --mocks --dry-run"},
     {CommandUse::start_record, "", "--profile -P -p *"},
-    {CommandUse::replace, "", "* --limit --until --on --mocks --once-for"},
+    {CommandUse::replace, "", "* --limit --until --allow-unknown-step --on --mocks --once-for"},
 }};
 
 constexpr std::array<std::string_view, 10> kRepeatableOptions{

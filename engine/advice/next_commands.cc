@@ -13,6 +13,7 @@
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 
@@ -92,6 +93,12 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
   if (error.code == Code::step_renamed && !string_field(error.detail, "step").empty()) {
     return error.detail.contains("payment_step") ? steps_for_former_payment(error, run)
                                                  : steps_for_renamed(error, run);
+  }
+  if (error.code == Code::step_not_found && error.detail.contains(kUntilGone)) {
+    Suggestion status{"status", run, "lists the steps that --until can name instead"};
+    status.is_choice = true;
+    return {status, Suggestion{"resume", run, "runs to the end of the recipe"}.with(
+                        "--until " + std::string(kWholeRecipe))};
   }
   if (error.code == Code::parameters_changed) {  // without names, the second is a duplicate
     return {continuation(state, run, "continues after you restore the old value"),

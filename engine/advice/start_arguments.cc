@@ -7,7 +7,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/journal/loops/loop_records.h"
-#include "engine/journal/records/session_context.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -32,9 +32,8 @@ Invocation recorded_invocation(const RunState& state) {
   if (const std::string limit = recorded_limit(state); !limit.empty()) {
     options.push_back(option_with_value("--limit", limit));
   }
-  if (const auto context = recorded_context(state);
-      context && context->options && context->options->contains("--until")) {
-    options.push_back(option_with_value("--until", context->options->at("--until")));
+  if (const std::string until = recorded_until(state); !until.empty()) {
+    options.push_back(option_with_value("--until", until));
   }
   if (runs_on_cluster(state) || is_force_cancelled_on_cluster(state)) {
     options.push_back(option_with_value("--on", state.submission->cluster));

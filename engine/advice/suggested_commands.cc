@@ -9,7 +9,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/records/session_context.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -60,23 +60,16 @@ bool is_rewound(const RunState& state, const std::string& path) {
   });
 }
 
-/// Returns the step of the session's --until; empty if it had none, or if that has taken effect.
-std::string pending_until(const RunState& state) {
-  const auto context = recorded_context(state);
-  if (!context || !context->options || !context->options->contains("--until") || state.cancel) {
-    return {};
-  }
-  if (is_submitted(state)) {
+/// Returns the pending --until, or the one whose step a rewind has discarded since.
+std::string suggested_until(const RunState& state) {
+  if (state.cancel || is_submitted(state)) {
     return {};  // a resume without options keeps all those of the job
   }
-  std::string until = context->options->at("--until");
-  const StepState* step = state.find_step(until);
-  // The exit code is 2 if there is no such step, and if --limit has matched nothing.
-  const bool is_unknown =
-      state.exit == 2 && Error::from_json(state.error).code != Code::limit_unmatched;
-  const bool has_stopped = !state.session_open && state.phase == RunPhase::interrupted &&
-                           ((state.exit == 0 && !is_rewound(state, until)) || is_unknown);
-  return has_stopped || (step != nullptr && has_result(step->state)) ? "" : until;
+  if (std::string pending = pending_until(state); !pending.empty()) {
+    return pending;
+  }
+  std::string until = recorded_until(state);
+  return !until.empty() && is_rewound(state, until) ? until : std::string();
 }
 
 /// A session that only stopped for an answer has not used its --cancel-on-failure yet. A resume
@@ -192,7 +185,7 @@ std::string render_suggestions(std::string_view text, const SuggestionContext& c
 
 SuggestionContext kept_options(const RunState& state, const std::string& run) {
   SuggestionContext context{.run = run};
-  if (std::string until = pending_until(state); !until.empty()) {
+  if (std::string until = suggested_until(state); !until.empty()) {
     context.kept.push_back({"--until", std::move(until)});
   }
   if (!state.created.mocked.is_null()) {

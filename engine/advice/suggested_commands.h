@@ -44,8 +44,7 @@ void complete_hint(Error& error, const SuggestionContext& context, const StepTit
 std::string render_suggestions(std::string_view text, const SuggestionContext& context,
                                const StepTitles& titles = {});
 
-/// Keeps --until if the session stopped before it reached that step, and --mocks if the run is
-/// mocked.
+/// Keeps --until unless a session has stopped for it, and --mocks if the run is mocked.
 SuggestionContext kept_options(const RunState& state, const std::string& run);
 /// Returns a `resume` with those options and its own, for a warning or a note.
 CommandLine recorded_resume(const RunState& state, const std::string& run,

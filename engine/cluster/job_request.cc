@@ -98,7 +98,8 @@ JobRequest JobRequest::from_json(const Json& request) {
           .consented_sessions = request.value("consented_sessions", 0U),
           .settings = request.value("settings", std::map<std::string, std::string>()),
           .git = request.value("git", Json()),
-          .checkout = request.value("checkout", Json())};
+          .checkout = request.value("checkout", Json()),
+          .until = string_field(request, "until")};
 }
 
 Json JobRequest::to_json() const {
@@ -113,6 +114,9 @@ Json JobRequest::to_json() const {
   }
   if (!checkout.is_null()) {
     request["checkout"] = checkout;
+  }
+  if (!until.empty()) {
+    request["until"] = until;
   }
   if (!git.is_null()) {
     request["git"] = git;

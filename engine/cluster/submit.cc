@@ -16,6 +16,7 @@
 #include "engine/cluster/lost_jobs.h"
 #include "engine/cluster/submitted_files.h"
 #include "engine/journal/load.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/kept_fingerprints.h"
@@ -179,7 +180,8 @@ FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher&
                       .flags = encrypt_flags(*context.store.shared(), session_flags(options)),
                       .paths = draft.paths,
                       .git = inspect_git(options.root),
-                      .checkout = working_directory_ids(options)});
+                      .checkout = working_directory_ids(options),
+                      .until = options.until});
   record_submitted_run(context, draft, first, archive);
   context.print(fmt::format("Recorded {}.", archive_summary(files)));
   create_job(context, launcher, draft.id, first);
@@ -203,9 +205,10 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   check_resubmission(context, options, continues);
   auto differences = cluster_setting_differences(state, launcher.settings());
   if (kind == Resubmission::after_input) {
-    if (!continues) {  // the job would lose options such as --until
-      const auto dropped = context_differences(recorded_context(state).value_or(SessionContext()),
-                                               {.options = SessionContext::Values()});
+    if (!continues) {  // the job would lose options such as --timeout
+      auto dropped = context_differences(recorded_context(state).value_or(SessionContext()),
+                                         {.options = SessionContext::Values()});
+      std::erase_if(dropped, [](const auto& option) { return option.name == "--until"; });
       differences.insert(differences.end(), dropped.begin(), dropped.end());
     }
     reject_answer_obstacles(state, {.differences = differences, .marked = marked});
@@ -218,6 +221,7 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
     context.print(fmt::format("The new job keeps the options of job {}.", previous->job));
   }
   request.is_attended = options.is_attended;
+  request.until = options.until.empty() ? pending_until(state) : options.until;
   request.consented_sessions =
       std::max(request.consented_sessions, std::min(options.consented_sessions, state.sessions));
   if (!continues) {

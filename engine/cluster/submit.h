@@ -30,7 +30,7 @@ FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher&
 enum class Resubmission {
   resume,       ///< without new flags, the job keeps those of a job that has not finished
   update,       ///< also records the local files
-  after_input,  ///< the job keeps the previous job's flags, such as --until
+  after_input,  ///< the job keeps the previous job's flags, such as --timeout
 };
 
 /// Submits the next job of `options.run`, and removes the job that it supersedes. A run that was

@@ -10,5 +10,5 @@ runbook_library(runbook_journal HOT
     waits/earlier_decisions.cc waits/self_approval.cc waits/open_requests.cc records/session_context.cc records/replay_warning.cc
     records/input_records.cc records/input_changes.cc records/backup_names.cc
     stops/rollbacks.cc waits/expired_questions.cc stops/other_commit.cc step_titles.cc
-    stops/stop_rows.cc stops/stop_table.cc stops/failed_command.cc permitted_commands.cc expected_steps.cc
+    stops/stop_rows.cc stops/stop_table.cc stops/failed_command.cc permitted_commands.cc expected_steps.cc pending_until.cc
   LINK runbook_store runbook_io)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string_view>
 
@@ -34,6 +35,32 @@ bool matches_outline_path(std::string_view pattern, std::string_view path) {
     }
   }
   return false;
+}
+
+struct OutlineRange {
+  std::size_t first = 0, last = 0;
+};
+
+/// Returns the entries at and below a path. Computed names count only if no literal one matches.
+std::optional<OutlineRange> outline_range(const RecipeOutline& outline, std::string_view path) {
+  const bool is_literal = names_step(outline, path);
+  std::optional<OutlineRange> range;
+  for (std::size_t index = 0; index < outline.steps.size(); ++index) {
+    for (std::string_view part = outline.steps[index].path; !part.empty();
+         part = parent_path(part)) {
+      if (is_literal ? part == path : matches_outline_path(part, path)) {
+        range = OutlineRange{range ? range->first : index, index};
+      }
+    }
+  }
+  return range;
+}
+
+bool is_outline_loop(const RecipeOutline& outline, std::string_view path) {
+  return std::ranges::any_of(outline.steps, [path](const RecipeOutline::Step& step) {
+    return (step.function == "each" || step.function == "parallel") &&
+           matches_outline_path(step.path, path);
+  });
 }
 
 /// How far a run has got with each step of an outline.
@@ -186,6 +213,33 @@ class OutlineProgress {
 };
 
 }  // namespace
+
+bool names_step(const RecipeOutline& outline, std::string_view path) {
+  return std::ranges::any_of(
+      outline.steps, [path](const RecipeOutline::Step& step) { return is_under(step.path, path); });
+}
+
+bool may_have_step(const RecipeOutline& outline, std::string_view path) {
+  return outline_range(outline, path) || is_outline_loop(outline, parent_path(path));
+}
+
+bool is_placed_after(const RecipeOutline& outline, std::string_view step, std::string_view other) {
+  if (is_under(step, other) || is_under(other, step)) {
+    return false;
+  }
+  while (!is_under(other, parent_path(step))) {
+    step = parent_path(step);
+  }
+  while (parent_path(other) != parent_path(step)) {
+    other = parent_path(other);
+  }
+  if (!parent_path(step).empty() && is_outline_loop(outline, parent_path(step))) {
+    return false;
+  }
+  const std::optional<OutlineRange> later = outline_range(outline, step);
+  const std::optional<OutlineRange> earlier = outline_range(outline, other);
+  return later && earlier && later->first > earlier->last;
+}
 
 bool expects_more_steps(const RunState& state) {
   return !state.finished && !state.cancel && !is_being_undone(state);

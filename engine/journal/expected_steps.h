@@ -24,6 +24,13 @@ struct RecipeOutline {
   bool has_finally = false;
 };
 
+/// Returns whether the outline has this path without a computed part, or a step below it.
+bool names_step(const RecipeOutline& outline, std::string_view path);
+/// Returns whether a name of the outline, or an item of one of its loops, can match the path.
+bool may_have_step(const RecipeOutline& outline, std::string_view path);
+/// Returns whether the outline has `step` only after `other`. The items of a loop have no order.
+bool is_placed_after(const RecipeOutline& outline, std::string_view step, std::string_view other);
+
 struct ExpectedSteps {
   struct Step {
     std::string path{};

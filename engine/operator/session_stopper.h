@@ -29,7 +29,7 @@ class SessionStopper {
 
   OperatorDialog& dialog_;
   std::optional<Error> cause_;
-  decltype(Session::before_attempt) next_hook_;  ///< of --step and --until
+  decltype(Session::before_attempt) next_hook_;  ///< of --step
 };
 
 }  // namespace runbook

@@ -9,6 +9,7 @@
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
 #include "engine/journal/load.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/operator/cancelling.h"
@@ -109,6 +110,18 @@ void print_differences(const std::vector<ContextDifference>& differences, const 
   }
 }
 
+void inherit_until(const RunState& state, RunOptions& options, RunReporter& reporter,
+                   bool is_first) {
+  if (options.purpose != Purpose::run || !options.until.empty()) {
+    return;
+  }
+  options.until = pending_until(state);
+  if (is_first && !options.until.empty()) {
+    reporter.notice(fmt::format("the run still stops after {}; to lift that, pass --until {}",
+                                shown_step(state, options.until), kWholeRecipe));
+  }
+}
+
 bool is_correction_stop(const RunReport& report) {
   return report.error &&
          std::ranges::any_of(conflicts_in_error(*report.error), [](const OpenConflict& one) {
@@ -135,6 +148,7 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   if (options.purpose == Purpose::run && state.cancel) {
     return {.next = Next::cancel, .rerun = options.rerun, .lock = std::move(run->opened.lock)};
   }
+  inherit_until(state, options, context.reporter, is_first);
   if (is_first && options.submission == 0) {  // a job ignores those flags
     reject_self_approval_flags(state, options);
   }
@@ -275,6 +289,9 @@ RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOption
     }
     options.run = session.report.run.empty() ? options.run : session.report.run;
     options.rerun = std::move(session.rerun);
+    if (session.has_begun && options.until != kWholeRecipe) {
+      options.until.clear();  // the next session inherits it, under its current name
+    }
     if (session.next == Next::cancel) {
       options.purpose = Purpose::cancel;
       options.accept_changes = false;  // the cancel uses the sources that the run has stored

@@ -54,6 +54,7 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
   dialog_ = std::make_unique<OperatorDialog>(parts_, context.reporter);
   questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
   confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
+  until_ = std::make_unique<UntilLimit>(parts_.session, options);
   targets_ = std::make_unique<TargetConfirmation>(*dialog_, run_->globals);
   stopper_ = std::make_unique<SessionStopper>(*dialog_);
   inbox_ = std::make_unique<Inbox>(parts_, *dialog_, *stopper_);
@@ -101,8 +102,7 @@ Task<void> RunningSession::drive() {
     }
   }
   RunReport& report = result_.report;
-  if (std::optional<Error> missed = confirmation_->missed_until();
-      missed && report.phase == RunPhase::ok) {
+  if (std::optional<Error> missed = until_->missed(); missed && report.phase == RunPhase::ok) {
     report.exit = code_info(missed->code).exit;  // of the command: the run itself is done
     report.error = std::move(missed);
   }
@@ -264,8 +264,8 @@ void RunningSession::on_idle() {
   }
   const RunState& state = parts_.journal.state();
   RunReport report{.phase = RunPhase::interrupted, .exit = 0, .error = std::nullopt};
-  if (confirmation_->is_until_reached()) {
-    report.error = confirmation_->missed_until();
+  if (until_->is_reached()) {
+    report.error = until_->missed();
     if (report.error) {
       report.exit = code_info(report.error->code).exit;
     }
@@ -286,11 +286,11 @@ void RunningSession::on_idle() {
 Task<void> RunningSession::decide() {
   const RunReport& report = result_.report;
   dialog_->end_recipe();
-  if (result_.has_begun && report.phase == RunPhase::interrupted &&
-      confirmation_->is_until_reached() && !confirmation_->missed_until()) {
+  if (result_.has_begun && report.phase == RunPhase::interrupted && until_->is_reached() &&
+      !until_->missed()) {
     co_await parts_.journal.durable();  // so that the notice follows the lines of the last steps
     context_.reporter.notice(fmt::format("stopped after {} (--until)",
-                                         shown_step(parts_.journal.state(), options_.until)));
+                                         shown_step(parts_.journal.state(), until_->step())));
   }
   if (report.phase == RunPhase::ok || report.phase == RunPhase::waiting) {
     questions_->report_unused_flags();

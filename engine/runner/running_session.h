@@ -12,6 +12,7 @@
 #include "engine/operator/session_stopper.h"
 #include "engine/operator/step_confirmation.h"
 #include "engine/operator/target_confirmation.h"
+#include "engine/operator/until_limit.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/new_results.h"
 #include "engine/session/prepared_run.h"
@@ -71,6 +72,7 @@ class RunningSession {
   std::unique_ptr<OperatorDialog> dialog_;
   std::unique_ptr<PendingQuestions> questions_;
   std::unique_ptr<StepConfirmation> confirmation_;
+  std::unique_ptr<UntilLimit> until_;
   std::unique_ptr<TargetConfirmation> targets_;
   std::unique_ptr<SessionStopper> stopper_;
   std::unique_ptr<Inbox> inbox_;

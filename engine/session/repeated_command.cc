@@ -1,5 +1,6 @@
 #include "engine/session/repeated_command.h"
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/exact_duration.h"
 #include "engine/base/text/valid_text.h"
+#include "engine/journal/pending_until.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/session_options.h"
 
@@ -32,6 +34,21 @@ struct TypedOptions {
     add(exact_duration(duration.value_or(std::chrono::milliseconds())));
   }
 };
+
+/// Returns whether the error is answered by `mark` or `skip`, which know nothing of the options of
+/// the rejected command.
+bool needs_decision_first(const Error& error) {
+  const auto is_decision = [](const auto& part) {
+    const auto* command = std::get_if<CommandLine>(&part);
+    return command != nullptr && (command->command == "mark" || command->command == "skip");
+  };
+  const Advice* advice = current_advice(error);
+  return advice != nullptr &&
+         (std::ranges::any_of(advice->text.parts, is_decision) ||
+          std::ranges::any_of(advice->answers, [&](const Advice::Answer& answer) {
+            return std::ranges::any_of(answer.commands, is_decision);
+          }));
+}
 
 }  // namespace
 
@@ -81,6 +98,7 @@ void complete_rejection(Error& error, const RunOptions& options) {
   if (options.purpose != Purpose::run) {
     invocation = invocation.without("--until");
   }
+  const CommandLine repeated = repeated_command(invocation);
   // Only a resume without --from can resolve an open call, or finish a cancel.
   if (error.code == Code::outcome_unknown || error.code == Code::run_finished) {
     invocation = invocation.without("--from");
@@ -93,11 +111,14 @@ void complete_rejection(Error& error, const RunOptions& options) {
                           .run = options.run,
                           .kept = invocation.options});
   }
+  if (options.purpose == Purpose::run && !repeated.options.empty() && needs_decision_first(error)) {
+    add_answer(error, {"then repeat this command", {repeated}});
+  }
 }
 
 std::map<std::string, std::string> context_options(const RunOptions& options) {
   std::map<std::string, std::string> flags;
-  if (!options.until.empty()) {
+  if (!options.until.empty() && options.until != kWholeRecipe) {
     flags["--until"] = valid_text(options.until);
   }
   if (options.timeout) {

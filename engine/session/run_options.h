@@ -94,7 +94,8 @@ struct RunOptions {
   std::vector<std::string> approve;  ///< --approve STEP
   std::vector<std::string> answers;  ///< --answer STEP.field=value, as typed
   bool confirm_steps = false;        ///< --step
-  std::string until;                 ///< --until STEP: stop after it
+  std::string until;                 ///< --until STEP: stop after it; may be kWholeRecipe
+  bool allow_unknown_step = false;   ///< --allow-unknown-step
 
   std::optional<std::chrono::milliseconds> timeout;  ///< --timeout
   std::chrono::milliseconds grace{30'000};     ///< --grace: for once calls when a sibling fails
@@ -109,7 +110,8 @@ struct RunOptions {
   /// Called when a session starts to execute the recipe, with the run's recorded findings. May be
   /// empty.
   std::function<RecipeCheck(const RunOptions&, const std::vector<std::string>&)> check_recipe;
-  FindExpectedSteps expected_steps{};  ///< for questions at a terminal; may be empty
+  FindExpectedSteps expected_steps{};        ///< for questions at a terminal; may be empty
+  std::function<RecipeOutline()> outline{};  ///< for --until; may be empty
 
   // Of tests
   std::filesystem::path files;  ///< relative paths of parameters and calls start here; empty: root

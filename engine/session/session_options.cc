@@ -13,7 +13,8 @@ std::span<const SessionOption> session_option_table() {
       {"--step", &RunOptions::confirm_steps, "", kLasting, "",
        "prompt before each step and each call with a side effect"},
       {"--until", &RunOptions::until, "until", kLasting, "STEP",
-       "stop after this step; the run can be resumed"},
+       "stop after this step; a resume keeps the option until the run has stopped there, and / "
+       "lifts it"},
       {"--paths", &RunOptions::paths, "paths", kLasting, "WHERE",
        "if the project has moved, choose whether recorded paths refer to the old or the new "
        "location, or whether only path parameters follow",
@@ -49,6 +50,7 @@ std::span<const SessionOption> session_option_table() {
       {"--accept-changes", &RunOptions::accept_changes, "accept_changes", kLasting, "",
        "continue although the run belongs to another commit, a later run has succeeded, or the "
        "recipe differs from that in the previous working directory"},
+      {"--allow-unknown-step", &RunOptions::allow_unknown_step, "allow_unknown_step"},
       {"--from", &RunOptions::from, "", kOneSession},
       {"--same", &RunOptions::as_same, "same"},
       {"--new", &RunOptions::as_new, "new"},

@@ -27,6 +27,7 @@
 #include "engine/journal/notices/notice.h"
 #include "engine/journal/progress.h"
 #include "engine/journal/stops/open_conflicts.h"
+#include "engine/step/expected_requests.h"
 #include "engine/step/first_action.h"
 #include "engine/step/loops/item_names.h"
 #include "engine/step/options.h"
@@ -133,6 +134,11 @@ struct Session {
   std::function<Task<void>(const std::string& path, CancelPtr cancel)> ask;
   /// Called when the recipe reaches a step, group or loop, even one with a recorded end.
   std::function<void(const std::string& path)> on_reached;
+  /// Called when the records at and below `from` have moved to `to`.
+  std::function<void(const std::string& from, const std::string& to)> on_renamed;
+  /// Returns whether this session must neither start nor recover the step.
+  std::function<bool(const std::string& path)> is_held;
+  LookAhead look_ahead;
   /// Called before each attempt of a step: may wait, skip the step, or stop the session. `cancel`:
   /// what is around the step ends.
   std::function<Task<void>(const std::string& path, Kind kind, CancelPtr cancel)> before_attempt;

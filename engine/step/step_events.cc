@@ -94,6 +94,9 @@ void record_rename(Session& session, const std::string& path, const std::string&
   const std::uint32_t attempt = old == nullptr ? 1 : std::max(old->attempts, std::uint32_t{1});
   session.journal.append(std::move(marked), path, attempt);
   session.view.requested.insert(session.state().find_step(from), from);
+  if (session.on_renamed) {
+    session.on_renamed(from, path);
+  }
 }
 
 void stop_at(const std::string& path, Error error) {

@@ -63,6 +63,13 @@ Task<void> give_loop_a_turn(Session& session) {
   }
 }
 
+/// Waits until the session or the enclosing step ends, and then throws Cancelled.
+Task<void> hold_step(Session& session, CancelPtr cancel) {
+  const WaitingSteps::PersonWait waiting(session.waiting);
+  Latch never(session.loop);
+  co_await never.wait(std::move(cancel));
+}
+
 /// Runs a step inside another one, to which its failure is like that of a call.
 Task<RawJson> run_nested(Session& session, const Scope& outer, const std::string& path,
                          const StepSpec& spec, const Body& body) {
@@ -127,13 +134,18 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
       co_await give_loop_a_turn(session);
       continue;
     }
+    const auto* execute = std::get_if<Execute>(&action);
+    if (execute != nullptr && !spec.is_restricted &&
+        skip_in_decided_group(session, path, execute->attempt - 1)) {
+      continue;
+    }
+    if (session.is_held && session.is_held(path)) {  // before a probe, which may resend a payment
+      co_await hold_step(session, outer.cancel);
+    }
     if (auto* refused = std::get_if<Refuse>(&action)) {
       stop_at(path, std::move(refused->error));
     }
-    if (const auto* execute = std::get_if<Execute>(&action)) {
-      if (!spec.is_restricted && skip_in_decided_group(session, path, execute->attempt - 1)) {
-        continue;
-      }
+    if (execute != nullptr) {
       if (execute->body_changed) {
         session.view.changed.insert(path);
       }

@@ -83,11 +83,11 @@ end
 --- Returns 'ok' and the step's result, or 'failed' or 'tolerated' and its error.
 local function request(path, options, snapshot, fn, ...)
   local policy = options and options.on_replay or on_replay
-  local is_wanted, has_wanted_steps = native.wanted(path)
+  local is_wanted, has_wanted_steps, _, is_new = native.wanted(path)
   if is_wanted and fn and native.report(path, snapshot(), policy) then
     finish 'done'
   end
-  if has_wanted_steps and fn then
+  if (has_wanted_steps or is_new and path ~= item_path) and fn then
     enter(path, policy, fn, ...) -- after an error, its remaining steps are reported as not compared
   end
   local status, value = native.result(path)
@@ -101,7 +101,7 @@ end
 
 function host.step(name, options, fn)
   local path = native.path(scope, name)
-  native.reach(path, item_path, options and options.renamed_from)
+  native.reach(path, item_path, options and options.renamed_from, fn)
   local status, value, is_pending = request(path, options, function()
     return capture.snapshot(fn)
   end, fn)
@@ -116,7 +116,16 @@ function host.question(_, name, _, options)
   return host.step(name, { renamed_from = options and options.renamed_from }, function() return options end)
 end
 
-function host.group(name, fn)
+function host.sleep(name)
+  if native.is_listing then
+    native.reach(native.path(scope, name), item_path)
+  end
+end
+
+function host.group(name, fn, options)
+  if native.is_listing then
+    native.reach(native.path(scope, name), item_path, options and options.renamed_from)
+  end
   return raising(enter(native.path(scope, name), on_replay, fn))
 end
 
@@ -129,7 +138,8 @@ function host.fan_out(name, options, _, _, keys, items, fn, renamed_from, rollou
   for index, key in ipairs(keys) do
     local item = items[index]
     item_path = native.path(loop, key, true)
-    native.reach(item_path, item_path, renamed_from)
+    local old_key = type(renamed_from) == 'table' and renamed_from[index]
+    native.reach(item_path, item_path, old_key or renamed_from ~= nil, fn or item)
     local status, value = request(item_path, options, function()
       shared = fn and shared or capture.snapshot(fn or item)
       return native.node('item', { '*', shared, 'item', capture.snapshot(uses_item and item) })
@@ -163,7 +173,7 @@ function host.run_recipe(recipe, parameters, options)
   if path == native.path(scope, '') then -- a new call, which is usually named after its file
     path = native.path(scope, (tostring(recipe):match '[^/]*$':gsub('%.lua$', '')))
   end
-  native.reach(path, item_path, options and options.renamed_from)
+  native.reach(path, item_path, options and options.renamed_from, nil, true)
   if native.wanted(path) and native.report(path, capture.snapshot(parameters), on_replay) then
     finish 'done'
   end
@@ -220,7 +230,7 @@ end
 for _, name in ipairs { 'attach', 'scheduled_time' } do
   host[name] = function() return opaque() end
 end
-for _, name in ipairs { 'check_items', 'sleep', 'output', 'note', 'log', 'finally', 'on_fail', 'target' } do
+for _, name in ipairs { 'check_items', 'output', 'note', 'log', 'finally', 'on_fail', 'target' } do
   host[name] = function() end
 end
 function native.module_host.session() return { id = native.opaque, may_resume = true } end

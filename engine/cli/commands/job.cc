@@ -24,6 +24,7 @@
 #include "engine/cli/commands/tick_overrun.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/notifier.h"
+#include "engine/cli/shared/recipe_outline.h"
 #include "engine/cli/shared/run_check.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cluster/expired_run.h"
@@ -87,6 +88,7 @@ int execute_job(Context& context, const std::string& run, std::uint32_t number) 
         notifier.choose_profile_for(*store, options);
         notifier.check_webhooks();
         enable_run_check(options, context.modules);
+        enable_outline(options, context.modules);
       });
   if (result) {
     view->end(result->report);

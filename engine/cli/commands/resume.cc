@@ -266,9 +266,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   check_run_directory(context, project, options, "resume");
   warn_of_ignored_sources(context, project, *store, options);
   notifier.choose_profile_for(*store, options);
-  if (!check_typed_steps(context, *store, options)) {
-    return kNotConfirmed;
-  }
+  check_typed_steps(context, *store, options);
   check_newer_run(context, *store, row, options);
   if ((!options.from.empty() && !confirm_from_step(context, *store, options)) ||
       !ask_about_old_commit(context, *store, options)) {

@@ -188,9 +188,7 @@ int run_notifying(Context& context, Notifier& notifier) {
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
   resolve_step_titles(options, context, *store);
-  if (!check_typed_steps(context, *store, options)) {
-    return kNotConfirmed;
-  }
+  check_typed_steps(context, *store, options);
   check_shared_start(context, project, *store, options);
   if (arguments.has("schedule")) {
     notifier.choose_profile_for(*store, options);

@@ -26,6 +26,7 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
@@ -122,7 +123,9 @@ void Notifier::choose_profile_for(Store& store, RunOptions& options) {
 }
 
 bool Notifier::is_active() const {
-  return profile_ != nullptr && !profile_->notify.empty() && !context_.arguments.has("until");
+  const Arguments& arguments = context_.arguments;
+  return profile_ != nullptr && !profile_->notify.empty() &&
+         (!arguments.has("until") || arguments.text("until") == kWholeRecipe);
 }
 
 std::string Notifier::masked(std::string text) const {
@@ -298,7 +301,9 @@ void Notifier::report_crash(Store& store, const std::string& run) {
 void Notifier::report_end(Store& store, const RunReport& report) {
   is_terminating_ = report.exit == kExitOfSigterm;
   warn_of_errors([&] {
-    if (report.is_remote || (report.exit == kExitOfCtrlC && report.phase != RunPhase::failed)) {
+    const bool is_at_until = report.phase == RunPhase::interrupted && report.exit == 0;
+    if (report.is_remote || is_at_until ||
+        (report.exit == kExitOfCtrlC && report.phase != RunPhase::failed)) {
       return;
     }
     if (report.phase == RunPhase::running && report.error) {

@@ -130,4 +130,10 @@ FindExpectedSteps expected_steps_finder(Project project, std::filesystem::path r
   };
 }
 
+void enable_outline(RunOptions& options, const ModuleList& modules) {
+  options.outline = [project = options.project(), recipe = options.recipe, modules] {
+    return outline_recipe(project, recipe, modules);
+  };
+}
+
 }  // namespace runbook

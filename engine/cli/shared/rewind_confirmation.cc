@@ -31,6 +31,7 @@
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/opened_run.h"
+#include "engine/session/repeated_command.h"
 #include "engine/session/run_rewind.h"
 #include "engine/session/stale_view.h"
 #include "engine/session/start_command.h"
@@ -67,6 +68,15 @@ std::string risk_lines(const Context& context, const RunState& state,
         "\n";
   }
   return text;
+}
+
+event::RunRewound rewind_for_resume(const RunState& state, const RunOptions& options) {
+  try {
+    return rewind_event(state, options.run, options.from);
+  } catch (Error& error) {
+    complete_rejection(error, options);
+    throw;
+  }
 }
 
 }  // namespace
@@ -134,7 +144,7 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options, From
   const RunState state = read_run_state(store, run);
   show_secret_names(context, options.project(), run, state);
   check_from_step(state, options);
-  const event::RunRewound rewound = rewind_event(state, run, options.from);
+  const event::RunRewound rewound = rewind_for_resume(state, options);
   options.seen = state.last;
   context.err.write(rewind_plan_text(state, run, rewound));
   RepetitionRisks risks = repetition_risks(state, Suggestion().with("--from", options.from));

@@ -268,6 +268,7 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   if (format != OutputFormat::quiet) {
     enable_run_check(options, context.modules);
   }
+  enable_outline(options, context.modules);
   options.expected_steps =
       expected_steps_finder(options.project(), options.recipe, context.modules);
   const auto add_details = [&](const std::string& run, std::vector<OpenConflict>& conflicts) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -12,10 +13,9 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/check/step_lookup.h"
-#include "engine/cli/shared/confirmation.h"
-#include "engine/cli/shared/terminal.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
-#include "engine/journal/stops/stop_table.h"
+#include "engine/journal/pending_until.h"
 #include "engine/recipe/titles_file.h"
 #include "engine/session/given_answers.h"
 #include "engine/session/run_search.h"
@@ -112,30 +112,40 @@ std::map<std::string, std::string_view> answered_steps(const RunOptions& options
   return steps;
 }
 
-/// Returns false if the operator declines to start with a name that cannot be verified.
-bool check_until(Context& context, const TypedSteps& steps, const std::string& until) {
+/// A recorded --until was accepted before. If it is pending, the session looks for its step itself.
+void check_until(Store& store, const TypedSteps& steps, const RunOptions& options) {
+  const std::string& until = options.until;
   const StepLookup lookup = steps.look_up(until);
+  if (lookup.verdict == StepLookup::Verdict::found) {
+    return;
+  }
+  const Project project = options.project();
+  const std::optional<RunRow> row = options.run.empty()
+                                        ? RecipeRuns(project, store, options.recipe).newest({})
+                                        : store.find_run(options.run);
+  const RunState state =
+      (row ? read_intact_run_state(store, row->id) : std::nullopt).value_or(RunState());
+  const bool is_pending = pending_until(state) == until;
   if (lookup.verdict == StepLookup::Verdict::missing) {
-    steps.reject("--until", until, lookup);
+    if (options.run.empty() || !is_pending) {
+      steps.reject("--until", until, lookup);
+    }
+  } else if (!is_pending && recorded_until(state) != until) {
+    throw Error(
+        Code::step_not_found,
+        fmt::format("--until {} cannot be verified, because the recipe computes its step names",
+                    shell_word(one_line(until))),
+        fmt::format("check the name, because a typo could run all those steps. Then add {}",
+                    kAllowUnknownStepParameter.name));
   }
-  if (lookup.verdict == StepLookup::Verdict::found ||
-      output_format(context.arguments, true) == OutputFormat::json) {
-    return true;
-  }
-  context.warn(
-      "unverifiable_until",
-      fmt::format("--until {} cannot be verified, because the recipe computes its step names",
-                  shell_word(one_line(until))));
-  return !must_stop(StopKind::unverified_until, {.has_terminal = can_ask(context.arguments)}) ||
-         ask_yes(context, "If no step has this name, the run may not stop. Start anyway?");
 }
 
 }  // namespace
 
-bool check_typed_steps(Context& context, Store& store, const RunOptions& options) {
+void check_typed_steps(const Context& context, Store& store, const RunOptions& options) {
   const std::map<std::string, std::string_view> answered = answered_steps(options);
   if (context.arguments.has("allow-unknown-step") || (options.until.empty() && answered.empty())) {
-    return true;
+    return;
   }
   const Project project = options.project();
   const TypedSteps steps(project, store, options.run, {options.root, options.recipe});
@@ -146,7 +156,9 @@ bool check_typed_steps(Context& context, Store& store, const RunOptions& options
       steps.reject(option, step, lookup);
     }
   }
-  return options.until.empty() || check_until(context, steps, options.until);
+  if (!options.until.empty() && options.until != kWholeRecipe) {
+    check_until(store, steps, options);
+  }
 }
 
 void check_skipped_step(const Context& context, const Project& project, Store& store,

@@ -13,9 +13,8 @@ inline constexpr CommandParameter kAllowUnknownStepParameter{
     CommandParameter::Count::optional};
 
 /// Throws Error(step_not_found) if the recipe cannot create the step of --until, or if --approve or
-/// --answer name a typo of one of its steps. If --until matches only a computed name, it warns,
-/// and asks at a terminal. Returns false if the answer is no.
-[[nodiscard]] bool check_typed_steps(Context& context, Store& store, const RunOptions& options);
+/// --answer name a typo of one of its steps. Also if --until matches only a computed name.
+void check_typed_steps(const Context& context, Store& store, const RunOptions& options);
 
 /// Throws Error(step_not_found) if `step` is not in the run and is a typo of a step of its recipe.
 void check_skipped_step(const Context& context, const Project& project, Store& store,

@@ -14,6 +14,7 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/session.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/step_titles.h"
 #include "engine/recipe/titles_file.h"
 #include "engine/session/given_answers.h"
@@ -174,7 +175,7 @@ void resolve_step_titles(RunOptions& options, const Context& context, Store& sto
     }
   }
   for (std::string* step : {&options.until, &options.from}) {
-    if (!step->empty()) {
+    if (!step->empty() && *step != kWholeRecipe) {
       steps.push_back(step);
     }
   }

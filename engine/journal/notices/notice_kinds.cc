@@ -120,7 +120,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"unreadable_local_store"},
     {"unrecorded_download"},
     {"unused_key"},
-    {"unverifiable_until"},
     {"unwatched_overrun"},
     {"unwritten_summary"},
 

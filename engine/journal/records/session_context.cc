@@ -8,6 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/pending_until.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/submission.h"
 
@@ -126,6 +127,9 @@ std::optional<SessionContext> recorded_context(const event::SessionStarted& star
 
 std::optional<SessionContext> recorded_context(const RunState& state) {
   std::optional<SessionContext> context = recorded_context(state.session, state.created);
+  if (const auto until = renamed_until(state); until && context && context->options) {
+    (*context->options)["--until"] = *until;
+  }
   // The Git state of a job is that of its archive, which does not change.
   if (!context || !context->git || state.session.options.contains(kSubmission)) {
     return context;

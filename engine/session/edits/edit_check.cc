@@ -20,6 +20,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/library_search.h"
 #include "engine/session/edits/inserted_steps.h"
+#include "engine/session/edits/look_ahead.h"
 #include "engine/session/edits/result_users.h"
 #include "engine/session/edits/same_code.h"
 #include "engine/session/edits/step_comparison.h"
@@ -80,7 +81,15 @@ void record_inserted_steps(Session& session, const ComparedSteps& compared) {
 }  // namespace
 
 EditCheck::EditCheck(PreparedRun& run, const RunOptions& options)
-    : run_(run), session_(run.parts.session), options_(options) {}
+    : run_(run), session_(run.parts.session), options_(options) {
+  session_.look_ahead = [this](const std::set<std::string>& wanted) {
+    return list_requests(run_.parts, options_.root,
+                         {.file = options_.recorded_recipe(),
+                          .parameters = run_.inputs.values,
+                          .source = [this](const std::string& path) { return current_text(path); }},
+                         wanted);
+  };
+}
 
 EditCheck::~EditCheck() = default;
 

@@ -16,6 +16,7 @@
 #include "engine/lua/lazy.h"
 #include "engine/lua/loader.h"
 #include "engine/lua/registry.h"
+#include "engine/lua/source.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/project.h"
@@ -117,6 +118,7 @@ class EvaluationPass {
                   {"scope", recipe_.scope},
                   {"run_id", context_.parts.run_id},
                   {"has_limit", !recorded_limit(session_.state()).empty()},
+                  {"is_listing", recipe_.listing != EvaluatedRecipe::Listing::none},
                   {"parameters", recipe_.parameters}});
     for (const luaL_Reg& native :
          {luaL_Reg{"upvalue", push_function_upvalue},
@@ -183,19 +185,31 @@ class EvaluationPass {
     return 1;
   }
 
-  // wanted(path): whether it is wanted, whether a path below it is, and whether the run has it
+  // wanted(path): whether it needs a snapshot, whether a path below it is wanted, whether the run
+  // has it, and whether it is entered as a new step
   int wanted(lua_State* L) const {
+    using enum EvaluatedRecipe::Listing;
     const std::string path = lua::text_at(L, 1);
     const auto below = recipe_.wanted.lower_bound(path + '/');
-    lua_pushboolean(L, recipe_.wanted.contains(path) ? 1 : 0);
+    const StepState* step = session_.state().find_step(path);
+    const bool is_new = step == nullptr || step->attempts == 0 || !has_result(step->state);
+    lua_pushboolean(L, recipe_.listing == none && recipe_.wanted.contains(path) ? 1 : 0);
     lua_pushboolean(L, below != recipe_.wanted.end() && is_under(*below, path) ? 1 : 0);
-    lua_pushboolean(L, session_.state().find_step(path) != nullptr ? 1 : 0);
-    return 3;
+    lua_pushboolean(L, step != nullptr ? 1 : 0);
+    lua_pushboolean(L, recipe_.listing == with_new_steps && is_new ? 1 : 0);
+    return 4;
   }
 
-  // reach(path, item, renamed_from)
+  // reach(path, item, renamed_from, function?, is_call?)
   int reach(lua_State* L) {
-    result_.requests.push_back({lua::text_at(L, 1), lua::text_at(L, 2), lua_toboolean(L, 3) != 0});
+    const bool has_body = recipe_.listing != EvaluatedRecipe::Listing::none && lua_isfunction(L, 4);
+    result_.requests.push_back(
+        {.path = lua::text_at(L, 1),
+         .item = lua::text_at(L, 2),
+         .is_renamed = lua_toboolean(L, 3) != 0,
+         .renamed_from = lua_type(L, 3) == LUA_TSTRING ? lua::text_at(L, 3) : std::string(),
+         .body = has_body ? state_.sources().of(L, 4).hash : 0,
+         .is_call = lua_toboolean(L, 5) != 0});
     return 0;
   }
 
@@ -247,8 +261,11 @@ class EvaluationPass {
     const std::string loop = lua::text_at(L, 1);
     Json paths = Json::array();
     for (const StepState& step : session_.state().steps) {
-      if (parent_path(step.path) == loop &&
-          (step.kind == Kind::item) == (lua_toboolean(L, 2) != 0)) {
+      // An item that was skipped in advance has no kind yet.
+      const bool is_item =
+          step.kind == Kind::item ||
+          (recipe_.listing != EvaluatedRecipe::Listing::none && step.attempts == 0);
+      if (parent_path(step.path) == loop && is_item == (lua_toboolean(L, 2) != 0)) {
         paths.push_back(step.path);
       }
     }
@@ -363,6 +380,9 @@ Evaluation evaluate_recipe(EvaluationContext& context, const EvaluatedRecipe& re
     result.problem = error.message;
   }
   context.time_left -= std::chrono::milliseconds((std::clock() - start) * 1000 / CLOCKS_PER_SEC);
+  if (recipe.listing != EvaluatedRecipe::Listing::none) {
+    return result;
+  }
   if (result.snapshots.size() == recipe.wanted.size()) {
     result.problem.clear();
   } else if (context.time_left.count() <= 0) {

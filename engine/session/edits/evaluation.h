@@ -3,6 +3,7 @@
 // uses. The Lua side is stdlib/core/evaluation.lua.
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -22,6 +23,10 @@ struct Evaluation;
 
 /// The run's own recipe, or one that it has called.
 struct EvaluatedRecipe {
+  /// A listing takes no snapshots, evaluates the whole recipe, and also has the groups and sleeps.
+  /// It enters the steps around the wanted paths, and perhaps those that have not started.
+  enum class Listing : std::uint8_t { none, wanted_steps, with_new_steps };
+
   std::string scope{};  ///< the path of the call
   std::string file{};
   Json parameters = Json::object();
@@ -32,6 +37,7 @@ struct EvaluatedRecipe {
   std::function<bool(const std::string& path, ValueGraph::Id snapshot)> changes_result{};
   /// The version with which this one is compared. Only equal calls of `setup` share its results.
   const Evaluation* current = nullptr;
+  Listing listing = Listing::none;
 };
 
 struct Evaluation {
@@ -43,8 +49,11 @@ struct Evaluation {
   /// A step, a loop, or a call of another recipe.
   struct Request {
     std::string path;
-    std::string item;  ///< the innermost item that it is, or is part of
-    bool is_renamed = false;
+    std::string item;         ///< the innermost item that it is, or is part of
+    bool is_renamed = false;  ///< it has renamed_from, or its loop has
+    std::string renamed_from{};
+    std::int64_t body = 0;  ///< in a listing: the hash of its function
+    bool is_call = false;
   };
   std::vector<Request> requests;  ///< in the order of the recipe
   std::vector<Setup> setups;

@@ -39,6 +39,7 @@ TEST_CASE("The option --until rejects a step that the recipe cannot create, and 
            {"step(env('A', 'a'), nothing) group('web', function() step('stop', nothing) end)",
             "stop", "did you mean web/stop?"},
            {"step(env('A', 'a'), nothing) step('check it', nothing)", "check", "mean 'check it'?"},
+           {"step(('wave %d (eu)'):format(2), nothing)", "wave 2 (eu)", "cannot be verified"},
            {"each('mail', { 'alice' }, nothing)", "mail/alcie", "did you mean mail/alice?"},
            {"local function task(n) step(n, nothing) end task 'check'", "chek", "mean check?"}}) {
     const Folder folder;
@@ -53,10 +54,9 @@ TEST_CASE("The option --until rejects a step that the recipe cannot create, and 
   }
 }
 
-TEST_CASE("The option --until accepts computed names and steps of libraries", "[cli]") {
+TEST_CASE("The option --until accepts the steps of loops and libraries", "[cli]") {
   for (const UntilCase& one : std::initializer_list<UntilCase>{
            {"pcall(step, 'check', nothing)", "check"},
-           {"step(('wave %d (eu)'):format(2), nothing)", "wave 2 (eu)", "cannot be verified"},
            {"each('hosts', { 'web1', 'web' .. 2 }, function() step('stop', nothing) end)",
             "hosts/web2/stop"},
            {"parallel('both', { left = function() step('in', nothing) end })", "both/left/in"},

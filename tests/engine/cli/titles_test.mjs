@@ -188,18 +188,11 @@ test('an item of a loop that has not started is not read as a title', async (t) 
   assert.match(await computed.exits(2, 'run', 'r.lua', '--approve', 'hosts/frontend/ok'), /title or an item of "hosts"/);
 });
 
-test('at a terminal, --until asks about a computed name, and the run and its status say where it stopped', async (t) => {
+test('--until rejects a computed name unless it is allowed, and the run and its status say where it stopped', async (t) => {
   const project = titled(t, "step(string.lower('ONE'), function() process.run { 'touch', 'ran' } end) step('two', function() end)", null);
-  const start = async (until, key, code) => {
-    const terminal = new TerminalRun(project, ['run', 'r.lua', '--until', until]);
-    await terminal.expect('Start anyway?');
-    terminal.press(key);
-    await terminal.exits(code);
-    return terminal.screen;
-  };
-  await start('eins', 'n', 12);
+  assert.match(await project.exits(2, 'run', 'r.lua', '--until', 'eins'), /cannot be verified/);
   assert.ok(!fs.existsSync(project.path('ran')));
-  assert.match(await start('one', 'y', 0), /ok +one[^]*stopped after one \(--until\)/);
+  assert.match(await project.exits(0, 'run', 'r.lua', '--until', 'one', '--allow-unknown-step'), /ok +one[^]*stopped after one \(--until\)/);
   assert.match(await project.exits(0, 'status'), /why +the run stopped after one \(--until\)/);
 });
 

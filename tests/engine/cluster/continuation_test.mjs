@@ -8,7 +8,7 @@ const cluster = await startManualCluster({ after });
 const COMMIT = 'git -c user.name=a -c user.email=a@b commit -qam change';
 
 // keeps: the run continues with the original value. names: it prints the difference, and then uses the new value.
-// stops: it prints the difference, and executes nothing. drops: a resume has only the options that it is given.
+// stops: it prints the difference, and executes nothing.
 const COLUMNS = ['shell', 'checkout', 'web', 'jobAfterAnswer', 'jobAfterResume'];
 const TABLE = {
   nothing:             ['keeps', 'keeps', 'keeps', 'keeps', 'keeps'],
@@ -19,7 +19,7 @@ const TABLE = {
   modifiedFile:        ['names', 'stops', 'stops', 'keeps', 'keeps'],
   committedFile:       ['names', 'stops', 'stops', 'keeps', 'names'],
   clusterSetting:      ['keeps', 'stops', 'stops', 'stops', 'names'],
-  option:              ['drops', 'drops', 'keeps', 'keeps', 'drops'],
+  option:              ['keeps', 'keeps', 'keeps', 'keeps', 'keeps'],
 };
 
 // `env` and `script` change the project that continues the run, and `jobFlags` make a resume send the change to the cluster.
@@ -82,7 +82,7 @@ async function checkCell(t, way, change, expected) {
   const shown = await way.proceed({ team, project, run, change });
 
   const effects = team.effects().join('\n');
-  assert.match(effects, { keeps: /^deploy\nold old old recipe-old old setting-old(\nlast)?$/, names: /new/, drops: /new$/, stops: /^$/ }[expected], `${effects}\n${shown}`);
+  assert.match(effects, { keeps: /^deploy\nold old old recipe-old old setting-old(\nlast)?$/, names: /new/, stops: /^$/ }[expected], `${effects}\n${shown}`);
   if (['names', 'stops'].includes(expected)) assert.match(shown.split(/running +deploy/)[0], change.message);
   if (expected === 'names') assert.match(shown, /running +deploy/);
   if (change === CHANGES.nothing) assert.doesNotMatch(shown, /is now|has changed|uncommitted/);

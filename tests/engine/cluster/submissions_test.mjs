@@ -366,15 +366,17 @@ describe('submissions', () => {
     assert.deepEqual(team.effects().sort(), ['a', 'b', 'c']);
   });
 
-  test('an answer submits nothing if the job would lose its --until', async (t) => {
+  test('an answer submits nothing if the job would lose its --timeout, but it inherits --until', async (t) => {
     const team = cluster.team(t);
     const recipe = "effect('a', nil, { undo = function() end }) gate 'go' effect 'b' effect 'c'";
     const alice = await team.checkout(recipe);
     const offline = await team.checkout(recipe, { env: { KUBECONFIG: '/dev/null' } });
-    const run = await alice.submit('--until', 'b');
+    const run = await alice.submit('--until', 'b', '--timeout', '1h');
     await expectExit(team.job(run, 1)(), 10);
     await expectExit(offline.runbook('undo', run, '--yes'), 2);
-    await expectExit(alice.runbook('approve', run, 'go'), 0, /no job was submitted: .*--until/);
+    await expectExit(alice.runbook('approve', run, 'go'), 0, /no job was submitted: the option --timeout [^;]*$/m);
+    await expectExit(alice.runbook('resume', run, '--detach'), 0);
+    await expectExit(team.job(run, 3)(), 0, /stopped after b/);
   });
 
   test('cancel and undo execute in a job, and services end with each job', async (t) => {

@@ -41,7 +41,7 @@ parallel('two', {
   CHECK(report.phase == RunPhase::interrupted);
   CHECK(error_of(report).path == "two/b");
   CHECK(run.state_of("two/c/held").empty());
-  run.options.until.clear();
+  run.options.until = "/";
   CHECK(run.session().exit == 1);  // it is no handled failure: it is attempted again
   CHECK(run.state().find_step("two/b")->attempts == 2);
 }
@@ -53,7 +53,7 @@ TEST_CASE("a session stops after the step of --until also when that failed and w
   CHECK(report.exit == 1);
   CHECK(error_of(report).path == "one");
   CHECK(run.state_of("two").empty());
-  run.options.until.clear();
+  run.options.until = "/";
   CHECK(run.session().exit == 0);
 }
 

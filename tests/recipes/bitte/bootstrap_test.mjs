@@ -219,7 +219,7 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   await site.must('make secrets/nix-public-key-file', site.ours);
   assert.notEqual(readFileSync(key, 'utf8'), before);
 
-  run = session(site, 'resume', '@last', '--rerun', 'make the key pair of the nix cache, once', '--until', 'plan network');
+  run = session(site, 'resume', '@last', '--rerun', 'make the key pair of the nix cache, once', '--until', 'plan network', '--allow-unknown-step');
   await run.ended;
   assert.equal(readFileSync(key, 'utf8'), before, run.output);
   assert.doesNotMatch(run.output, / FAIL /);
@@ -258,7 +258,7 @@ test('the gate prints the whole diff, the commands in the hints work, and local 
   const outdated = await exits(12, `resume ${flags}`);
   assert.match(await exits(10, typed(outdated, /to include the edit, run: runbook (resume .*)/)), /waiting +approve network/);
 
-  await site.run(`${runbook} resume ${flags} --until 'apply core'`, site.folder);
+  await site.run(`${runbook} resume ${flags} --until 'apply core' --allow-unknown-step`, site.folder);
   const types = (workspace) => JSON.parse(site.read(`../ours/secrets/${workspace}.tfstate`)).resources.map(({ type }) => type);
   assert.deepEqual([types('network').includes('aws_instance'), types('core').includes('aws_instance')], [false, true]);
   assert.deepEqual(site.history(/^destroyed/), []);

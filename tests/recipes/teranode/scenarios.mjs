@@ -72,7 +72,7 @@ export async function threeNodes(machine) {
   const cache = join(machine.folder, 'teranode/regtest3');
   const alone = `p2p_bootstrap_peers=none\np2p_static_peers=\np2p_advertise_addresses=\np2p_peer_cache_dir='${cache}'\n`;
   writeLocalSettings(machine, 'regtest3', alone);
-  await machine.ends(machine.start(['runbook', 'run', `${top}recipes/teranode/binary.lua`, ...words.split(' '), '--until', 'regtest2 has the same chain']));
+  await machine.ends(machine.start(['runbook', 'run', `${top}recipes/teranode/binary.lua`, ...words.split(' '), '--until', 'regtest2 has the same chain', '--allow-unknown-step']));
   const failed = await machine.ends(machine.start('runbook resume -p patience=10s'), 1);
   assert.match(failed, /regtest3 \(height 1\) does not have the newest block of regtest1 \(height 2\)/);
   assert.match(await run(machine, 'status', '', 1), /regtest3 is (not connected to the other nodes|stuck at height 1)/);

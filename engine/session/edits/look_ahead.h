@@ -1,0 +1,19 @@
+#pragma once
+// Lists what the current recipe requests, by evaluating it and its called recipes without I/O.
+
+#include <filesystem>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/session/edits/evaluation.h"
+#include "engine/step/expected_requests.h"
+
+namespace runbook {
+
+/// Implements LookAhead. `recipe` has the run's own file, parameters and source.
+std::vector<ExpectedRequest> list_requests(EngineParts& parts, const std::filesystem::path& root,
+                                           EvaluatedRecipe recipe,
+                                           const std::set<std::string>& wanted);
+
+}  // namespace runbook
