@@ -16,7 +16,8 @@ constexpr std::string_view kWithLatestRun = " resume status logs show ";
 constexpr std::string_view kWithOnlyRun = " resume status cancel undo rewind stop ";
 constexpr std::string_view kWithRunAndStep = " mark skip approve deny answer logs show ";
 constexpr std::string_view kStepOptions =
-    " --to --from --until --rerun --new --same --reuse --repeat --except --approve --answer ";
+    " --to --from --until --rerun --new --same --removed --reuse --repeat --except --approve "
+    "--answer ";
 constexpr std::string_view kWithWords = " run list state store schedule services ";
 /// Between other ordinary words, the remaining commands are prose: "the team runbook status page".
 constexpr std::string_view kLinkingWords = " to and or then when if again run with ";

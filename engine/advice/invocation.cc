@@ -28,7 +28,8 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
      "--approve --step --until --allow-unknown-step --paths --timeout --grace --cancel-on-failure "
      "--rerun --reuse "
      "--repeat --limit --retry-failed --accept-new --host-gone --accept-files --restore-files "
-     "--accept-changes --from --same --new --may-change --except --include-failed --despite -P -p "
+     "--accept-changes --from --same --new --removed --may-change --except --include-failed "
+     "--despite -P -p "
      "--here "
      "--on --update --mocks --dry-run *"},
     {CommandUse::new_values, "", "-P -p --mocks *"},
@@ -45,9 +46,9 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
     {CommandUse::replace, "", "* --limit --until --allow-unknown-step --on --mocks --once-for"},
 }};
 
-constexpr std::array<std::string_view, 10> kRepeatableOptions{
-    "--approve", "--rerun",      "--reuse",  "--repeat", "--same",
-    "--new",     "--may-change", "--except", "-P",       "-p"};
+constexpr std::array<std::string_view, 11> kRepeatableOptions{
+    "--removed", "--approve",    "--rerun",  "--reuse", "--repeat", "--same",
+    "--new",     "--may-change", "--except", "-P",      "-p"};
 
 /// Removes the first word from a list, and returns it.
 std::string_view take_flag(std::string_view& flags) {

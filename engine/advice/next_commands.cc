@@ -10,6 +10,7 @@
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
+#include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
@@ -57,42 +58,55 @@ Suggestions steps_for_cancelled(const RunState& state, const std::string& run, R
   return steps;
 }
 
-/// A new step looks like a former one.
-Suggestions steps_for_renamed(const Error& error, const std::string& run) {
+Suggestions steps_for_moved_call(const Error& error, const std::string& run) {
   const std::string& step = string_field(error.detail, "step");
-  const std::string& old = string_field(error.detail, "renamed_from");
   Suggestion same{"resume", run,
-                  "if the step was renamed from \"" + old + "\": keeps its recorded work"};
-  Suggestion other{"resume", run, "if it is a new step: runs it"};
-  if (error.detail.contains("moved_call")) {
-    same.meaning = "if the call was moved from \"" + old + "\": does not repeat it";
-    other.meaning = "if it is a different call: executes it";
-  } else if (error.detail.contains("decision")) {
-    same.meaning = "if the step was renamed from \"" + old + "\": applies the " +
-                   string_field(error.detail, "decision") + " to that payment";
-    other.meaning = "if it is a new step: completes that payment";
-  }
+                  "if the call was moved from \"" + string_field(error.detail, "renamed_from") +
+                      "\": does not repeat it"};
   same.is_choice = true;
-  return {same.with("--same", step), other.with("--new", step)};
+  return {same.with("--same", step),
+          Suggestion{"resume", run, "if it is a different call: executes it"}.with("--new", step)};
 }
 
-/// A step was skipped or marked in advance, and the payment of a removed step would be resent.
-Suggestions steps_for_former_payment(const Error& error, const std::string& run) {
-  const std::string& step = string_field(error.detail, "step");
-  Suggestion skip{"skip", run, "if \"" + step + "\" replaces that step: cancels its payment",
-                  string_field(error.detail, "payment_step")};
-  skip.is_choice = true;
-  Suggestion send{"resume", run, "otherwise: sends that payment"};
-  return {skip.with("--reason '...'"), send.with("--new", step)};
+/// People paste the first command, so `status` takes its place if no rename has evidence.
+Suggestions steps_for_missing_work(const Error& error, const std::string& run) {
+  Suggestion same{"resume", run, "if the work was renamed or moved: keeps it"};
+  Suggestion other{"resume", run, "if no step of the recipe replaces that work: continues"};
+  for (const std::string& path : names_in(error, "missing")) {
+    other.options.push_back({"--removed", path});
+  }
+  if (const std::string& step = string_field(error.detail, "step"); !step.empty()) {
+    same.meaning = "if \"" + step + "\" was \"" + string_field(error.detail, "renamed_from") +
+                   "\": keeps its recorded work";
+    same.options.push_back({"--same", step});
+    other.meaning = "if it is new work: runs it";
+    other.options.push_back({"--new", step});
+  }
+  for (const std::string& pair : names_in(error, "same")) {
+    same.options.push_back(option_with_value("--same", pair));
+  }
+  if (same.options.empty()) {
+    same = {"status", run, "shows the recorded work"};
+  }
+  if (const std::vector<std::string> open = names_in(error, "open"); !open.empty()) {
+    other =
+        Suggestion{"skip", run, "if that step was removed: abandons its open call", open.front()}
+            .with("--reason '...'");
+  }
+  same.is_choice = true;
+  return {same, other};
 }
 
 /// Returns the commands for an error that stopped the session between steps; none for others.
 Suggestions steps_for_stop(const RunState& state, const std::string& run, const Error& error) {
   const std::string& other = string_field(error.detail, "run");
   const std::string& way_on = string_field(error.detail, "way_on");
-  if (error.code == Code::step_renamed && !string_field(error.detail, "step").empty()) {
-    return error.detail.contains("payment_step") ? steps_for_former_payment(error, run)
-                                                 : steps_for_renamed(error, run);
+  if (error.code == Code::step_renamed && error.detail.contains("moved_call")) {
+    return steps_for_moved_call(error, run);
+  }
+  if (error.code == Code::step_renamed &&
+      (error.detail.contains("missing") || !string_field(error.detail, "renamed_from").empty())) {
+    return steps_for_missing_work(error, run);
   }
   if (error.code == Code::step_not_found && error.detail.contains(kUntilGone)) {
     Suggestion status{"status", run, "lists the steps that --until can name instead"};

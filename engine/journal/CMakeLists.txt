@@ -6,7 +6,7 @@ runbook_library(runbook_journal HOT
     session_start.cc old_run_rules.cc side_effects.cc repeated_work.cc
   COLD_SOURCES notices/notice_kinds.cc shared_rows.cc signed_nonce.cc replaced_calls.cc log_reader.cc
     open_call.cc stops/open_conflicts.cc former_steps.cc decided_calls.cc rewind.cc lost_work.cc damaged_run.cc child_records.cc
-    loops/loop_records.cc locations/left_files.cc locations/path_prefixes.cc locations/run_locations.cc pseudo_run.cc waits/question_history.cc
+    loops/loop_records.cc loops/dropped_items.cc locations/left_files.cc locations/path_prefixes.cc locations/run_locations.cc pseudo_run.cc waits/question_history.cc
     waits/earlier_decisions.cc waits/self_approval.cc waits/open_requests.cc records/session_context.cc records/replay_warning.cc
     records/input_records.cc records/input_changes.cc records/backup_names.cc
     stops/rollbacks.cc waits/expired_questions.cc stops/other_commit.cc step_titles.cc

@@ -1,18 +1,12 @@
 #include "engine/journal/decided_calls.h"
 
 #include "engine/journal/given_up.h"
-#include "engine/journal/signed_nonce.h"
 
 namespace runbook {
 
 const StepState* deciding_step(const RunState& state, const CallState& call) {
   const StepState* own = state.find_step(call.step);
   return own != nullptr && has_operator_decision(*own) ? own : decided_ancestor(state, call.step);
-}
-
-bool is_undecided_payment(const RunState& state, const CallState& call) {
-  return is_payment(call) && !call.said_done.has_value() && !is_given_up(state, call) &&
-         deciding_step(state, call) == nullptr;
 }
 
 const StepState* decision_instead_of_result(const RunState& state, const CallState& call) {

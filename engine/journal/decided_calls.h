@@ -9,9 +9,6 @@ namespace runbook {
 /// Returns the call's own step if it is skipped or marked, or else such a step above it, or null.
 const StepState* deciding_step(const RunState& state, const CallState& call);
 
-/// Returns whether an open call is a payment that no skip, mark, rewind or cancellation applies to.
-bool is_undecided_payment(const RunState& state, const CallState& call);
-
 /// Returns deciding_step() if its decision has taken the place of the call's result, and null if
 /// the call has a result of its own.
 const StepState* decision_instead_of_result(const RunState& state, const CallState& call);

@@ -233,7 +233,7 @@ class Fold {
     const auto [entry, added] = state_.values.insert_or_assign(
         value_key(event_.step, recorded.function, recorded.key), std::move(recorded.value));
     if (!added && records::kSource.matches(recorded) && event_.step.empty()) {
-      state_.edits.push_back(event_.sequence);
+      note_edit(state_, event_.sequence, recorded.key);
     }
   }
 

@@ -71,17 +71,12 @@ bool is_blank(const StepState& step) {
 }
 
 /// A blank step becomes its former self. Each keeps its path and its place.
-void fill_step(RunState& state, StepState& blank, StepState& former) {
+void fill_step(StepState& blank, StepState& former) {
   StepState begun = former;
   begun.path = blank.path;
   begun.index = blank.index;
   begun.attempts = std::max(blank.attempts, former.attempts);  // no two have one log
   blank = std::move(begun);
-  for (RunState::BodyUse& use : state.bodies[former.body]) {
-    if (use.first == former.index) {
-      use.first = blank.index;
-    }
-  }
   leave_name(former);
 }
 
@@ -92,27 +87,37 @@ void move_step(RunState& state, StepState& step, std::string path) {
   for (const std::uint32_t index : step.calls) {
     state.calls[index].step = path;
   }
+  if (step.kind == Kind::item && parent_path(path).empty()) {  // it has left its loop
+    step.kind = Kind::step;
+  }
   if (auto question = state.questions.extract(step.path)) {
     question.key() = path;
     state.questions.insert(std::move(question));
   }
   if (StepState* blank = state.steps.find(path)) {
-    fill_step(state, *blank, step);
+    fill_step(*blank, step);
   } else {
     state.steps.rename(step, std::move(path));
   }
 }
 
 /// A step that is not blank receives the former step's calls. Unless it has a result or is running,
-/// it also receives the result or the marked failure.
+/// it also receives the result, or the marked or handled failure, with the hash of its function.
 void take_over(RunState& state, StepState& step, StepState& former) {
   for (const std::uint32_t index : former.calls) {
     state.calls[index].step = step.path;
   }
   step.calls.insert(step.calls.end(), former.calls.begin(), former.calls.end());
   std::ranges::sort(step.calls);
-  if (has_result_or_failed_mark(former) && !has_result(step.state) &&
+  if (former.first_started != 0) {  // it is not an inserted step
+    step.first_started = std::min(step.first_started, former.first_started);
+  }
+  if ((has_result_or_failed_mark(former) || former.handled) && !has_result(step.state) &&
       step.state != State::running) {
+    rename_failures(state.handled_failures, former.path, step.path);
+    step.handled = former.handled;
+    step.body = former.body;
+    step.site = former.site;
     step.state = former.state;
     step.value = former.value;
     step.marked = former.marked;
@@ -289,14 +294,11 @@ void record_body(RunState& state, StepState& step, const event::StepStarted& sta
     step.site = SharedText(started.site);
     return;
   }
-  std::vector<RunState::BodyUse>& uses = state.bodies[started.body];
-  auto use = std::ranges::find_if(
-      uses, [&](const RunState::BodyUse& other) { return other.site == started.site; });
-  if (use == uses.end()) {
-    use = uses.insert(use, {.site = SharedText(started.site), .first = step.index});
+  SharedText& site = state.sites[started.body];
+  if (!(site == started.site)) {
+    site = SharedText(started.site);
   }
-  ++use->steps;
-  step.site = use->site;
+  step.site = site;
 }
 
 void record_loop_size(RunState& state, const StepState& step, const event::StepStarted& started) {

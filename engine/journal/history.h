@@ -1,5 +1,5 @@
 #pragma once
-// What a rewind and a new name do to the state of a run, and which functions served which steps.
+// What a rewind and a new name do to the state of a run.
 
 #include <string>
 #include <string_view>
@@ -30,8 +30,7 @@ void forget_results(RunState& state, const event::RunRewound& rewound);
 /// does not run. Returns false, and changes nothing, if nothing is under `from`. `as_in_0_1_0`:
 /// also if `to` was ended by hand before it ever began, since the journal goes on from there.
 bool rename_step(RunState& state, std::string_view from, std::string_view to, bool as_in_0_1_0);
-/// Gives the step the body and site that `started` names, and counts it as served by that
-/// function.
+/// Gives the step the body and site that `started` names.
 void record_body(RunState& state, StepState& step, const event::StepStarted& started);
 /// Keeps the size of the step's loop, if the event has it.
 void record_loop_size(RunState& state, const StepState& step, const event::StepStarted& started);

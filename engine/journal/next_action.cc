@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/base/text/suggestion.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/loops/tolerated_items.h"
@@ -33,99 +32,25 @@ std::vector<Sequence> unsettled_calls(const RunState& state, const StepState& st
 
 // --- renamed steps -----------------------------------------------------------------------------
 
-bool can_be_renamed(Kind kind) {
-  return kind != Kind::item && kind != Kind::finally && kind != Kind::on_fail && kind != Kind::undo;
-}
-
-/// Its name stands in a list of the sources, so a loop asks for it later.
-bool is_listed(const SessionView& view, const StepState& step) {
-  return view.use_of_name && view.use_of_name(last_segment(step.path)).is_listed;
-}
-
-/// The one finished step that `request` may be the new name of. A function that served several
-/// steps tells nothing about a name, and neither do several candidates.
-const StepState* find_old_name(const RunState& state, const SessionView& view,
-                               const StepRequest& request) {
-  const auto uses = state.bodies.find(request.body);
-  if (request.body == 0 || !can_be_renamed(request.kind) || uses == state.bodies.end()) {
-    return nullptr;
-  }
-  const StepState* found = nullptr;
-  for (const RunState::BodyUse& use : uses->second) {
-    const StepState& step = state.steps[use.first];
-    const bool alone = use.steps == 1 && step.body == request.body && step.site == use.site.text();
-    if (!alone || !can_be_renamed(step.kind) || step.state != State::ok ||
-        parent_path(step.path) != parent_path(request.path) ||
-        view.requested.contains(&step, step.path) || is_listed(view, step)) {
-      continue;
-    }
-    if (found != nullptr) {
-      return nullptr;
-    }
-    found = &step;
-  }
-  return found;
-}
-
-Refuse refuse_rename(const StepState& old, const StepRequest& request) {
-  return Refuse{looks_former(request.path, old.path,
-                             fmt::format("step \"{}\" is new, but has the same body as the "
-                                         "finished step \"{}\", which is no longer in the recipe",
-                                         request.path, old.path))};
+/// A rewound step counts, because it may have an open payment.
+bool has_record(const StepState& step) {
+  return step.state != State::pending || step.first_started != 0;
 }
 
 const StepState* named_before(const RunState& state, const SessionView& view,
                               const StepRequest& request) {
   for (const std::string& path : old_paths(request)) {
     const StepState* old = state.find_step(path);
-    if (old != nullptr && old->state != State::pending && !view.requested.contains(old, path)) {
+    if (old != nullptr && has_record(*old) && !view.requested.contains(old, path)) {
       return old;
     }
   }
   return nullptr;
 }
 
-/// `renamed_from` names nothing that the run knows, though there are finished steps that the recipe
-/// no longer asks for: one of them was meant.
-std::optional<Error> wrong_old_name(const RunState& state, const SessionView& view,
-                                    const StepRequest& request) {
-  const bool is_checked = view.resumed && !view.accept_new && !request.renamed_from.empty() &&
-                          !is_named(state.said_new, request.path) &&
-                          !is_named(state.said_same, request.path);
-  if (!is_checked || state.edits.empty()) {
-    return std::nullopt;
-  }
-  std::vector<std::string_view> left;
-  for (const StepState& step : state.steps) {
-    if (has_result(step.state) && step.first_started != 0 &&
-        step.first_started < state.edits.back() &&
-        is_left_behind(state, view, step, {request.path, request.body})) {
-      left.push_back(step.path);
-    }
-  }
-  if (left.empty()) {
-    return std::nullopt;
-  }
-  const std::string_view near = closest_match(request.renamed_from, left);
-  const std::string old(near.empty() ? left.front() : near);
-  return looks_former(request.path, old,
-                      fmt::format("renamed_from = \"{}\" in step \"{}\" matches no step of this "
-                                  "run, and the finished step \"{}\" is no longer in the recipe",
-                                  request.renamed_from, request.path, old));
-}
-
 Action first_action(const RunState& state, const SessionView& view, const StepRequest& request) {
   if (const StepState* old = named_before(state, view, request)) {
     return Adopt{old};
-  }
-  if (std::optional<Error> wrong = wrong_old_name(state, view, request)) {
-    return Refuse{std::move(*wrong)};
-  }
-  if (view.resumed && !view.accept_new && !is_named(state.said_new, request.path)) {
-    if (const StepState* old = find_old_name(state, view, request)) {
-      return is_named(state.said_same, request.path) ? Action(Adopt{old})
-                                                     : Action(refuse_rename(*old, request));
-    }
   }
   const StepState* step = state.find_step(request.path);
   return Execute{.attempt = (step == nullptr ? 0 : step->attempts) + 1, .body_changed = false};
@@ -152,7 +77,7 @@ bool has_conflict(const StepState& step) {
 std::optional<Sequence> first_start_under(const RunState& state, std::string_view prefix) {
   std::optional<Sequence> first;
   for (const StepState& step : state.steps) {
-    if (is_under(step.path, prefix) && step.state != State::pending) {
+    if (is_under(step.path, prefix) && has_record(step)) {
       first = std::min(first.value_or(step.first_started), step.first_started);
     }
   }
@@ -216,11 +141,6 @@ std::optional<std::string> old_prefix(const RunState& state, const SessionView& 
         old && (begun.value_or(0) == 0 || was_edited_between(state, *old, *begun));
     if (is_former && !view.scopes.contains(path) && !view.has_requested(state, path)) {
       return std::move(path);
-    }
-  }
-  if (!begun) {
-    if (const std::optional<Error> wrong = wrong_old_name(state, view, request)) {
-      throw *wrong;
     }
   }
   return std::nullopt;

@@ -2,7 +2,6 @@
 // Decides what becomes of a step or a once call that the recipe asks for: it is replayed, run,
 // examined or refused. The decision is a pure function of the run's state.
 
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,16 +27,8 @@ struct StepRequest {
 /// Returns the paths that `renamed_from` may mean: a name in the same scope, or a whole path.
 std::vector<std::string> old_paths(const StepRequest& request);
 
-/// Where the recipe's sources have the name of a step.
-struct NameUse {
-  std::size_t places = 0;  ///< how many calls of step, group and others can use it
-  bool is_listed = false;  ///< it is written there, and some steps take their names from lists
-};
-
 /// What this session knows beyond the journal.
 struct SessionView {
-  bool resumed = false;
-  bool accept_new = false;
   RequestedPaths requested;  ///< so far in this session; the items of an each all at once
   PathSet scopes;            ///< each group, each and parallel that was asked for
   PathSet lists;             ///< of these each and parallel
@@ -45,8 +36,6 @@ struct SessionView {
   bool has_requested(const RunState& state, std::string_view path) const {
     return requested.contains(state.find_step(path), path);
   }
-  /// Looks a name up in the sources; empty if there are none to look in.
-  std::function<NameUse(std::string_view name)> use_of_name;
 };
 
 /// The step has ended: its recorded result is returned, or its recorded error raised.
@@ -80,9 +69,8 @@ bool has_recorded_end(const RunState& state, const StepState& step);
 /// Returns what becomes of a step. REQUIRES: this session has not asked for it before.
 Action next_action(const RunState& state, const SessionView& view, const StepRequest& request);
 
-/// Returns the path that a group, each or parallel had before, by its renamed_from; nothing if the
-/// run has no steps there, or they are of another one that has the old name now. Throws
-/// Error(step_renamed) if renamed_from seems to be mistyped.
+/// Returns the path that a step, group or loop had before, by its renamed_from; nothing if the
+/// run has no steps there, or they are of another one that has the old name now.
 std::optional<std::string> old_prefix(const RunState& state, const SessionView& view,
                                       const StepRequest& request);
 

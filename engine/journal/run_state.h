@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -140,22 +141,18 @@ struct RunState {
   /// The working directory of each session in `starts`, from the option `directory` of
   /// session.started. Empty for a session of a released version.
   std::vector<std::string> directories;
-  std::vector<SessionPlace> places;  ///< of each session in `starts`
-  std::vector<Sequence> edits;       ///< when a source was loaded that had changed
-  /// What people said of steps that look like former ones (--new, --same), in all sessions.
+  std::vector<SessionPlace> places;      ///< of each session in `starts`
+  std::vector<Sequence> edits;           ///< when a source was loaded that had changed
+  std::set<std::string> edited_files{};  ///< the names of those sources
+  /// The values of --new and --same, from the session that has found the latest edit on.
   std::vector<std::string> said_new, said_same;
 
   /// Prefixes of groups, each and parallel that failed and were handled: nothing under them starts
   /// again.
   std::map<std::string, Sequence, std::less<>> closed;
 
-  /// Which functions served which steps, by body hash: a function is known by its site.
-  struct BodyUse {
-    SharedText site;
-    std::uint32_t steps = 0;  ///< how many steps it served
-    std::uint32_t first = 0;  ///< index of the first of them
-  };
-  std::unordered_map<std::int64_t, std::vector<BodyUse>> bodies;
+  /// By body hash, so that the steps of one function share the text.
+  std::unordered_map<std::int64_t, SharedText> sites;
 
   /// Returns null if the run knows no such step.
   const StepState* find_step(std::string_view path) const { return steps.find(path); }

@@ -62,4 +62,13 @@ void start_session(RunState& state, const Event& event, event::SessionStarted se
   state.error = nullptr;
 }
 
+void note_edit(RunState& state, Sequence event, const std::string& file) {
+  state.edits.push_back(event);
+  state.edited_files.insert(file);
+  state.said_new.clear();
+  state.said_same.clear();
+  add_step_names(state.session.options, "new", state.said_new);
+  add_step_names(state.session.options, "same", state.said_same);
+}
+
 }  // namespace runbook

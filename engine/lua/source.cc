@@ -10,46 +10,6 @@
 #include "engine/base/numbers/hash.h"
 
 namespace runbook::lua {
-namespace {
-
-/// What is left of a format between its directives: "pay %s" → "pay ".
-std::vector<std::string_view> fixed_parts(std::string_view format) {
-  std::vector<std::string_view> parts;
-  while (!format.empty()) {
-    const std::size_t percent = std::min(format.find('%'), format.size());
-    parts.push_back(format.substr(0, percent));
-    const std::size_t end = format.find_first_not_of("%-+ #0123456789.", percent);
-    format = end == std::string_view::npos ? std::string_view() : format.substr(end + 1);
-  }
-  return parts;
-}
-
-/// Whether the place can make the name: it has all its texts, in order.
-bool can_make(const NamePlace& place, std::string_view name) {
-  if (place.is_whole) {
-    return place.texts.front() == name;
-  }
-  std::size_t at = 0;
-  std::size_t length = 0;
-  for (const std::string& text : place.texts) {
-    for (const std::string_view part : fixed_parts(text)) {
-      at = name.find(part, at);
-      if (at == std::string_view::npos) {
-        return false;
-      }
-      at += part.size();
-      length += part.size();
-    }
-  }
-  return length > 0;
-}
-
-/// Nothing is written there: the name comes from a list, or from outside.
-bool is_open(const NamePlace& place) {
-  return place.texts.empty();
-}
-
-}  // namespace
 
 void SourceIndex::add(const std::string& chunk_name, std::string_view source) {
   if (chunk_name.starts_with('@')) {
@@ -96,24 +56,6 @@ std::string_view SourceIndex::line(const std::string& name, int number) const {
     text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
   }
   return text.substr(0, text.find('\n'));
-}
-
-NameUse SourceIndex::use_of_name(std::string_view name) {
-  NameUse use;
-  bool takes_any = false;
-  bool is_written = false;
-  for (auto& [path, source] : sources_) {
-    if (!source.names) {
-      source.names = find_names(source.text);
-    }
-    use.places += static_cast<std::size_t>(std::ranges::count_if(
-        *source.names, [&](const NamePlace& place) { return can_make(place, name); }));
-    takes_any |= std::ranges::any_of(*source.names, is_open);
-    is_written |= source.text.find(fmt::format("'{}'", name)) != std::string::npos ||
-                  source.text.find(fmt::format("\"{}\"", name)) != std::string::npos;
-  }
-  use.is_listed = takes_any && is_written;
-  return use;
 }
 
 const FunctionSource& SourceIndex::of(lua_State* L, int index) {

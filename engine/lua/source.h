@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/journal/next_action.h"
 #include "engine/lua/lexer.h"
 
 struct lua_State;
@@ -36,8 +35,6 @@ class SourceIndex {
   std::string full_name(const std::string& short_name) const;
   /// Returns the text of a line; empty if it is not known.
   std::string_view line(const std::string& name, int number) const;
-  /// Returns how the sources can give a step this name.
-  NameUse use_of_name(std::string_view name);
   /// Returns what is known of the Lua function at `index`.
   const FunctionSource& of(lua_State* L, int index);
 
@@ -46,8 +43,7 @@ class SourceIndex {
     std::string text;
     bool scanned = false;
     std::vector<FunctionSpan> functions;
-    std::optional<std::vector<NamePlace>> names;  ///< once somebody has asked for them
-    std::map<int, FunctionSource> known;          ///< by line
+    std::map<int, FunctionSource> known;  ///< by line
   };
   static FunctionSource look_up(const std::string& name, const Source& source, int line);
 

@@ -5,12 +5,9 @@
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
-#include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/decided_calls.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
-#include "engine/journal/signed_nonce.h"
 #include "engine/journal/step_titles.h"
 #include "engine/operator/settled_call.h"
 
@@ -39,26 +36,6 @@ void reject_succeeded_step(const RunState& state, const std::string& run, const 
                                                       .step = name,
                                                       .words = {"not-done"}})
                           : format_advice("check the step's name: {}", CommandLine{"status", run}));
-}
-
-void reject_undecided_rename(const RunState& state, const std::string& run, const StepState& step) {
-  const Error stop = Error::from_json(state.error);
-  const std::string& former = string_field(stop.detail, "renamed_from");
-  if (stop.code != Code::step_renamed || former.empty() || !is_under(stop.path, step.path) ||
-      is_under(former, step.path)) {
-    return;
-  }
-  for (const CallState* call : open_calls_under(state, former)) {
-    if (is_payment(*call) && !is_given_up(state, *call) && deciding_step(state, *call) == nullptr) {
-      throw advised_error(
-          Code::record_protected,
-          fmt::format(
-              R"("{}" may be the new name of "{}", whose payment is still open. Nothing was changed)",
-              shown_step(state, step.path), former),
-          format_advice("skip or mark the former step instead, and then resume with --same: {}",
-                        CommandLine{"skip", run, {{"--reason '...'"}}, former}));
-    }
-  }
 }
 
 std::string result_note(const RunState& state, const StepState& step, const Json* marked,

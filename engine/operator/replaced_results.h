@@ -14,10 +14,6 @@ bool has_own_result(const StepState& step);
 /// and has no open payment.
 void reject_succeeded_step(const RunState& state, const std::string& run, const StepState& step);
 
-/// Throws Error(record_protected) if the run has stopped to ask whether this step
-/// has a former name, under which a payment is open. A decision would not reach that payment.
-void reject_undecided_rename(const RunState& state, const std::string& run, const StepState& step);
-
 /// Returns a line, with a leading newline, about the result that a mark or skip keeps or replaces;
 /// nothing if there is none. `marked` is the result of `mark done`, and otherwise null.
 /// If the run is `driven`, its state has unmasked credentials, so the line shows no value.

@@ -170,7 +170,6 @@ class Steering {
     refuse_stranger();
     refuse_acting(step);
     const bool done = said_.kind == Instruction::Kind::mark_done;
-    reject_undecided_rename(state_, said_.run, step);
     if (!done) {
       reject_succeeded_step(state_, said_.run, step);
     }
@@ -215,7 +214,6 @@ class Steering {
       reject_started_group(state_, said_.run, *step);
       refuse_stranger();
       refuse_acting(*step);
-      reject_undecided_rename(state_, said_.run, *step);
       reject_succeeded_step(state_, said_.run, *step);
     }
     const Json value = result();
@@ -224,7 +222,7 @@ class Steering {
     if (step == nullptr) {
       const std::string near = similar_started_step(state_, said_.step);
       steered_.sentence += ", which has not started: the run has no step with this name yet";
-      steered_.sentence += (near.empty() ? "." : near) + unaffected_payment_note(state_);
+      steered_.sentence += near.empty() ? "." : near;
     } else {
       steered_.sentence += "." + result_note(state_, *step, nullptr, driven_) +
                            left_out_by_hand(state_, said_.run, *step);

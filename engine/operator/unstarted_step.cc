@@ -11,8 +11,6 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/journal/decided_calls.h"
-#include "engine/journal/given_up.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
 
@@ -71,18 +69,6 @@ void reject_started_group(const RunState& state, const std::string& run, const S
   if (record.attempts == 0 && !has_operator_decision(record)) {
     reject_group(state, run, record.path);
   }
-}
-
-std::string unaffected_payment_note(const RunState& state) {
-  for (const CallState* call : open_calls_under(state, "")) {
-    if (is_undecided_payment(state, *call)) {
-      return fmt::format(
-          "\nThe skip does not apply to the open payment of \"{}\". If you have renamed or moved "
-          "that step, skip it under its former name.",
-          call->step);
-    }
-  }
-  return "";
 }
 
 void reject_mark_of_unstarted(const RunState& state, const std::string& path) {

@@ -19,10 +19,6 @@ std::string similar_started_step(const RunState& state, const std::string& path)
 /// loop, which has started since.
 void reject_started_group(const RunState& state, const std::string& run, const StepState& record);
 
-/// Returns a line that names an open payment which no skip or mark covers, or nothing. A name that
-/// the run does not know may be the new name of that payment's step.
-std::string unaffected_payment_note(const RunState& state);
-
 /// Throws Error(step_not_found) if the run has no step or group with this path.
 void reject_mark_of_unstarted(const RunState& state, const std::string& path);
 

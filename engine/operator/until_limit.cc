@@ -10,6 +10,7 @@
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/pending_until.h"
 #include "engine/journal/rewind.h"
+#include "engine/step/moves/work_question.h"
 
 namespace runbook {
 namespace {
@@ -82,6 +83,9 @@ void UntilLimit::find_after_edit() {
     return;
   }
   is_gone_ = !options_.allow_unknown_step && !may_have_step(outline(), until_);
+  if (is_gone_) {
+    apply_clear_renames(session_, last_reached_);
+  }
 }
 
 void UntilLimit::follow(const std::string& path) {

@@ -24,6 +24,7 @@
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stops.h"
+#include "engine/step/moves/work_transfer.h"
 #include "engine/step/open_call_decisions.h"
 #include "engine/step/replay/rollback_watch.h"
 
@@ -87,7 +88,9 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
     if (std::string warning = kept_finally_warning(state, options.rerun); !warning.empty()) {
       plan.notes.push_back(Notice::warning("kept_finally", std::move(warning)));
     }
+    check_work_answers(state, parts.run_id, options.as_same, options.removed);
     record_reruns(parts, options.rerun);
+    apply_work_answers(parts.session, options.as_same, options.removed);
     if (options.retry_failed) {
       record_retries(parts.journal);
     }

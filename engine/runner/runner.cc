@@ -24,6 +24,7 @@
 #include "engine/session/run_rewind.h"
 #include "engine/session/stale_view.h"
 #include "engine/session/takeover.h"
+#include "engine/step/moves/work_transfer.h"
 #include "engine/store/lost_events.h"
 
 namespace runbook {
@@ -149,6 +150,9 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     return {.next = Next::cancel, .rerun = options.rerun, .lock = std::move(run->opened.lock)};
   }
   inherit_until(state, options, context.reporter, is_first);
+  if (options.purpose == Purpose::run) {
+    check_work_answers(state, parts.run_id, options.as_same, options.removed);
+  }
   if (is_first && options.submission == 0) {  // a job ignores those flags
     reject_self_approval_flags(state, options);
   }
@@ -289,6 +293,7 @@ RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOption
     }
     options.run = session.report.run.empty() ? options.run : session.report.run;
     options.rerun = std::move(session.rerun);
+    options.removed.clear();
     if (session.has_begun && options.until != kWholeRecipe) {
       options.until.clear();  // the next session inherits it, under its current name
     }

@@ -23,12 +23,12 @@
 #include "engine/session/endings.h"
 #include "engine/session/location/closing.h"
 #include "engine/session/loop_options.h"
-#include "engine/session/omitted_work.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
-#include "engine/step/advance_decisions.h"
 #include "engine/step/examination.h"
+#include "engine/step/moves/work_question.h"
+#include "engine/step/moves/work_transfer.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/stored_trace.h"
 
@@ -149,6 +149,7 @@ Task<void> RunningSession::drive_recipe() {
   if (options_.retry_failed) {
     record_retries(parts_.journal);
   }
+  apply_work_answers(parts_.session, options_.as_same, options_.removed);
   for (const Sentence& warning : kept_approval_warnings(parts_.journal.state(), parts_.run_id)) {
     parts_.session.show(Notice::note("kept_approval", warning));
   }
@@ -170,15 +171,9 @@ Task<void> RunningSession::run_recipe() {
     co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
-    check_payments_before_resending(parts_.session);
+    ask_about_work_at_end(parts_.session);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);
-    const std::vector<std::string> dropped =
-        dropped_item_warnings(parts_.journal.state(), parts_.session.view);
-    for (const std::string& warning : dropped) {
-      co_await parts_.journal.durable();  // the steps are printed first
-      parts_.session.warn("dropped_item", warning);
-    }
     check_items_done(parts_);
   } catch (const Error& error) {
     result_.report =

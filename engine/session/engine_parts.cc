@@ -101,9 +101,6 @@ void connect(EngineParts& parts, RunReporter& reporter) {
   session.present_arguments = [&parts](const CallState& call) {
     return parts.adapter.present_arguments(call);
   };
-  session.view.use_of_name = [&parts](std::string_view name) {
-    return parts.state.sources().use_of_name(name);
-  };
   parts.journal.on_failure([&session](const Error&) {
     session.root.cancel->request(CancelReason::stop, StopLevel::kill);
   });

@@ -4,13 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/next_action.h"
+#include "engine/journal/run_state.h"
 
 namespace runbook {
-
-/// Returns a warning for each item that started, did not finish, and is no longer in its loop.
-/// REQUIRES: the recipe has run to its end in the session of `view`.
-std::vector<std::string> dropped_item_warnings(const RunState& state, const SessionView& view);
 
 /// Returns a warning that names the finished finally steps which a --rerun of these steps does not
 /// repeat; empty if there are none.

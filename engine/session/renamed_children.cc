@@ -2,13 +2,12 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <set>
+#include <string_view>
 
-#include "engine/base/path.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/step/fingerprint.h"
-#include "engine/step/step_events.h"
+#include "engine/step/moves/work_question.h"
 
 namespace runbook {
 namespace {
@@ -17,19 +16,6 @@ namespace {
 bool is_same_recipe(const RunState& state, const std::string& one, const std::string& other) {
   const auto hash = records::kSource.find(state, one);
   return one == other || (hash && hash == records::kSource.find(state, other));
-}
-
-bool is_child_left_behind(const Session& session, const std::string& old, const std::string& path) {
-  const RunState& state = session.state();
-  if (session.view.scopes.contains(old)) {
-    return false;
-  }
-  const auto step = std::ranges::find_if(state.steps, [&](const StepState& one) {
-    return is_under(one.path, old) && one.state != State::pending;
-  });
-  return step != state.steps.end() &&
-         was_edited_between(state, step->first_started, state.last + 1) &&
-         is_left_behind(state, session.view, *step, {.path = path});
 }
 
 }  // namespace
@@ -41,26 +27,14 @@ std::string arguments_fingerprint(const Json& passed, const SecretVault& vault) 
 void check_child_renamed(Session& session, const std::string& path, const std::string& file,
                          const Json& passed) {
   const RunState& state = session.state();
-  if (!session.settings.resumed || session.settings.accept_new || is_ending(path) ||
-      is_named(state.said_new, path) || state.edits.empty() ||
-      records::kChildCall.exists(state, path)) {
+  if (state.edits.empty() || records::kChildCall.exists(state, path)) {
     return;
   }
   const std::string arguments = arguments_fingerprint(passed, session.vault);
-  for (const auto& [old, key, record] : records::kChildCall.all(state)) {
-    if (record.arguments != arguments || !is_same_recipe(state, record.file, file) ||
-        !is_child_left_behind(session, old, path)) {
-      continue;
-    }
-    if (!is_named(state.said_same, path)) {
-      stop_at(path, looks_former(path, old,
-                                 fmt::format("the new call \"{}\" runs {} with the same parameters "
-                                             "as \"{}\", which this session has not reached",
-                                             path, file, old)));
-    }
-    record_rename(session, path, old);
-    return;
-  }
+  ask_about_renamed_call(session, path, [&](std::string_view old) {
+    const auto record = records::kChildCall.find(state, old);
+    return record && record->arguments == arguments && is_same_recipe(state, record->file, file);
+  });
 }
 
 std::string child_prefix(const RunState& state, const std::string& path) {

@@ -64,11 +64,12 @@ struct RunOptions {
   bool retry_failed = false;  ///< --retry-failed
 
   bool beside_others = false;      ///< --fresh: an unfinished run of the recipe does not matter
-  bool accept_new = false;         ///< --accept-new: steps that look renamed are new ones
+  bool accept_new = false;         ///< --accept-new: dismisses all missing work
   std::vector<std::string> rerun;  ///< --rerun STEP
   std::string from{};           ///< --from STEP, already confirmed; empty once the run is rewound
   bool is_from_prompt = false;  ///< the operator has chosen `from` with a key
-  std::vector<std::string> as_new, as_same;  ///< --new STEP, --same STEP
+  std::vector<std::string> as_new, as_same;  ///< --new STEP, --same NEW[=OLD]
+  std::vector<std::string> removed{};        ///< --removed STEP
   bool cancel_on_failure = false;            ///< a session that fails ends the run for good
   std::string reason;                        ///< of a cancel or an undo
   std::vector<std::string> except;           ///< undo: steps that are left as they are

@@ -39,7 +39,7 @@ std::span<const SessionOption> session_option_table() {
        "retry the items whose failure a loop has tolerated (max_failures), or that failed next to "
        "a suspended wait"},
       {"--accept-new", &RunOptions::accept_new, "accept_new", kLasting, "",
-       "treat steps that appear to be renamed as new steps"},
+       "dismiss all recorded work that the recipe no longer requests, and run the new steps"},
       {"--host-gone", &RunOptions::host_gone, "host_gone", kOneSession, "",
        "in a shared store: confirm that the host that lost its lease runs no command of this run"},
       {"--accept-files", &RunOptions::accept_files, "accept_files", kOneSession, "",
@@ -54,6 +54,7 @@ std::span<const SessionOption> session_option_table() {
       {"--from", &RunOptions::from, "", kOneSession},
       {"--same", &RunOptions::as_same, "same"},
       {"--new", &RunOptions::as_new, "new"},
+      {"--removed", &RunOptions::removed, "removed"},
       {"--may-change", &RunOptions::may_change, "may_change"},
       {"--except", &RunOptions::except, "except"},
       {"--include-failed", &RunOptions::include_failed, "include_failed"},

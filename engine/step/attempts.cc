@@ -8,10 +8,13 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/journal/moved_calls.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
+#include "engine/step/moves/work_accounting.h"
+#include "engine/step/once_matching.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/changed_inputs.h"
@@ -171,6 +174,8 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     }
     if (!is_question(spec.kind)) {
       RollbackWatch::of(session).resolve(attempt);
+    } else if (spec.kind != Kind::gate && !session.state().questions.contains(path)) {
+      require_accounted_work(session, scope);  // before a person repeats the work
     }
     try {
       result = co_await body(scope);
@@ -180,6 +185,9 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     }
     if (outer.cancel->requested() || (deadline && deadline->passed())) {
       throw Cancelled(scope.cancel->reason());
+    }
+    if (!result.is_null() && spec.kind != Kind::gate) {
+      require_accounted_work(session, scope);  // later steps would use the new value
     }
     check_for_rollback(session, attempt);
   } catch (const std::exception&) {
@@ -201,6 +209,7 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     for (const Sequence call : dropped_calls(session.state(), path, attempt.claimed)) {
       session.journal.append(records::kDroppedCall.event(true, std::to_string(call)), path, number);
     }
+    WorkAccounting::of(session).note_step_end(path);
     ended.value = record_result(session, path, number, std::move(result));
     if (is_traced) {
       co_await attempt.replay->clean_up();
@@ -229,6 +238,7 @@ RawJson AttemptRunner::skip(const Attempt& attempt, const std::string& reason) c
     return call->end == CallState::End::ok && !attempt.claimed.contains(call->begun);
   };
   const RunState& state = session.state();
+  WorkAccounting::of(session).note_step_end(path);
   if (std::ranges::any_of(state.calls_of(*state.find_step(path)), is_earlier_work)) {
     session.notice(fmt::format("{}: an earlier attempt has done the work ({})", path, reason));
     return record_result(session, path, number, nullptr);

@@ -100,6 +100,9 @@ Task<Json> CallRunner::run_again() {
   if (spec.effect != Effect::read) {
     reject_call_in_decided_group(session, scope, spec.primitive);
   }
+  if (spec.effect == Effect::idempotent) {
+    require_accounted_work(session, scope);
+  }
   if (spec.skip) {
     co_return co_await spec.skip();
   }
@@ -124,11 +127,10 @@ Task<Json> CallRunner::run_once() {
   Attempt& attempt = *scope.attempt;
   const CallRequest request = next_call_request(scope, spec);
   if (const CallState* recorded = match_once_call(session, scope, spec, request, traced)) {
-    session.moved_calls.note_replayed(*recorded);
     co_return co_await recorded_result(session, scope, *recorded);
   }
   reject_call_in_decided_group(session, scope, spec.primitive);
-  check_payments_before_resending(session, spec.primitive);
+  require_accounted_work(session, scope);
   if (spec.skip) {
     co_return co_await spec.skip();
   }

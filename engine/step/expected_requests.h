@@ -19,6 +19,7 @@ struct ExpectedRequest {
   std::string path{};
   std::string renamed_from{};  ///< as in StepRequest
   std::int64_t body = 0;       ///< likewise
+  bool is_scope = false;       ///< a group, a loop or a loaded call
   bool is_in_item = false;
   bool has_literal_name = false;  ///< its name is not computed
   bool is_unloaded_call = false;  ///< a recipe that the run has not called, whose steps are unknown

@@ -1,19 +1,16 @@
 #include "engine/step/once_matching.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
-#include <optional>
 #include <utility>
 
-#include "engine/base/path.h"
 #include "engine/journal/decided_calls.h"
-#include "engine/journal/given_up.h"
-#include "engine/journal/open_call.h"
+#include "engine/journal/former_steps.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/rewind.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
+#include "engine/step/moves/equal_calls.h"
+#include "engine/step/moves/work_question.h"
+#include "engine/step/moves/work_transfer.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/changed_inputs.h"
@@ -28,14 +25,11 @@ struct OnceMatcher {
   Session& session;
   Scope& scope;
 
-  CallAction decide(const CallRequest& request) const;
+  CallAction decide(const CallRequest& request, const Json& arguments) const;
   bool is_said_to_be_new(const CallRequest& request) const;
-  const CallState* find_former(const CallRequest& request) const;
-  void adopt(const StepState& former, const CallRequest& request, const Error& question) const;
-  void pass_on(const StepState& decided, const CallRequest& request) const;
-  void check_inherited(const CallRequest& request) const;
-  CallAction take_moved(const CallRequest& request) const;
-  [[noreturn]] void examine_inherited(const CallRequest& request) const;
+  void check_inherited() const;
+  CallAction take_moved(const CallRequest& request, const CallState& moved) const;
+  [[noreturn]] void examine_inherited() const;
 };
 
 CallAction indexed_call_action(const RunState& state, Attempt& attempt,
@@ -59,124 +53,50 @@ CallAction indexed_call_action(const RunState& state, Attempt& attempt,
   return next_call_action(state, request, attempt.claimed, passed);
 }
 
-/// Returns the finished call that differs from the request only in holding a value that has become
-/// a secret since, or null. Earlier versions recognised fewer secrets in responses.
-const CallState* recorded_before_it_was_secret(const Session& session, const Scope& scope,
-                                               const CallRequest& request) {
+/// Returns the finished call that differs from the request only in the names of its secrets and
+/// handles, or in holding a value that has become a secret since; null if there is none.
+const CallState* recorded_under_other_names(const Session& session, const Scope& scope,
+                                            const CallRequest& request, const Json& arguments) {
   const RunState& state = session.state();
   for (const CallState* call : state.calls_of(*state.find_step(request.step))) {
     if (call->end == CallState::End::ok && call->primitive == request.primitive &&
         call->occurrence == request.occurrence && !scope.attempt->claimed.contains(call->begun) &&
-        fingerprint(recordable(session.vault, call->arguments)) == request.fingerprint) {
+        (fingerprint(recordable(session.vault, call->arguments)) == request.fingerprint ||
+         (!state.edits.empty() && differ_only_in_scope(state, call->arguments, arguments)))) {
       return call;
     }
   }
   return nullptr;
 }
 
-/// Adds the skip or mark that --same would keep to a question about `call`.
-Error with_decision(Error question, const RunState& state, const CallState& call) {
-  if (const StepState* decided = decision_instead_of_result(state, call)) {
-    question.message +=
-        fmt::format(". Step \"{}\" was {}; with --same, that applies to the whole new step",
-                    decided->path, decision_text(*decided));
-  }
-  return question;
-}
-
-/// Asks the record, and stops the session if the call may be a former step's under another name.
-CallAction OnceMatcher::decide(const CallRequest& request) const {
-  const RunState& state = session.state();
-  if (!state.said_same.empty()) {
-    check_inherited(request);
-  }
-  CallAction action = indexed_call_action(state, *scope.attempt, request);
-  if (std::holds_alternative<Stuck>(action)) {
-    if (const CallState* same = recorded_before_it_was_secret(session, scope, request)) {
-      return Claim{same};
+/// Asks the record, and stops the session if the call may be another step's.
+CallAction OnceMatcher::decide(const CallRequest& request, const Json& arguments) const {
+  for (;;) {
+    if (!session.state().said_same.empty()) {
+      check_inherited();
     }
-  }
-  if (!std::holds_alternative<Act>(action) || is_said_to_be_new(request)) {
-    return action;
-  }
-  const CallState* former = find_former(request);
-  if (former == nullptr) {
-    return take_moved(request);
-  }
-  const Error question = looks_former(
-      request.step, former->step,
-      fmt::format(
-          "the new step \"{}\" is about to repeat a call that the removed step \"{}\" {}: {}",
-          request.step, former->step, former->end == CallState::End::ok ? "made" : "may have made",
-          described_call(*former)));
-  if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step, with_decision(question, state, *former));
-  }
-  const StepState* decided = decision_instead_of_result(state, *former);
-  const std::optional<StepState> decision =
-      decided == nullptr ? std::nullopt : std::optional(*decided);
-  adopt(*state.find_step(former->step), request, question);
-  if (decision && deciding_step(state, *former) == nullptr) {  // it has left the decided step
-    pass_on(*decision, request);
-  }
-  check_inherited(request);
-  return indexed_call_action(state, *scope.attempt, request);
-}
-
-/// Transfers the records under the prefix that `question` names. If the recipe still has the old
-/// prefix, transfers only the record of the former step.
-void OnceMatcher::adopt(const StepState& former, const CallRequest& request,
-                        const Error& question) const {
-  const RunState& state = session.state();
-  std::string to = string_field(question.detail, "step");
-  StepState from;
-  from.path = string_field(question.detail, "renamed_from");
-  const bool is_prefix_meant =
-      is_named(state.said_same, to) || decided_ancestor(state, former.path) != nullptr;
-  if (!is_prefix_meant || session.view.scopes.contains(from.path) ||
-      !is_left_behind(state, session.view, from, {request.step})) {
-    to = request.step;
-    from.path = former.path;
-  }
-  // A running step would receive only the calls, and not the decision.
-  const Error why(Code::cancelled, "the step was marked or skipped under its former name");
-  for (const StepState& step : state.steps) {
-    if (step.state != State::running || !is_under(step.path, to)) {
-      continue;
+    CallAction action = indexed_call_action(session.state(), *scope.attempt, request);
+    if (std::holds_alternative<Stuck>(action)) {
+      if (const CallState* same = recorded_under_other_names(session, scope, request, arguments)) {
+        return Claim{same};
+      }
     }
-    const StepState* old = state.find_step(from.path + step.path.substr(to.size()));
-    if (old != nullptr && (old->marked || old->state == State::skipped)) {
-      record_error(session, step.path, step.attempts, State::interrupted, why);
+    if (!std::holds_alternative<Act>(action) || is_said_to_be_new(request)) {
+      return action;
     }
-  }
-  record_rename(session, to, from.path);
-}
-
-/// Ends the requesting step with the skip or mark of the step that its call comes from.
-void OnceMatcher::pass_on(const StepState& decided, const CallRequest& request) const {
-  const std::string reason = fmt::format("its call comes from step \"{}\", which was {}",
-                                         decided.path, decision_text(decided));
-  const std::string& user = session.state().session.user;
-  const std::string actor = user.empty() ? "--same" : user;  // only a recipe's own skip has none
-  const std::uint32_t number = scope.attempt->number;
-  record_error(session, request.step, number, State::interrupted, Error(Code::cancelled, reason));
-  if (decided.state == State::skipped) {
-    session.journal.append(
-        event::StepSkipped{.reason = reason, .actor = actor, .value = decided.value}, request.step,
-        number);
-  } else {
-    session.journal.append(event::StepMarked{.state = decided.state,
-                                             .value = decided.value,
-                                             .reason = reason,
-                                             .actor = actor,
-                                             .renamed_from = {}},
-                           request.step, number);
+    const EqualCall equal = EqualCalls::of(session).find(request, arguments);
+    if (!equal.is_step_missing) {
+      return equal.call == nullptr ? action : take_moved(request, *equal.call);
+    }
+    if (!ask_about_missing_work(session, request.step, equal.call)) {
+      return action;
+    }
   }
 }
 
 /// A rename can give a running step more calls, or a decision. Throws Cancelled, which ends at the
 /// step with that decision, or CutShort if the step now has an open call.
-void OnceMatcher::check_inherited(const CallRequest& request) const {
+void OnceMatcher::check_inherited() const {
   const RunState& state = session.state();
   Attempt& own = *scope.attempt;
   own.once_index = {};
@@ -185,17 +105,17 @@ void OnceMatcher::check_inherited(const CallRequest& request) const {
       throw Cancelled(CancelReason::stop);
     }
   }
-  if (std::ranges::any_of(state.open_calls_of(request.step), [&own](const CallState* call) {
+  if (std::ranges::any_of(state.open_calls_of(own.path), [&own](const CallState* call) {
         return !call->forgotten && !own.claimed.contains(call->begun);
       })) {
-    examine_inherited(request);
+    examine_inherited();
   }
 }
 
 /// Ends the attempt, so that an open call that the step has just taken over is examined.
-void OnceMatcher::examine_inherited(const CallRequest& request) const {
+void OnceMatcher::examine_inherited() const {
   if (session.dry_run != nullptr) {
-    stop_dry_run_at(session.state(), request.step);
+    stop_dry_run_at(session.state(), scope.attempt->path);
   }
   CutShort cut(Error(Code::cancelled,
                      "a call was interrupted before an edit renamed its step or moved it here"));
@@ -210,49 +130,37 @@ bool OnceMatcher::is_said_to_be_new(const CallRequest& request) const {
     return true;
   }
   const StepState* step = state.find_step(request.step);
-  return step == nullptr || step->is_new || is_named(state.said_new, request.step);
+  return step == nullptr || is_named(state.said_new, request.step) ||
+         (step->is_new && !was_edited_between(state, step->first_started, state.last + 1));
 }
 
 /// Stops the session if an edit may have moved the call here from another step. After --same, takes
 /// that call over; if it is still open, throws CutShort so that it is examined.
-CallAction OnceMatcher::take_moved(const CallRequest& request) const {
+CallAction OnceMatcher::take_moved(const CallRequest& request, const CallState& moved) const {
   const RunState& state = session.state();
-  const CallState* moved = session.moved_calls.find(state, session.view, request);
-  if (moved == nullptr) {
-    return Act{};
-  }
-  const StepState* decided = decision_instead_of_result(state, *moved);
   if (!is_named(state.said_same, request.step)) {
-    const Error question = looks_moved(request.step, *moved);
-    stop_at(request.step, decided == nullptr ? question : with_decision(question, state, *moved));
+    stop_at(request.step, moved_call_question(state, request.step, moved));
   }
   // The decision comes first, so that a crash cannot leave the call here without it.
+  const StepState* decided = decision_instead_of_result(state, moved);
   if (decided != nullptr) {
-    pass_on(*decided, request);
+    record_error(session, request.step, scope.attempt->number, State::interrupted,
+                 Error(Code::cancelled, "its call comes from a step that was skipped or marked"));
+    copy_decision(session, *decided, request.step, scope.attempt->number);
   }
-  session.journal.append(
-      records::kMovedCall.event(request.occurrence, std::to_string(moved->begun)), request.step,
-      scope.attempt->number);
+  session.journal.append(records::kMovedCall.event(request.occurrence, std::to_string(moved.begun)),
+                         request.step, scope.attempt->number);
   scope.attempt->once_index = {};
   if (decided != nullptr) {
     throw Cancelled(CancelReason::stop);
   }
-  if (moved->forgotten) {
+  if (moved.forgotten) {
     return Act{};  // the new call replaces the discarded payment
   }
-  if (moved->end == CallState::End::open) {
-    examine_inherited(request);
+  if (moved.end == CallState::End::open) {
+    examine_inherited();
   }
-  return Claim{moved};
-}
-
-/// Returns the equal call of a step that the recipe no longer asks for; null if there is none.
-const CallState* OnceMatcher::find_former(const CallRequest& request) const {
-  const RunState& state = session.state();
-  if (!session.former_calls || session.former_calls->is_outdated(state)) {
-    session.former_calls.emplace(state);
-  }
-  return session.former_calls->find(state, session.view, request);
+  return Claim{&moved};
 }
 
 /// Returns whether the step has finished an equal call that this attempt has not reached.
@@ -279,8 +187,9 @@ CallRequest next_call_request(const Scope& scope, const CallSpec& spec) {
 const CallState* match_once_call(Session& session, Scope& scope, const CallSpec& spec,
                                  const CallRequest& request, const ReplayedCall* traced) {
   Attempt& attempt = *scope.attempt;
-  const CallAction action = OnceMatcher{session, scope}.decide(request);
+  const CallAction action = OnceMatcher{session, scope}.decide(request, spec.arguments);
   if (const auto* claim = std::get_if<Claim>(&action)) {
+    EqualCalls::of(session).note_reached(*claim->call);
     check_inputs_of_kept_call(session, attempt, *claim->call);
     return claim->call;
   }
@@ -300,6 +209,7 @@ const CallState* match_once_call(Session& session, Scope& scope, const CallSpec&
   const bool is_other_call = attempt.replay->was_made_elsewhere(recorded, traced->site());
   if (conflicts.keeps_call(recorded) && !is_other_call) {
     attempt.substituted.push_back(recorded.begun);
+    EqualCalls::of(session).note_reached(recorded);
     return &recorded;
   }
   ReplayConflict conflict{.kind = StopKind::changed_call,
@@ -312,6 +222,21 @@ const CallState* match_once_call(Session& session, Scope& scope, const CallSpec&
   conflict.can_reuse = !is_other_call || (has_diverged && !conflicts.keeps_call(recorded));
   stop_unknown(session, attempt.path, attempt.number,
                conflicts.ask_about_call(std::move(conflict), recorded));
+}
+
+void require_accounted_work(Session& session, Scope& scope) {
+  const OnceMatcher matcher{session, scope};
+  const std::string& path = scope.attempt->path;
+  if (!session.state().said_same.empty()) {  // a concurrent step may have applied it
+    matcher.check_inherited();
+  }
+  const auto count_calls = [&] { return session.state().find_step(path)->calls.size(); };
+  for (const std::size_t calls = count_calls(); ask_about_missing_work(session, path);) {
+    matcher.check_inherited();
+    if (count_calls() != calls) {
+      matcher.examine_inherited();
+    }
+  }
 }
 
 void skip_once_call(const RunState& state, Attempt& attempt, const std::string& primitive,

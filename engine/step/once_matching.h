@@ -17,6 +17,9 @@ CallRequest next_call_request(const Scope& scope, const CallSpec& spec);
 /// null.
 const CallState* match_once_call(Session& session, Scope& scope, const CallSpec& spec,
                                  const CallRequest& request, const ReplayedCall* traced);
+/// Call it before a step has a side effect or records a value. Throws SessionStop while recorded
+/// work is missing. If --same gives the step a result or calls, it throws Cancelled or CutShort.
+void require_accounted_work(Session& session, Scope& scope);
 /// Counts a once call that the attempt does not make, because an earlier result is reused.
 void skip_once_call(const RunState& state, Attempt& attempt, const std::string& primitive,
                     const std::string& fingerprint);

@@ -20,8 +20,6 @@ Session::Session(Loop& the_loop, Journal& the_journal, SecretVault& the_vault,
       logs(settings.run_folder.empty() ? std::filesystem::path{} : settings.run_folder / "logs",
            redactor, loop.clock()),
       first_action(loop) {
-  view.resumed = settings.resumed;
-  view.accept_new = settings.accept_new;
   if (settings.collect_undos) {
     above_undos = enclosing_paths(steps_to_undo(state()));
   }

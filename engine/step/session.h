@@ -19,10 +19,8 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/files/inputs/input_tracker.h"
 #include "engine/io/loop.h"
-#include "engine/journal/former_steps.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/locations/run_locations.h"
-#include "engine/journal/moved_calls.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/notices/notice.h"
 #include "engine/journal/progress.h"
@@ -42,6 +40,8 @@
 namespace runbook {
 
 class DryRun;
+class EqualCalls;
+class WorkAccounting;
 class RollbackWatch;
 
 struct SessionSettings {
@@ -52,7 +52,7 @@ struct SessionSettings {
   /// With replay_only: keeps undo functions, and enters the bodies of finished steps to find those
   /// of the steps inside.
   bool collect_undos = false;
-  bool accept_new = false;                  ///< steps that look renamed are new ones
+  bool accept_new = false;                  ///< dismisses all missing work
   std::chrono::milliseconds grace{30'000};  ///< for once calls in flight when a sibling fails
   std::filesystem::path run_folder;  ///< step logs lie in it; empty: none are written (tests)
   /// The run's directory, also in a dry run; empty: calls are not traced (tests).
@@ -166,14 +166,14 @@ struct Session {
   std::vector<ReplayConflict> open_conflicts;      ///< each has stopped its step with a question
   std::map<std::string, StepUndo> undos;           ///< with collect_undos: by path
   std::unordered_set<std::string> above_undos;     ///< paths under which there are steps to undo
-  std::optional<FormerCalls> former_calls;         ///< once a resumed session makes a call
   std::unordered_set<std::string> answered_steps;  ///< that have taken --reuse or --repeat
   std::set<std::string> used_reuse;  ///< the names of --reuse that have kept outdated steps
   std::deque<bool> used_fields;      ///< the flags of WatchedField, which Lua may set at any time
-  std::unordered_set<std::string> matched_globs;  ///< of --limit, in the loops so far
-  std::set<std::string> held_failures;            ///< see journal/waits/suspended_waits.h
-  std::shared_ptr<RollbackWatch> rollback_watch;  ///< null until it is needed
-  MovedCalls moved_calls;
+  std::unordered_set<std::string> matched_globs;    ///< of --limit, in the loops so far
+  std::set<std::string> held_failures;              ///< see journal/waits/suspended_waits.h
+  std::shared_ptr<RollbackWatch> rollback_watch;    ///< null until it is needed
+  std::shared_ptr<WorkAccounting> work_accounting;  ///< likewise
+  std::shared_ptr<EqualCalls> equal_calls;          ///< likewise
   RelocatedCalls relocated_calls;
   std::optional<ItemNames> item_names;                ///< once there are items
   std::chrono::steady_clock::time_point last_turn{};  ///< when the loop last had its turn

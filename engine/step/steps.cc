@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
@@ -12,6 +13,9 @@
 #include "engine/step/attempts.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
+#include "engine/step/moves/work_accounting.h"
+#include "engine/step/moves/work_question.h"
+#include "engine/step/moves/work_transfer.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay_only.h"
@@ -63,6 +67,22 @@ Task<void> give_loop_a_turn(Session& session) {
   }
 }
 
+/// Applies a renamed_from whose old path has no record of its own, or whose new path was skipped in
+/// advance. next_action() handles the other cases.
+void adopt_pending_work(Session& session, const StepRequest& request) {
+  const StepState* step = session.state().find_step(request.path);
+  const auto is_pending = [&session](const std::string& path) {
+    return WorkAccounting::of(session).has_pending(path);
+  };
+  if ((step != nullptr && step->attempts > 0 && has_recorded_end(session.state(), *step)) ||
+      std::ranges::none_of(old_paths(request), is_pending)) {
+    return;
+  }
+  if (std::optional<std::string> old = old_prefix(session.state(), session.view, request)) {
+    move_records(session, {std::string(request.path), std::move(*old)});
+  }
+}
+
 /// Waits until the session or the enclosing step ends, and then throws Cancelled.
 Task<void> hold_step(Session& session, CancelPtr cancel) {
   const WaitingSteps::PersonWait waiting(session.waiting);
@@ -104,22 +124,27 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
   if (session.settings.replay_only) {
     co_return co_await replay_without_running(session, outer, path, spec, std::move(body));
   }
+  if (!spec.options.renamed_from.empty()) {
+    adopt_pending_work(session, spec.request(path));
+  }
   bool had_turn = false;  // one is enough: those behind this step would overtake it
   for (;;) {
     Action action = next_action(session.state(), session.view, spec.request(path));
     if (const auto* replay = std::get_if<Replay>(&action)) {
-      check_former_payments(session, *replay->step, spec);
       if (replay->step->state == State::failed && spec.kind != Kind::item) {
         trace_nested_failure(session, outer, path, recorded_error(session, *replay->step));
       }
       co_return recorded_end(session, *replay->step, spec);
     }
     if (const auto* renamed = std::get_if<Adopt>(&action)) {
-      record_rename(session, path, std::string(renamed->from->path));
+      move_records(session, {path, renamed->from->path});
       continue;
     }
     if (std::holds_alternative<Withhold>(action)) {
       withhold(session, path, spec.kind);
+    }
+    if (session.is_replaying() && ask_before_inserted_step(session, path)) {
+      continue;
     }
     // Each wait is followed by another look at the record: a person may have ended the step.
     if (!session.first_action.is_past()) {
@@ -187,15 +212,9 @@ Scope open_group(Session& session, Scope& outer, const std::string& segment,
   Scope scope = outer;
   scope.path = take_name(session, outer, segment);
   if (!renamed_from.empty() && !session.settings.replay_only) {
-    std::optional<std::string> old;
-    try {
-      old = old_prefix(session.state(), session.view,
-                       {.path = scope.path, .renamed_from = renamed_from});
-    } catch (const Error& error) {
-      stop_at(scope.path, error);
-    }
-    if (old) {
-      record_rename(session, scope.path, *old);
+    if (std::optional<std::string> old = old_prefix(
+            session.state(), session.view, {.path = scope.path, .renamed_from = renamed_from})) {
+      move_records(session, {scope.path, std::move(*old)});
     }
   }
   session.view.scopes.insert(scope.path);

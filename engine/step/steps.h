@@ -22,7 +22,7 @@ std::optional<RawJson> replay_step(Session& session, Scope& outer, const StepSpe
 
 /// Returns the scope for steps under the name `segment`, checked as StepSpec::segment. They take
 /// over what is recorded under `renamed_from`. Throws Error and Cancelled as run_step() does for a
-/// name, SessionStop if that seems mistyped. REQUIRES: the attempt of `outer` outlives the scope.
+/// name. REQUIRES: the attempt of `outer` outlives the scope.
 Scope open_group(Session& session, Scope& outer, const std::string& segment,
                  const std::string& renamed_from = {});
 

@@ -64,7 +64,7 @@ void ask(const runbook::RunState& state, const runbook::Event& event) {
     request.site = started->site;
     request.path = other;
   }
-  static_cast<void>(runbook::next_action(state, {.resumed = true}, request));
+  static_cast<void>(runbook::next_action(state, {}, request));
   static_cast<void>(state.open_calls_of(event.step));
   static_cast<void>(runbook::next_call_action(state, {.step = event.step}, {}));
   if (state.find_step(event.step) != nullptr) {

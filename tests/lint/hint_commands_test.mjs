@@ -12,9 +12,7 @@ const EXCEPTIONS = {
   'cli/commands/demo.cc': 'the command is for another directory',
   'cli/shared/if_head.cc': 'the command is part of the prose',
   'cli/shared/recorded_run.cc': 'the command is in the message',
-  'journal/former_steps.cc': 'the error is stored',
   'journal/load.cc': 'the command is in the message',
-  'journal/moved_calls.cc': 'the error is stored',
   'store/sqlite_store.cc': 'the command is in the message',
   'web/model/live_run.cc': 'the web UI prints a hint as it is',
 };

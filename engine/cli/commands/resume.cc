@@ -317,7 +317,10 @@ Command resume_command() {
             optional},
            {"--yes", "", "confirm --from; answers no other question", optional},
            {"--same", "STEP",
-            "confirm that this step was renamed, and keep the work recorded under its old name",
+            "keep the work of a renamed or moved step; write NEW=OLD, or only NEW if there is no "
+            "choice",
+            many},
+           {"--removed", "STEP", "confirm that no step of the recipe replaces this recorded one",
             many},
            {"--new", "STEP",
             "treat this step or its changed call as new, even if a similar one is recorded", many},

@@ -169,7 +169,7 @@ void resolve_step_titles(RunOptions& options, const Context& context, Store& sto
                          const RunRow* run) {
   std::vector<std::string*> steps;
   for (auto* list : {&options.approve, &options.rerun, &options.reuse, &options.repeat,
-                     &options.except, &options.as_same, &options.as_new}) {
+                     &options.except, &options.as_same, &options.as_new, &options.removed}) {
     for (std::string& step : *list) {
       steps.push_back(&step);
     }

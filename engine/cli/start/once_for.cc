@@ -5,7 +5,9 @@
 #include <filesystem>
 #include <string>
 #include <system_error>
+#include <utility>
 
+#include "engine/advice/invocation.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
@@ -20,8 +22,11 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/session/admission.h"
 #include "engine/session/opened_run.h"
+#include "engine/session/run_search.h"
+#include "engine/session/start_command.h"
 #include "engine/step/loops/item_limit.h"
 #include "engine/store/lost_events.h"
+#include "engine/store/run_conflicts.h"
 #include "engine/view/formats/github_summary.h"
 #include "engine/view/wording.h"
 
@@ -111,6 +116,34 @@ void reject_run_of_other_root(Store& store, const RunOptions& options) {
   }
 }
 
+/// A value belongs to the recipe's path, so a moved recipe would repeat its work. A recipe that
+/// already had a run at that time is a different one.
+void reject_run_of_vanished_recipe(const Context& context, Store& store,
+                                   const RunOptions& options) {
+  if (options.once_for.empty() || options.beside_others) {
+    return;
+  }
+  const Project project = options.project();
+  RecipeRuns own_runs(project, store, options.recipe);
+  for (const RunRow& row : store.runs_once_for(options.once_for)) {
+    std::error_code unreadable;
+    if (!reserves_once_for(row) || !store.find_run(row.id) || row.head == 0 ||
+        std::filesystem::exists(place_of(project, store, row).recipe, unreadable) ||
+        own_runs.newest({.after = std::pair(row.created, row.number)})) {
+      continue;
+    }
+    const Invocation typed =
+        typed_invocation(options, declared_parameters(context.modules, options));
+    throw answered_error(
+        Code::recipe_moved,
+        fmt::format("run {} for {} belongs to {}, which no longer exists; {} may be its new name",
+                    row.id, one_line(row.once_for), row.recipe, options.recorded_recipe()),
+        {{"if it is the same recipe, see what that run has done", {CommandLine{"status", row.id}}},
+         {"if it is another recipe", {fresh_start_command(typed)}}},
+        Json{{"run", row.id}});
+  }
+}
+
 /// A new run could repeat the work of a run whose events the database has lost. Only --fresh and
 /// another --once-for value ask for separate work, but --continue first finishes any earlier run.
 void reject_lost_run_for(Store& store, const RunOptions& options, bool continues) {
@@ -132,6 +165,7 @@ std::optional<RunRow> existing_run_for(Context& context, Store& store, const Run
   const std::optional<OnceForRun> found = find_once_for(
       store, options.project(), options.recorded_recipe(), options.once_for, options.beside_others);
   if (!found) {
+    reject_run_of_vanished_recipe(context, store, options);
     return std::nullopt;
   }
   const RunRow& row = found->run;

@@ -15,7 +15,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     // Sessions
     {"changed_context"},
     {"compressed_response"},
-    {"dropped_item"},
     {"failed_first_batch", printed, kNotInQuiet},
     {"failed_replay"},
     {"failure_outside_steps", printed, kNotInQuiet},

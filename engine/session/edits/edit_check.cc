@@ -18,6 +18,7 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/work_records.h"
 #include "engine/lua/library_search.h"
 #include "engine/session/edits/inserted_steps.h"
 #include "engine/session/edits/look_ahead.h"
@@ -222,6 +223,9 @@ bool EditCheck::record(const ComparedSteps& compared) {
       if (!has_edited_function(state, history, step)) {
         edited.names.push_back(valid_text(session_.redactor.redact(name)));
       }
+    }
+    if (!finding.differences.empty() && !records::kWasEdited.exists(state, path)) {
+      session_.journal.append(records::kWasEdited.event(true), path);
     }
     if (!finding.inserted.empty()) {
       differs = true;

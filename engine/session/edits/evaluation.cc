@@ -209,7 +209,8 @@ class EvaluationPass {
          .is_renamed = lua_toboolean(L, 3) != 0,
          .renamed_from = lua_type(L, 3) == LUA_TSTRING ? lua::text_at(L, 3) : std::string(),
          .body = has_body ? state_.sources().of(L, 4).hash : 0,
-         .is_call = lua_toboolean(L, 5) != 0});
+         .is_call = lua_toboolean(L, 5) != 0,
+         .has_function = lua_isfunction(L, 4)});
     return 0;
   }
 

@@ -54,6 +54,7 @@ struct Evaluation {
     std::string renamed_from{};
     std::int64_t body = 0;  ///< in a listing: the hash of its function
     bool is_call = false;
+    bool has_function = false;
   };
   std::vector<Request> requests;  ///< in the order of the recipe
   std::vector<Setup> setups;

@@ -48,6 +48,7 @@ void add_requests(EvaluationContext& context, const EvaluatedRecipe& recipe, boo
     requests.push_back({.path = request.path,
                         .renamed_from = request.renamed_from,
                         .body = request.body,
+                        .is_scope = child || (!request.is_call && !request.has_function),
                         .is_in_item = is_in_item || !request.item.empty(),
                         .has_literal_name = literal_names.contains(last_segment(request.path)),
                         .is_unloaded_call = request.is_call && !child});

@@ -15,6 +15,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/step/loops/item_admission.h"
 #include "engine/step/loops/item_failures.h"
+#include "engine/step/moves/work_accounting.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/edited_code.h"
@@ -301,22 +302,22 @@ Error rollout_failure(FanOut& all) {
   return all_failures(all.scope.path, std::move(all.failures), all.items.size(), remark);
 }
 
-/// Gives the items the names that the record has of them. In a resumed session all count as
-/// requested at once: a later one must not look as if it had gone from the list. The first item
-/// that will run records the size of the loop.
+/// Gives the items their recorded names. In a resume, or below a skip, all count as requested at
+/// once, or a later one would seem to be gone. The first item that runs records the loop's size.
 void settle_names(Session& session, const std::string& path, std::vector<FanOutItem>& items) {
   if (!session.item_names) {
     session.item_names.emplace(session.state());
   }
   session.item_names->settle(session.state(), path, items);
   auto size = static_cast<std::uint32_t>(items.size());
-  if (session.settings.resumed) {
+  if (session.settings.resumed || WorkAccounting::of(session).has_pending(path)) {
     session.view.lists.insert(path);
     session.replayed.lists[path] = items.size();
     for (FanOutItem& item : items) {
       const std::string item_path = join_path(path, item.step.segment);
       const StepState* step = session.state().find_step(item_path);
       session.view.requested.insert(step, item_path);
+      WorkAccounting::of(session).expect_rename(item.step.request(item_path));
       note_step_code(session, step, item.step);  // an earlier item may act first
       if (size != 0 && (step == nullptr || !has_recorded_end(session.state(), *step))) {
         item.step.items = std::exchange(size, 0);
@@ -329,11 +330,10 @@ void settle_names(Session& session, const std::string& path, std::vector<FanOutI
 
 /// Throws the unwind of an item, unless that was only cancelled because another one had failed.
 void throw_unwind(const FanOut& all, const CancelPtr& outer) {
-  const bool has_own_failure = !all.failures.empty() && !outer->requested();
   try {
     std::rethrow_exception(all.unwind);
   } catch (const Cancelled&) {
-    if (!has_own_failure) {
+    if (all.failures.empty() || outer->requested()) {
       throw;
     }
   }

@@ -25,6 +25,7 @@ void note_step_code(Session& session, const StepState* step, const StepSpec& spe
   if (step == nullptr || spec.body_hash == step->body || spec.body_hash == 0 || step->body == 0) {
     return;
   }
+  session.view.changed.insert(step->path);
   const OnReplay policy =
       spec.options.on_replay == OnReplay::unset ? session.root.on_replay : spec.options.on_replay;
   if (session.is_replaying() && step->state == State::ok && !step->marked &&

@@ -33,7 +33,7 @@ runbook::Action action_on_resume(const RunState& state, const StepState& step) {
   if (step.state == State::pending) {
     return Execute{};
   }
-  return next_action(state, {.resumed = true}, {.path = step.path, .kind = step.kind});
+  return next_action(state, {}, {.path = step.path, .kind = step.kind});
 }
 
 /// Returns the steps that an answer in the dialog would run again.

@@ -119,7 +119,7 @@ test('harmless: a failed command without a decision is moved', async (t) => {
 test('harmless: a new step makes a different call', async (t) => {
   const project = await Stopped.create(t, CHARGE);
   await project.decide('charge', 'done');
-  await project.assertSilent(`step('other', function() act('other') end)`, ['charge', 'other']);
+  await project.assertSilent(`${CHARGE}\nstep('other', function() act('other') end)`, ['charge', 'other']);
 });
 
 test('harmless: a later step makes an equal call, and the marked step is unchanged', async (t) => {

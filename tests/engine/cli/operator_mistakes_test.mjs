@@ -23,7 +23,7 @@ test('an empty step name is rejected before anything runs', async (t) => {
   const project = new Project(t);
   project.write('r.lua', `step('a', ${TOUCH})`);
   for (const command of [
-    'run r.lua --until', 'run r.lua --approve', 'resume --until', 'resume --rerun', 'resume --same', 'resume --new',
+    'run r.lua --until', 'run r.lua --approve', 'resume --until', 'resume --rerun', 'resume --same', 'resume --new', 'resume --removed',
     'undo @last --except', 'undo @last --rerun', 'rewind @last --to',
   ]) {
     assert.match(await exits(project, 2, `runbook ${command} ''`), /needs the name of a step/);

@@ -91,8 +91,12 @@ TEST_CASE("a finished step under another path does not do its work again", "[cli
   if (way == 0) {
     write(folder, edit.renamed_from);
     CHECK(run_in(folder, {"resume"}).exit == 0);
+  } else if (way == 1) {
+    CHECK(run_in(folder, {"resume", "--same", named}).exit == 0);
   } else {
-    CHECK(run_in(folder, {"resume", way == 1 ? "--same" : "--new", named}).exit == 0);
+    CHECK(
+        type(folder.path(), "runbook resume 2>&1 | grep '^ *runbook resume .* --new' | sh").exit ==
+        0);
   }
   CHECK(folder.read("ledger") == (way == 2 ? "ada\nada\n" : "ada\n"));
 }
@@ -102,7 +106,7 @@ TEST_CASE("renamed_from that names nothing does not turn the check off", "[cli][
   const Ran stopped = edited(
       folder, kAda, "step('pay all', { renamed_from = 'pay adda' }, function() pay 'ada' end)");
   CHECK(stopped.exit == 12);
-  CHECK_THAT(stopped.err, ContainsSubstring("\"pay adda\"") && ContainsSubstring("\"pay ada\""));
+  CHECK_THAT(stopped.err, ContainsSubstring("does not request: \"pay ada\""));
   CHECK(folder.read("ledger") == "ada\n");
 }
 
@@ -113,8 +117,6 @@ TEST_CASE("an edited recipe with equal calls goes on without a question", "[cli]
        "for i = 1, 4 do step('tick ' .. i, " + tick + ") end", "4"},
       {"an each", "each('tick', { 1, 2 }, { jobs = 2 }, " + tick + ")",
        "each('tick', { 0, 1, 2, 3 }, { jobs = 2 }, " + tick + ")", "4"},
-      {"a branch", "if true then step('one', " + tick + ") end",
-       "if false then step('one', " + tick + ") end step('two', " + tick + ")", "2"},
       {"one function in two steps",
        "local function notify() step('notify', " + tick + ") end step('a', notify)",
        "local function notify() step('notify', " + tick +

@@ -218,73 +218,6 @@ TEST_CASE("A rerun item opens its fan-out again", "[next]") {
 StepRequest renamed(std::string_view path) {
   return {.path = path, .kind = Kind::step, .body = 7, .site = "r.lua:9"};
 }
-SessionView resumed() {
-  return {.resumed = true};
-}
-
-TEST_CASE("A step that looks like a renamed one stops the run with both ways on", "[rename]") {
-  History h;
-  h.session().done("old", Kind::step, 7, "r.lua:3").crash();
-  const Error error = expect<Refuse>(ask(h, renamed("new"), resumed())).error;
-  CHECK(error.code == Code::step_renamed);
-  CHECK(code_info(error.code).exit == 12);
-  CHECK_THAT(error.message, ContainsSubstring("\"old\""));
-  CHECK_THAT(error.hint, ContainsSubstring("renamed_from = \"old\""));
-  CHECK_THAT(error.hint, ContainsSubstring("--accept-new"));
-}
-
-TEST_CASE("No rename is guessed", "[rename]") {
-  History h;
-  h.session().done("old", Kind::step, 7, "r.lua:3").done("p", Kind::step, 5, "r.lua:1");
-  SessionView view = resumed();
-  StepRequest request = renamed("new");
-  SECTION("in the first session") {
-    view.resumed = false;
-  }
-  SECTION("with --accept-new") {
-    view.accept_new = true;
-  }
-  SECTION("without a body hash") {
-    request.body = 0;
-  }
-  SECTION("for another body") {
-    request.body = 8;
-  }
-  SECTION("for items of each") {
-    request.kind = Kind::item;
-  }
-  SECTION("for finally") {
-    request.kind = Kind::finally;
-  }
-  SECTION("under another prefix") {
-    request.path = "p/new";
-  }
-  SECTION("when the old name was requested as well") {
-    view.requested.insert(h.state.find_step("old"), "old");
-  }
-  SECTION("of a step that did not finish") {
-    h.rewind("old", {"old"});
-  }
-  SECTION("when two steps had the body") {
-    h.done("twin", Kind::step, 7, "r.lua:20");
-  }
-  SECTION("when the function served several steps") {
-    h.done("other", Kind::step, 7, "r.lua:3");
-    view.requested.insert(h.state.find_step("other"), "other");
-  }
-  SECTION("when the function served an item as well") {
-    h.done("e/1", Kind::item, 7, "r.lua:3");
-  }
-  CHECK(expect<Execute>(ask(h, request, view)).attempt == 1);
-}
-
-TEST_CASE("A twin that was requested does not hide the renamed step", "[rename]") {
-  History h;
-  h.session().done("old", Kind::step, 7, "r.lua:3").done("twin", Kind::step, 7, "r.lua:20");
-  SessionView view = resumed();
-  view.requested.insert(h.state.find_step("twin"), "twin");
-  expect<Refuse>(ask(h, renamed("new"), view));
-}
 
 TEST_CASE("renamed_from adopts the old step's history, then goes on with it", "[rename]") {
   History h;
@@ -293,19 +226,19 @@ TEST_CASE("renamed_from adopts the old step's history, then goes on with it", "[
   request.renamed_from = "old";
   SECTION("a result") {
     h.done("old", Kind::step, 7, "r.lua:3").crash();
-    const StepState* old = expect<Adopt>(ask(h, request, resumed())).from;
+    const StepState* old = expect<Adopt>(ask(h, request, {})).from;
     CHECK(old->path == "old");
     h.add(event::StepMarked{.state = old->state, .value = old->value, .renamed_from = "old"},
           "new");
-    CHECK(expect<Replay>(ask(h, request, resumed())).step->value.parse() == "old");
+    CHECK(expect<Replay>(ask(h, request, {})).step->value.parse() == "old");
   }
   SECTION("an open call") {
     h.start("old").call("old");
     h.crash();
-    const StepState* old = expect<Adopt>(ask(h, request, resumed())).from;
+    const StepState* old = expect<Adopt>(ask(h, request, {})).from;
     h.add(event::StepMarked{.state = old->state, .value = old->value, .renamed_from = "old"},
           "new");
-    expect<Examine>(ask(h, request, resumed()));
+    expect<Examine>(ask(h, request, {}));
   }
 }
 
@@ -315,14 +248,14 @@ TEST_CASE("renamed_from counts for a step that was ended, and taken back, unbegu
   h.crash().add(event::StepMarked{.state = State::interrupted}, "new");
   StepRequest request = renamed("new");
   request.renamed_from = "old";
-  CHECK(expect<Adopt>(ask(h, request, resumed())).from->path == "old");
+  CHECK(expect<Adopt>(ask(h, request, {})).from->path == "old");
 }
 
 TEST_CASE("renamed_from is ignored where there is nothing to adopt", "[rename]") {
   History h;
   h.session().done("old").crash();
   StepRequest request = renamed("new");
-  SessionView view = resumed();
+  SessionView view;
   SECTION("no such step") {
     request.renamed_from = "never";
   }

@@ -273,7 +273,7 @@ TEST_CASE("A step that was ended by hand before it began takes over its former s
     h.rewind("new", {"new"}).crash().add(renamed, "new", 1);
     CHECK(h.attempts("new") == 1);
     CHECK(h.step("new").state == State::interrupted);
-    CHECK(h.state.bodies.at(7).front().first == h.step("new").index);
+    CHECK(h.step("new").body == 7);
     CHECK(h.step("old").is_moved);
     h.start("old");  // a new step of that name
   }

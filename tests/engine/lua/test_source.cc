@@ -68,31 +68,3 @@ TEST_CASE("The end of a function is found behind blocks, strings and comments", 
   CHECK(source.substr(functions[0].begin, functions[0].end - functions[0].begin) == body);
   CHECK(functions[1].line == 7);
 }
-
-TEST_CASE("The places that can give a step its name are found", "[lua]") {
-  lua::State state;
-  lua_State* L = state.main();
-  state.compile(L, R"(
-    step('pay ada', function() log('pay bob') end) -- step('pay eve')
-    if not pcall(step, 'it\'s due', function() end) then gate "go live" end
-    for _, who in ipairs { 'carl', 'dora' } do
-      step('send to ' .. who, function() end)
-      step(('%s is paid'):format(who), function() end)
-      each(who, { 1 }, function() end)
-    end
-  )",
-                "@recipes/x.lua");
-  const auto places = [&](std::string_view name) {
-    return state.sources().use_of_name(name).places;
-  };
-  CHECK(places("pay ada") == 1);
-  CHECK(places("it's due") == 1);
-  CHECK(places("go live") == 1);
-  CHECK(places("send to dora") == 1);
-  CHECK(places("carl is paid") == 1);
-  CHECK(places("pay bob") == 0);
-  CHECK(places("pay eve") == 0);
-  CHECK(places("carl") == 0);
-  CHECK(state.sources().use_of_name("carl").is_listed);
-  CHECK_FALSE(state.sources().use_of_name("emil").is_listed);
-}

@@ -96,7 +96,7 @@ for (const [shape, body] of Object.entries(SHAPES)) {
   const groups = `step('pre', does 'pre') ${body}`;
 
   test(`--until stops at its place in ${shape}, whatever was skipped in advance`, async (t) => {
-    for (const [name, until, ledger] of [['g/b', 'g', 'pre a c'], ['g/b', 'g/b', 'pre a'], ['g/c', 'g/c', 'pre a b'], ['g/typo', 'g', 'pre a b c']]) {
+    for (const [name, until, ledger] of [['g/b', 'g', 'pre a c'], ['g/b', 'g/b', 'pre a'], ['g/c', 'g/c', 'pre a b']]) {
       const project = await skipped(t, [name], { groups });
       await project.exits(0, `touch ok; runbook resume --until ${until}`);
       assert.equal(project.ledger(), ledger);

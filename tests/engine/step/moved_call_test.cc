@@ -1,5 +1,6 @@
 // Once calls that an edit of the recipe moves from one step to another.
 
+#include "engine/base/path.h"
 #include "engine/journal/records/kinds.h"
 #include "tests/engine/step/step_run.h"
 #include "tests/support/catch.h"
@@ -44,14 +45,25 @@ Task<void> run_planned(StepRun& run, Scope& outer, const PlannedStep& planned) {
   co_await run_step(*run.current, outer, named(planned.name), body);
 }
 
+void list_planned(const std::vector<PlannedStep>& steps, const std::string& parent,
+                  std::vector<ExpectedRequest>& requests) {
+  for (const PlannedStep& step : steps) {
+    const std::string path = join_path(parent, step.name);
+    requests.push_back({.path = path});
+    list_planned(step.children, path, requests);
+  }
+}
+
 /// Runs one session of a recipe whose source has this version. `options` are those of the command
 /// line, such as {"same": ["pay"]}.
 StepRun::End run_version(StepRun& run, int version, const std::vector<PlannedStep>& steps,
                          const Json& options = nullptr) {
   run.options = options;
   return run.session([&](Session& session) -> Task<void> {
-    session.view.use_of_name = [](std::string_view name) {
-      return NameUse{.places = name == "inlined" ? 0U : 1U};
+    session.look_ahead = [&steps](const std::set<std::string>& /*wanted*/) {
+      std::vector<ExpectedRequest> requests;
+      list_planned(steps, "", requests);
+      return requests;
     };
     if (records::kSource.find(session.state(), "r.lua") != std::to_string(version)) {
       session.journal.append(records::kSource.event(std::to_string(version), "r.lua"));

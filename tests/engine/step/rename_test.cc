@@ -15,41 +15,6 @@ StepRun::Recipe one_step(StepRun& run, StepSpec spec) {
   };
 }
 
-TEST_CASE("a new step with the body of a finished one that nobody asks for stops the run") {
-  StepRun run;
-  run.session(one_step(run, named("old", 5)));
-  const StepRun::End end = run.session(one_step(run, named("new", 5)));
-  CHECK(end.phase == RunPhase::interrupted);
-  const Error error = end.error.value_or(failure(""));
-  CHECK(error.code == Code::step_renamed);
-  CHECK(error.path == "new");
-  CHECK(error.hint.find("renamed_from = \"old\"") != std::string::npos);
-  CHECK(error.hint.find("--accept-new") != std::string::npos);
-  CHECK(run.world["pay"] == 1);
-
-  SECTION("renamed_from keeps the result and the history") {
-    StepSpec spec = named("new", 5);
-    spec.options.renamed_from = "old";
-    CHECK(run.session(one_step(run, spec)).phase == RunPhase::ok);
-    CHECK(run.world["pay"] == 1);
-    CHECK(run.result_of("new") == Json{{"did", "pay"}});
-  }
-  SECTION("--accept-new runs it as a step of its own") {
-    SessionSettings settings;
-    settings.accept_new = true;
-    CHECK(run.session(one_step(run, named("new", 5)), settings).phase == RunPhase::ok);
-    CHECK(run.world["pay"] == 2);
-  }
-}
-
-TEST_CASE("another body, or none, is a new step and not a rename") {
-  StepRun run;
-  run.session(one_step(run, named("old", 5)));
-  const std::int64_t hash = GENERATE(6, 0);
-  CHECK(run.session(one_step(run, named("new", hash))).phase == RunPhase::ok);
-  CHECK(run.world["pay"] == 2);
-}
-
 TEST_CASE("a renamed parent takes its children along, into a group as well") {
   StepRun run;
   const auto recipe = [&](const std::string& name, const std::string& from) -> StepRun::Recipe {
@@ -104,7 +69,8 @@ TEST_CASE("a new step does not do again what a former one did") {
   run.session(paying(run, "old"));
   const Error error = run.session(paying(run, "new")).error.value_or(failure(""));
   CHECK(error.code == Code::step_renamed);
-  CHECK(error.detail == Json{{"step", "new"}, {"renamed_from", "old"}});
+  CHECK(error.detail.at("step") == "new");
+  CHECK(error.detail.at("missing") == Json::array({"old"}));
   CHECK(run.session(paying(run, "new")).phase == RunPhase::interrupted);
   CHECK(run.session(paying(run, "new", "odl")).phase == RunPhase::interrupted);
   CHECK(run.world["pay"] == 1);
@@ -162,7 +128,9 @@ TEST_CASE("without an edit, or where the old step may still come, nothing is ask
     return [&run, early, is_edited](Session& session) -> Task<void> {
       if (is_edited) {
         edit(session);
-        session.view.use_of_name = [](std::string_view) { return NameUse{.places = 1}; };
+        session.look_ahead = [](const std::set<std::string>& /*wanted*/) {
+          return std::vector<ExpectedRequest>{{.path = "early"}, {.path = "old"}, {.path = "end"}};
+        };
       }
       Body body = calls(session, [&] { return run.call("pay"); });
       if (early) {

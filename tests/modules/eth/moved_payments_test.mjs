@@ -128,7 +128,7 @@ async function skippedUnderNewName(t, body, name = `'transfer'`) {
 for (const [shape, body] of Object.entries({ 'a step': PAY, 'an enclosing step': PAYOUT, 'a group': IN_GROUP })) {
   test(`a skip of the new name of ${shape} asks before the lost payment is resent`, async (t) => {
     const project = await skippedUnderNewName(t, body);
-    assert.match(await project.mined(12, 'resume'), /RB1208[^]*open\s+payment[^]*applies the skip[^]*--same transfer[^]*completes that payment/);
+    assert.match(await project.mined(12, 'resume'), /RB1208[^]*has\s+an\s+open\s+call[^]*runbook skip \S+ pay/);
     await project.mined(0, 'resume', '--same', 'transfer');
     assert.deepEqual(await balances(project), [0, 1]);
   });
@@ -142,9 +142,9 @@ test('with renamed_from, a skip of the new name applies to the lost payment', as
   }
 });
 
-test('after --new, a skip of the new name leaves the lost payment to be resent', async (t) => {
+test('after --accept-new, a skip of the new name leaves the lost payment to be resent', async (t) => {
   const project = await skippedUnderNewName(t, PAY);
-  await project.mined(0, 'resume', '--new', 'transfer');
+  await project.mined(0, 'resume', '--accept-new');
   assert.deepEqual(await balances(project), [7, 1]);
 });
 
@@ -175,7 +175,7 @@ async function skippedAfterEdit(t, body, edited, name) {
   const project = await OpenPayment.create(t, body);
   await project.drop();
   project.recipe(edited);
-  assert.match(await project.decide(name, 'skip'), /does not apply to the open payment of "pay/);
+  await project.decide(name, 'skip');
   return project;
 }
 
@@ -187,9 +187,10 @@ for (const [edit, edited, name, bob] of [
 ]) {
   test(`a skip of a step that was ${edit} asks before the lost payment is resent`, async (t) => {
     const project = await skippedAfterEdit(t, PAY, edited, name);
-    assert.match(await project.mined(12, 'resume'), new RegExp(`RB1208[^]*runbook skip \\S+ pay --reason[^]*--new ${name}\n`));
+    assert.match(await project.mined(12, 'resume'), /RB1208[^]*runbook skip \S+ pay --reason/);
+    await project.mined(2, 'resume', '--removed', 'pay');
     await project.decide('pay', 'skip');
-    await project.mined(0, 'resume');
+    await project.mined(0, 'resume', '--removed', 'pay');
     assert.deepEqual(await balances(project), [0, bob]);
   });
 }
@@ -204,8 +205,8 @@ test('a failed mark of a renamed group asks before the lost payment is resent', 
   const project = await skippedAfterEdit(t, IN_GROUP, `pcall(function() ${IN_GROUP.replace(`'pay'`, `'transfer'`)} end) ${LATER}`, 'transfer');
   await project.decide('transfer', 'failed');
   await project.mined(12, 'resume');
-  await project.mined(0, 'resume', '--new', 'transfer');
-  assert.deepEqual(await balances(project), [7, 1]);
+  await project.mined(0, 'resume', '--same', 'transfer=pay');
+  assert.deepEqual(await balances(project), [0, 1]);
 });
 
 test('a skip of a renamed and moved step asks about each of its lost payments', async (t) => {
@@ -217,7 +218,7 @@ test('a skip of a renamed and moved step asks about each of its lost payments', 
   for (let payment = 0; payment < 2; payment++) {
     await project.decide(/runbook skip \S+ (\S+)/.exec(await project.mined(12, 'resume'))[1], 'skip');
   }
-  await project.mined(0, 'resume');
+  await project.mined(0, 'resume', '--removed', 'payout');
   assert.equal(await project.paid(), 0);
 });
 
@@ -225,4 +226,30 @@ test('a skip of another step asks nothing if the step of the lost payment is sti
   const project = await skippedAfterEdit(t, PAY, `${LATER} step('notify', function() end) ${PAY}`, 'notify');
   await project.mined(0, 'resume');
   assert.deepEqual(await balances(project), [7, 1]);
+});
+
+test('a pending payment whose step and amount have changed is not made in addition', async (t) => {
+  const project = await OpenPayment.create(t, PAY);
+  project.recipe(`step('wages', function() pay(alice, 9) end)`);
+  assert.match(await project.mined(12, 'resume'), /RB1208/);
+  assert.equal(await project.paid(), 7);
+});
+
+for (const isLost of [false, true]) {
+  test(`a ${isLost ? 'lost' : 'pending'} payment is made once after its step and handle have moved into a called recipe`, async (t) => {
+    const project = await OpenPayment.create(t, PAY);
+    if (isLost) await project.drop();
+    project.write('payroll.lua', project.read('r.lua'));
+    project.write('r.lua', `run_recipe 'payroll.lua'`);
+    assert.match(await project.mined(12, 'resume'), /RB1208[^]*--same payroll\/pay/);
+    await project.mined(0, 'resume', '--same', 'payroll/pay');
+    assert.equal(await project.paid(), 7);
+  });
+}
+
+test('a resume with --until does not resend the lost payment of a later step', async (t) => {
+  const project = await OpenPayment.create(t, `step('first', function() end) ${PAY}`);
+  await project.drop();
+  await project.mined(0, 'resume', '--until', 'first');
+  assert.equal(await project.paid(), 0);
 });
