@@ -28,6 +28,8 @@ export class Knowledge {
   markedDone = [];
   /** The effects that the operator has declared new, which lasts for the run, and that have not acted since. */
   declaredNew = [];
+  /** Whether the operator has declared the edited step new in this run. */
+  isDeclaredNew = false;
   /** The effects that the operator has made by hand, so that a mark is true. */
   byHand = [];
   /** By effect: how often it may have occurred. */
@@ -109,6 +111,7 @@ function noteRepetitions(known, reply, before) {
   const { move, newRun } = reply;
   const needsYes = move.command === 'rewind' || move.has('--from') || move.has('--restart');
   known.declaredNew = [...(newRun ? [] : known.declaredNew), ...declaredNew(known, move)];
+  known.isDeclaredNew = !newRun && known.isDeclaredNew || declaredNew(known, move).length > 0;
   const repeats = needsYes ? move.has('--yes') : move.has('--rerun') || move.has('--fresh');
   for (const effect of known.shape.effects) {
     const count = known.count(before, effect);
@@ -132,10 +135,13 @@ function openEffects(effects, { acts }) {
   return started.includes(effects[0]) ? started.slice(-1) : effects.slice(0, 1);
 }
 
+/** Whether the move has --same for this step, with or without its former name. */
+const namesSame = (move, step) => move.values('--same').some((value) => value.split('=')[0] === step);
+
 /** --same gives the step of a moved call a skip of its own, which lasts until a command names that step. */
 function transferredSkips(known, move) {
   const { editedStep: step, focus } = known.shape;
-  if (!move.values('--same').includes(step) || known.shape.namesOf(step, true).length > 1) return [];
+  if (!namesSame(move, step) || known.shape.namesOf(step, true).length > 1) return [];
   return known.decisions.filter(({ kind, effects }) => kind === 'skip' && effects.includes(focus)).map((skip) => ({ ...skip, step }));
 }
 
@@ -155,7 +161,7 @@ function noteDecisions(known, { move, stderr }, before) {
   known.decisions = [...known.decisions, ...transferredSkips(known, move)];
   // After --same, the decisions about a renamed step are about its new name, so a later --new does not end them.
   const { editedStep } = known.shape;
-  if (move.values('--same').includes(editedStep) && known.shape.namesOf(editedStep, true).length > 1) {
+  if (namesSame(move, editedStep) && known.shape.namesOf(editedStep, true).length > 1) {
     known.decisions = known.decisions.map((one) => ({ ...one, isTransferred: true }));
   }
   if (!decision) return;

@@ -19,6 +19,7 @@ export const ENUMERATED = {
     '--yes': ['resume --from STEP --yes'],
     '--rerun': ['resume --rerun STEP'],
     '--same': ['resume --same EDITED'],
+    '--removed': ['resume --removed FORMER'],
     '--new': ['resume --new EDITED'],
     '--accept-new': ['resume --accept-new IF_EDITED'],
   },
@@ -51,8 +52,9 @@ export const OTHER_FLAGS = {
   'concerns only a later run of the recipe, and then equals the plain command': ['--despite'],
   'with --continue, equals the same flag of resume': ['run:--rerun', 'run:--approve', 'run:--accept-new'],
   'ends a session early or continues with a cancel, which leads to a starting state': [
-    '--until', '--timeout', '--grace', '--cancel-on-failure',
+    '--timeout', '--grace', '--cancel-on-failure',
   ],
+  'starts the runs of edit_trial.mjs': ['--until'],
   'needs a terminal, or suppresses its prompts': ['--step', '--no-input'],
   'supplies or selects inputs': [
     '--param', '--params-file', '--profile', '--may-change', '--answer', '--result', '--limit', '--once-for', '--allow-unknown-step',

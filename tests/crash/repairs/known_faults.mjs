@@ -58,4 +58,16 @@ export const KNOWN_FAULTS = [
   'commands/flat/failed-after: mark charge done; resume --from charge',
   'commands/nested/killed-after: skip payout/alice; resume --rerun payout/alice',
   'commands/loop/failed-before: skip hosts/web3; resume --rerun hosts',
+  // A finished step runs again after it has moved out of a group, a step or a list that still exists.
+  'edits/commands/group/failed-before: move-up alice',
+  'edits/commands/step/failed-before: move-down alice',
+  // A payment is repeated after its step has moved into a called recipe.
+  'edits/payments/flat/mined-between: extract alice',
+  'edits/payments/flat/dropped: extract bob',
+  // A skip in advance that matches no step is ignored.
+  'edits/commands/each/failed-before: skip typo',
+  'edits/commands/flat/failed-before: skip carol; rename carol',
+  'edits/commands/each/failed-before: skip carol; rekey payout',
+  // A plain resume runs past --until.
+  'edits/commands/flat/failed-before-until: rename carol',
 ];

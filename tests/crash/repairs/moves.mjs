@@ -58,6 +58,7 @@ export function movesOf(shape, { isEdited, ending }) {
     FOCUS: [shape.focus.path(isEdited)],
     GATE: [GATE],
     EDITED: isEdited ? [shape.editedStep] : [],
+    FORMER: isEdited ? shape.namesOf(shape.editedStep, true).slice(1) : [],
     IF_EDITED: isEdited ? [''] : [],
     IF_UNDOING: ending?.command === 'undo' ? [''] : [],
   };

@@ -32,6 +32,13 @@ function hasTakenEffect(step, known, world) {
   return unreturned(id, known, world).length > 0 || isByHand(id, known);
 }
 
+/** The former work is renamed, unless the operator has declared its step to be new. */
+function answerWithoutEvidence(printed, known) {
+  const [now, formerly] = known.shape.namesOf(known.shape.editedStep ?? '', true);
+  if (formerly && !known.isDeclaredNew) return new Move(`resume --same ${now}=${formerly}`);
+  return printed.find((move) => move.has('--removed') || move.decision);
+}
+
 /** Returns the next move towards the run's end, after `reply`. It repeats nothing, and leaves out nothing. */
 export function nextMove(reply, known, world) {
   const printed = reply.printed.map((line) => Move.printed(line, known.run)).filter(({ run }) => run === '@last');
@@ -39,6 +46,7 @@ export function nextMove(reply, known, world) {
   if (reply.error === 'RB1207' && open) return new Move(`mark ${open} ${hasTakenEffect(open, known, world) ? 'call-done' : 'not-done'}`);
   const answer = printed.find((move) => move.has('--same')) ?? printed.find((move) => move.has('--reuse'));
   if (answer) return answer;
+  if (reply.error === 'RB1208' && !known.ending) return answerWithoutEvidence(printed, known);
   const givesUp = reply.failsPermanently || printed.some(({ command }) => command === 'answer');
   if (givesUp && reply.move.command === known.ending?.command) return new Move('cancel --force');
   if (known.ending) return new Move(known.ending.command === 'undo' ? 'undo --yes' : 'cancel');

@@ -4,13 +4,16 @@ import { availableParallelism } from 'node:os';
 import { test } from 'node:test';
 
 import { startPostgres } from '../../support/postgres.mjs';
+import { Random } from '../../support/random.mjs';
 import { sampled } from '../../support/share.mjs';
+import { EditTrial, sequencesOfEdits } from './edit_trial.mjs';
 import { Explorer } from './explorer.mjs';
 import { Findings } from './findings.mjs';
 import { KNOWN_FAULTS } from './known_faults.mjs';
 import { Ledger } from './ledger.mjs';
 import { Deployments, Payments, SignedPayments } from './payments.mjs';
 import * as plans from './plans.mjs';
+import { CONTAINERS } from './recipe_edits.mjs';
 import { SHAPE_NAMES, Shape } from './shapes.mjs';
 import { LocalStore, SharedStore } from './stores.mjs';
 import { Trial } from './trial.mjs';
@@ -18,20 +21,20 @@ import { Trial } from './trial.mjs';
 const SEQUENTIAL = SHAPE_NAMES.filter((name) => name !== 'concurrent');
 const BOTH = { commands: Ledger, payments: Payments };
 
-/** Each selection has its worlds and shapes. One with `widths` is a sample: see plans.mjs. */
+/** Each selection has its worlds and shapes. One with `widths` is a sample: see plans.mjs. `edits` is the number for each scenario. */
 const SELECTIONS = {
-  whole: () => ({ worlds: BOTH, shapes: SEQUENTIAL }),
-  sample: () => ({ worlds: BOTH, shapes: SEQUENTIAL, widths: [2, 1, 1] }),
+  whole: () => ({ worlds: BOTH, shapes: SEQUENTIAL, edits: Infinity }),
+  sample: () => ({ worlds: BOTH, shapes: SEQUENTIAL, widths: [2, 1, 1], edits: 2 }),
   postgres: () => ({ ...SELECTIONS.sample(), isShared: true }),
   concurrent: () => ({ worlds: BOTH, shapes: ['concurrent'], widths: [8, 2, 1] }),
-  signer: () => ({ ...SELECTIONS.sample(), worlds: { payments: SignedPayments } }),
-  deployment: () => ({ ...SELECTIONS.sample(), worlds: { payments: Deployments } }),
-  safe: async () => ({ ...SELECTIONS.sample(), worlds: { proposals: (await import('./proposals.mjs')).Proposals } }),
+  signer: () => ({ ...SELECTIONS.sample(), edits: 0, worlds: { payments: SignedPayments } }),
+  deployment: () => ({ ...SELECTIONS.sample(), edits: 0, worlds: { payments: Deployments } }),
+  safe: async () => ({ ...SELECTIONS.sample(), edits: 0, worlds: { proposals: (await import('./proposals.mjs')).Proposals } }),
 };
 
 const name = process.argv[2] ?? 'sample';
 assert.ok(name in SELECTIONS, `the argument must be one of: ${Object.keys(SELECTIONS).join(', ')}`);
-const { worlds, shapes, widths, isShared } = await SELECTIONS[name]();
+const { worlds, shapes, widths, isShared, edits = 0 } = await SELECTIONS[name]();
 const { REPAIRS_SEQUENCE, REPAIRS_ONLY = '' } = process.env;
 
 /** Returns the moves of those lines that belong to a scenario. */
@@ -52,15 +55,46 @@ const scenarios = Object.entries(worlds).flatMap(([world, World]) => shapes.flat
   });
 })).filter((scenario) => new RegExp(REPAIRS_ONLY).test(scenario.name) && plansOf(scenario).length > 0);
 
+/** The starting states that also have a run with --until are marked true. */
+const EDIT_STARTS = { 'failed-before': true, 'killed-after': false, waiting: false, dropped: true, 'mined-between': false };
+
+function editSequencesOf(scenario) {
+  if (REPAIRS_SEQUENCE) return sequencesOf(scenario, REPAIRS_SEQUENCE.split('\n'));
+  const all = sequencesOfEdits(scenario.container);
+  return edits === Infinity ? all : [...sequencesOf(scenario, KNOWN_FAULTS), ...new Random('sample', scenario.name).sample(all, edits)];
+}
+
+const editScenarios = Object.entries(edits > 0 ? worlds : {}).flatMap(([world, World]) => CONTAINERS.flatMap((container) => {
+  return Object.entries(World.starts).filter(([start, { shapes: only }]) => start in EDIT_STARTS && !only).flatMap(([start, definition]) => {
+    const scenario = { name: `edits/${world}/${container}/${start}`, World, container, start: definition };
+    return [scenario, ...EDIT_STARTS[start] ? [{ ...scenario, name: `${scenario.name}-until`, hasUntil: true }] : []];
+  });
+})).filter((scenario) => new RegExp(REPAIRS_ONLY).test(scenario.name) && editSequencesOf(scenario).length > 0);
+
+async function exploreEdits(scenario, store, world, findings) {
+  const report = (moves, sequenceLength, kind, detail) => findings.add({ scenario, moves, sequenceLength }, kind, detail);
+  const trial = new EditTrial(scenario, store, world, report);
+  await trial.begin();
+  for (const moves of editSequencesOf(scenario)) {
+    await trial.apply(moves);
+    findings.count({ moves }, true);
+  }
+}
+
 // Payments spend most of their time waiting, so they start first, and several scenarios share a core.
 const concurrency = Number(process.env.REPAIRS_JOBS ?? 6 * availableParallelism());
 
 test(`no sequence of repair commands repeats or hides an effect: ${name}`, { concurrency }, async (t) => {
-  assert.ok(scenarios.length > 0, 'no scenario is selected');
+  const selected = [...editScenarios, ...scenarios];
+  assert.ok(selected.length > 0, 'no scenario is selected');
   const findings = new Findings();
   const server = isShared && await startPostgres(t, { settings: { max_connections: 10 * concurrency + 20 } });
-  await Promise.all((widths ? scenarios : sampled(scenarios)).toReversed().map((scenario) => t.test(scenario.name, async (own) => {
+  await Promise.all((widths ? selected : sampled(selected)).toReversed().map((scenario) => t.test(scenario.name, async (own) => {
     const store = await (isShared ? SharedStore : LocalStore).create(own, server);
+    if (scenario.container) {
+      await exploreEdits(scenario, store, new scenario.World(own), findings);
+      return;
+    }
     const trial = new Trial(scenario, store, new scenario.World(own), (...fault) => findings.add(...fault));
     await trial.begin();
     const restore = await trial.snapshot(true);
@@ -69,7 +103,7 @@ test(`no sequence of repair commands repeats or hides an effect: ${name}`, { con
       await new Explorer(trial, plan, findings).explore();
     }
   })));
-  console.log(`scenarios: ${scenarios.length}; ${findings.counts}`);
+  console.log(`scenarios: ${selected.length}; ${findings.counts}`);
   if (findings.hasFaults) {
     console.log(`${findings.faults}\nTo see the output of one sequence, pass its line in REPAIRS_SEQUENCE.`);
     assert.fail('sequences have faults');

@@ -2,9 +2,10 @@
 
 const PROGRESS = /^\d\d:\d\d:\d\d (\S+) +(.*)$/gm;
 const MORE_CHOICES = /^More choices: .*$/gm;
+const AFTER_ANSWER = /then repeat this command[.:]\s+runbook .*/gi;
 const RUN_ID = '[0-9a-f]{4}-[a-z]+-[a-z]+';
 const ARGUMENT = String.raw`(?:'[^'\n]*'|[\w@./=-]*[\w@/=-])`;
-const FLAG = String.raw`--(?:yes|force|fresh|restart|continue|include-failed|all|dry-run|accept-\w+|retry-failed)\b|--[a-z-]+ ${ARGUMENT}`;
+const FLAG = String.raw`--(?:yes|force|fresh|restart|continue|include-failed|all|dry-run|allow-unknown-step|accept-\w+|retry-failed)\b|--[a-z-]+ ${ARGUMENT}`;
 const PRINTED = new RegExp([
   String.raw`runbook (?:mark ${RUN_ID} ${ARGUMENT} [a-z-]+`,
   String.raw`(?:skip|answer) ${RUN_ID} ${ARGUMENT}(?: \w+=[\w.]+)*`,
@@ -68,6 +69,12 @@ export class Reply {
     return ['RB1211', 'RB1218'].includes(this.error) || /another step of this run has proposed the same calls/.test(this.stderr);
   }
 
+  /** The paths whose work RB1208 lists as missing. */
+  get missingWork() {
+    const list = / why the run has recorded work that the recipe does not request: ([^;]*?)(;| unknown | hint )/.exec(this.stderr.replace(/\s+/g, ' '))?.[1] ?? '';
+    return [...list.matchAll(/"([^"]+)"/g)].map(([, path]) => path);
+  }
+
   get needsYes() {
     return this.isRefusal && /needs (a )?confirmation/.test(this.output);
   }
@@ -94,8 +101,8 @@ export class Reply {
     return /Nothing (is )?left to do/.test(this.output);
   }
 
-  /** The command lines in the output, except those in progress lines, which a later line may supersede. */
+  /** The command lines in the output, except those in progress lines, which a later line may supersede, and those that follow an answer. */
   get printed() {
-    return [...new Set(this.output.replace(PROGRESS, '').replace(MORE_CHOICES, '').match(PRINTED))];
+    return [...new Set(this.output.replace(PROGRESS, '').replace(MORE_CHOICES, '').replace(AFTER_ANSWER, '').match(PRINTED))];
   }
 }

@@ -13,22 +13,46 @@ const STARTING_SESSIONS = 20;
 /** If one of these succeeds and writes to the store, the journal need not be read to see that it has changed. */
 const RECORDING_COMMANDS = ['mark', 'skip', 'rewind', 'approve', 'deny'];
 
+/** Runs commands in a project, without any check. */
+export class Commands {
+  #running;
+
+  constructor(store, world) {
+    Object.assign(this, { store, world });
+  }
+
+  kill() {
+    this.#running.child.kill('SIGKILL');
+  }
+
+  async run(move) {
+    this.#running = this.store.project.start(runbook, ...move.argv);
+    const timer = setTimeout(() => this.kill(), COMMAND_SECONDS * 1000);
+    const reply = new Reply(move, await this.#running.ended.finally(() => clearTimeout(timer)));
+    if (reply.signal) await this.store.waitForReaper();
+    await this.world.drain();
+    if (process.env.REPAIRS_SEQUENCE) console.error(`$ runbook ${move.argv.join(' ')}\n${reply.output}(exit code ${reply.code})\n`);
+    return reply;
+  }
+}
+
 export class Trial {
   /** The moves since the starting state, and the reply to the last one. */
   moves = [];
   reply;
-  #running;
+  #commands;
   #journal;
 
   /** `report(trial, kind, detail)` receives the faults. */
   constructor(scenario, store, world, report) {
     Object.assign(this, { scenario, store, world, report, project: store.project, known: new Knowledge(scenario.shape) });
+    this.#commands = new Commands(store, world);
   }
 
   /** Brings the run to the scenario's starting state. */
   async begin() {
     const { shape, start } = this.scenario;
-    await this.world.begin({ start, focus: shape.focus.id, kill: () => this.#running.child.kill('SIGKILL') });
+    await this.world.begin({ start, focus: shape.focus.id, kill: () => this.#commands.kill() });
     Object.assign(this.project.env, this.world.env);
     this.project.write(RECIPE_FILE, shape.recipe(this.world.lua, false));
     const approval = shape.focus.isHandler ? ` --approve ${GATE}` : '';
@@ -56,14 +80,8 @@ export class Trial {
   }
 
   /** Runs a command without any check. */
-  async run(move) {
-    this.#running = this.project.start(runbook, ...move.argv);
-    const timer = setTimeout(() => this.#running.child.kill('SIGKILL'), COMMAND_SECONDS * 1000);
-    const reply = new Reply(move, await this.#running.ended.finally(() => clearTimeout(timer)));
-    if (reply.signal) await this.store.waitForReaper();
-    await this.world.drain();
-    if (process.env.REPAIRS_SEQUENCE) console.error(`$ runbook ${move.argv.join(' ')}\n${reply.output}(exit code ${reply.code})\n`);
-    return reply;
+  run(move) {
+    return this.#commands.run(move);
   }
 
   async #readJournal() {
