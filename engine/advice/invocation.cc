@@ -26,17 +26,13 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
     {CommandUse::repeat, "cancel", "--may-change --accept-changes --mocks *"},
     {CommandUse::repeat, "",
      "--approve --step --until --allow-unknown-step --paths --timeout --grace --cancel-on-failure "
-     "--rerun --reuse "
-     "--repeat --limit --retry-failed --accept-new --host-gone --accept-files --restore-files "
-     "--accept-changes --from --same --new --removed --may-change --except --include-failed "
-     "--despite -P -p "
-     "--here "
-     "--on --update --mocks --dry-run *"},
+     "--rerun --reuse --repeat --limit --retry-failed --accept-new --host-gone --accept-files "
+     "--restore-files --accept-changes --from --same --new --removed --may-change --except "
+     "--include-failed --despite -P -p --here --on --update --mocks --dry-run *"},
     {CommandUse::new_values, "", "-P -p --mocks *"},
     {CommandUse::after_session, "",
      "--approve --step --until --allow-unknown-step --timeout --grace --cancel-on-failure --reuse "
-     "--repeat "
-     "--accept-new --same --new --include-failed *"},
+     "--repeat --accept-new --same --new --include-failed *"},
     {CommandUse::start, "",
      "--profile --limit --until --allow-unknown-step --once-for -P -p * --on --mocks --dry-run"},
     {CommandUse::start_beside, "",

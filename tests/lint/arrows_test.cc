@@ -75,8 +75,9 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/files/edits", {"engine/files/git"}},
     {"engine/step/replay/rules", {}},
     // One layer: steps and calls use the subfolders, which use the session.
-    {"engine/step", {"engine/step/loops", "engine/step/replay"}},
+    {"engine/step", {"engine/step/loops", "engine/step/moves", "engine/step/replay"}},
     {"engine/step/loops", {"engine/step"}},
+    {"engine/step/moves", {"engine/step"}},
     {"engine/step/replay", {"engine/step", "engine/step/replay/rules"}},
     // One layer: a call resolves its secrets, which the call's result can extend.
     {"engine/lua/calls", {"engine/lua", "engine/lua/calls/secrets"}},

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <cstddef>
 #include <exception>
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -26,7 +26,6 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
-#include "engine/journal/pending_until.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
@@ -94,12 +93,10 @@ std::string unfinished_step(const RunState& state) {
 }
 
 std::vector<std::string> hint_lines(const Error& error) {
-  std::string hint = error.hint.empty() ? std::string(code_info(error.code).hint) : error.hint;
+  std::istringstream hint(error.hint.empty() ? code_info(error.code).hint : error.hint);
   std::vector<std::string> lines;
-  while (!hint.empty()) {
-    const std::size_t end = std::min(hint.find('\n'), hint.size());
-    lines.push_back(hint.substr(0, end));
-    hint.erase(0, end + 1);
+  for (std::string line; std::getline(hint, line);) {
+    lines.push_back(line);
   }
   return lines;
 }
@@ -123,9 +120,8 @@ void Notifier::choose_profile_for(Store& store, RunOptions& options) {
 }
 
 bool Notifier::is_active() const {
-  const Arguments& arguments = context_.arguments;
-  return profile_ != nullptr && !profile_->notify.empty() &&
-         (!arguments.has("until") || arguments.text("until") == kWholeRecipe);
+  const bool stops = context_.arguments.has("until") && context_.arguments.text("until") != "/";
+  return profile_ != nullptr && !profile_->notify.empty() && !stops;
 }
 
 std::string Notifier::masked(std::string text) const {
@@ -301,9 +297,7 @@ void Notifier::report_crash(Store& store, const std::string& run) {
 void Notifier::report_end(Store& store, const RunReport& report) {
   is_terminating_ = report.exit == kExitOfSigterm;
   warn_of_errors([&] {
-    const bool is_at_until = report.phase == RunPhase::interrupted && report.exit == 0;
-    if (report.is_remote || is_at_until ||
-        (report.exit == kExitOfCtrlC && report.phase != RunPhase::failed)) {
+    if (report.is_remote || (report.exit == kExitOfCtrlC && report.phase != RunPhase::failed)) {
       return;
     }
     if (report.phase == RunPhase::running && report.error) {

@@ -32,10 +32,11 @@ function hasTakenEffect(step, known, world) {
   return unreturned(id, known, world).length > 0 || isByHand(id, known);
 }
 
-/** The former work is renamed, unless the operator has declared its step to be new. */
+/** The former work is renamed, unless the operator has declared its step to be new, or has marked it as done. */
 function answerWithoutEvidence(printed, known) {
   const [now, formerly] = known.shape.namesOf(known.shape.editedStep ?? '', true);
-  if (formerly && !known.isDeclaredNew) return new Move(`resume --same ${now}=${formerly}`);
+  const hasOwnWork = known.isDeclaredNew || known.doneMarks.some(({ step }) => step === now);
+  if (formerly && !hasOwnWork) return new Move(`resume --same ${now}=${formerly}`);
   return printed.find((move) => move.has('--removed') || move.decision);
 }
 

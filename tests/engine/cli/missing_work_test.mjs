@@ -233,7 +233,7 @@ describe('one printed command gets past', { concurrency: 2 }, () => {
     project.recipe([A], 'other.lua');
     project.recipe([B]);
     await project.exits(0, 'runbook run other.lua --once-for monday; runbook run r.lua --once-for tuesday');
-    assert.match(await project.exits(12, 'mv r.lua moved.lua; runbook run moved.lua --once-for tuesday'), /RB1229/);
+    assert.match(await project.exits(12, 'mv r.lua moved.lua && runbook run moved.lua --once-for tuesday'), /RB1229/);
     const [fresh] = /runbook run .*--fresh.*/.exec(project.output);
     await project.exits(0, 'runbook run other.lua --once-for tuesday');
     await project.exits(0, fresh);

@@ -40,6 +40,7 @@ TEST_CASE("The option --until rejects a step that the recipe cannot create, and 
             "stop", "did you mean web/stop?"},
            {"step(env('A', 'a'), nothing) step('check it', nothing)", "check", "mean 'check it'?"},
            {"step(('wave %d (eu)'):format(2), nothing)", "wave 2 (eu)", "cannot be verified"},
+           {"require('back' .. 'up')()", "dump", "cannot be verified"},
            {"each('mail', { 'alice' }, nothing)", "mail/alcie", "did you mean mail/alice?"},
            {"local function task(n) step(n, nothing) end task 'check'", "chek", "mean check?"}}) {
     const Folder folder;
@@ -57,12 +58,11 @@ TEST_CASE("The option --until rejects a step that the recipe cannot create, and 
 TEST_CASE("The option --until accepts the steps of loops and libraries", "[cli]") {
   for (const UntilCase& one : std::initializer_list<UntilCase>{
            {"pcall(step, 'check', nothing)", "check"},
-           {"each('hosts', { 'web1', 'web' .. 2 }, function() step('stop', nothing) end)",
+           {"each('hosts', { 'web1', 'web2' }, function() step('stop', nothing) end)",
             "hosts/web2/stop"},
            {"parallel('both', { left = function() step('in', nothing) end })", "both/left/in"},
            {"local run = step; run('check', nothing)", "check"},
-           {"group('db', require 'backup')", "db/dump"},
-           {"require('back' .. 'up')()", "dump"}}) {
+           {"group('db', require 'backup')", "db/dump"}}) {
     const Folder folder;
     write_dangerous_recipe(folder, one.steps);
     std::filesystem::create_directory(folder.path() / "lib");
@@ -87,7 +87,8 @@ TEST_CASE("The option --until learns from the last run that a step is inside a g
 TEST_CASE("The option --until stops after a loop that did not have the named item", "[cli]") {
   const Folder folder;
   write_dangerous_recipe(folder, "each('hosts', { 'web1' }, nothing)");
-  const Ran ran = run_runbook({"run", "r.lua", "--until", "hosts/web7"}, folder.path());
+  const Ran ran =
+      run_runbook({"run", "r.lua", "--until", "hosts/web7", "--allow-unknown-step"}, folder.path());
   CHECK(ran.exit == 2);
   CHECK_THAT(ran.err, ContainsSubstring("no such step, so it stopped after hosts"));
   CHECK_FALSE(was_dropped(folder));
@@ -116,6 +117,7 @@ TEST_CASE("resume and skip reject a typo of a step unless it is allowed", "[cli]
   CHECK(run_runbook({"skip", "@last", "drop it", "--reason", "keep"}, folder.path()).exit == 0);
   const std::vector<std::string> answers = {"resume", "--approve", "go live", "--answer",
                                             "where.region=eu"};
-  CHECK(run_runbook(answers, folder.path()).exit == 0);
+  CHECK(run_runbook(answers, folder.path()).exit == 12);  // the mistyped skip has matched nothing
+  CHECK(run_runbook({"resume", "--removed", "drop ti"}, folder.path()).exit == 0);
   CHECK_FALSE(was_dropped(folder));
 }

@@ -64,10 +64,10 @@ TEST_CASE("a finished step under another path does not do its work again", "[cli
        "each('pay', { 'ada' }, { key = function() return 'first' end }, pay)",
        "each('pay', { 'ada' }, { key = function() return 'first' end, "
        "renamed_from = function(who) return who end }, pay)"},
-      {"an each that is a loop now", "each('pay', { 'ada' }, pay)",
-       "for _, who in ipairs { 'ada' } do step(who, function() pay(who) end) end",
+      {"an each that is a loop now", "each('pay', { 'ada' }, function() pay 'ada' end)",
+       "for _, who in ipairs { 'ada' } do step(who, function() pay 'ada' end) end",
        "for _, who in ipairs { 'ada' } do step(who, { renamed_from = 'pay/' .. who }, "
-       "function() pay(who) end) end"},
+       "function() pay 'ada' end) end"},
       {"other names in a loop",
        "for _, who in ipairs { 'ada' } do step('pay ' .. who, function() pay(who) end) end",
        "for _, who in ipairs { 'ada' } do step('send to ' .. who, function() pay(who) end) end",
@@ -84,19 +84,14 @@ TEST_CASE("a finished step under another path does not do its work again", "[cli
   CHECK(stopped.exit == 12);
   CHECK_THAT(stopped.err, ContainsSubstring("RB1208") && ContainsSubstring("--new") &&
                               ContainsSubstring("--same"));
-  const std::string step = stopped.err.substr(stopped.err.find("--new ") + 6);
-  const std::string name = step.substr(0, step.find(step.front() == '\'' ? "' " : " "));
-  const std::string named = name.starts_with('\'') ? name.substr(1) : name;
   const int way = GENERATE(0, 1, 2);
   if (way == 0) {
     write(folder, edit.renamed_from);
     CHECK(run_in(folder, {"resume"}).exit == 0);
-  } else if (way == 1) {
-    CHECK(run_in(folder, {"resume", "--same", named}).exit == 0);
   } else {
-    CHECK(
-        type(folder.path(), "runbook resume 2>&1 | grep '^ *runbook resume .* --new' | sh").exit ==
-        0);
+    const std::string option = way == 1 ? "--same" : "--new";
+    const std::string printed = "runbook resume 2>&1 | grep '^ *runbook resume .* " + option + "'";
+    CHECK(type(folder.path(), printed + " | sh").exit == 0);
   }
   CHECK(folder.read("ledger") == (way == 2 ? "ada\nada\n" : "ada\n"));
 }
@@ -140,7 +135,7 @@ TEST_CASE("an inserted step with an equal call is not taken for a renamed one", 
   const std::string tick = "function() process.run { 'sh', '-c', 'echo tick >> ledger' } end";
   const Edit edit = GENERATE_COPY(values<Edit>({
       {"a step before the other", "step('one', " + tick + ")",
-       "step('zero', " + tick + ") step('one', " + tick + ")", "2"},
+       "step('zero', " + tick + ")\nstep('one', " + tick + ")", "2"},
       {"a loop that begins earlier", "for i = 2, 3 do step('tick ' .. i, " + tick + ") end",
        "for i = 1, 3 do step('tick ' .. i, " + tick + ") end", "3"},
       {"a list that begins earlier", "for _, at in ipairs { 'b' } do step(at, " + tick + ") end",

@@ -343,7 +343,7 @@ for (const [source, parent] of [['default', CALL], ['passed', CALL_WITH_PATH]]) 
 test('a renamed call of a recipe is recognized although its path argument has moved', async (t) => {
   const project = await movedWithChild(t, CALL_WITH_PATH, "step('make', function() did(p.out) end)");
   project.write('b/r.lua', project.read('b/r.lua').replace('.out })', ".out }, { name = 'renamed' })"));
-  assert.match(await exits(project, 12, 'b', 'resume'), /--same renamed /);
+  assert.match(await exits(project, 12, 'b', 'resume'), /--same renamed$/m);
   await exits(project, 0, 'b', 'resume', '--same', 'renamed', '--approve', 'go');
   assert.deepEqual(effects(project), ['/a/out']);
 });

@@ -17,11 +17,12 @@ end)
 step('check', function() fail 'no' end)
 each('last', { 'a' }, { limit = true }, function() end)`;
 
-const LIMITS = ['--here', '--until last', '--mocks', '--timeout 1h'];
-const SESSION = ['--approve last', '--until last', '--timeout 1h', '--grace 7s', '--cancel-on-failure', '--accept-new', '--same last',
+const UNTIL = ['--until last', '--allow-unknown-step'];
+const LIMITS = ['--here', ...UNTIL, '--mocks', '--timeout 1h'];
+const SESSION = ['--approve last', ...UNTIL, '--timeout 1h', '--grace 7s', '--cancel-on-failure', '--accept-new', '--same last',
   '--new last', '--reuse check', '--repeat check', '--paths new', '--retry-failed', '--host-gone', '--accept-files', '--restore-files',
   '--accept-changes', '--may-change PGPORT', '--here'];
-const START = ['--profile staging', '--limit a', '--until last', '--once-for today', '-P values.json', '-p region=eu', '--mocks', '--timeout 1h'];
+const START = ['--profile staging', '--limit a', ...UNTIL, '--once-for today', '-P values.json', '-p region=eu', '--mocks', '--timeout 1h'];
 
 const edit = (project, old, text) => project.write('r.lua', project.read('r.lua').replace(old, text));
 const withoutToken = (project) => { delete project.env.TOKEN; };
@@ -53,7 +54,7 @@ const SITUATIONS = [
       await project.exits(0, 'run', 'other.lua');
     },
     args: 'resume', printed: /^resume/,
-    typed: [...SESSION, '--rerun read', '--from read', '--limit a', '-P values.json', '-p region=eu', '--update', '--mocks', '--answer last.a=b'],
+    typed: [...SESSION, '--removed check', '--rerun read', '--from read', '--limit a', '-P values.json', '-p region=eu', '--update', '--mocks', '--answer last.a=b'],
   },
   { rows: ['repeat'], change: withOtherToken, args: 'resume', typed: ['--step', '--dry-run'], printed: /^resume.*token/ },
   {
@@ -71,7 +72,7 @@ const SITUATIONS = [
   },
   {
     rows: ['start'], args: 'resume -p region=eu', printed: /^run/, started: ['--profile staging', '--limit a', '--once-for today'],
-    typed: ['--until last', '-P values.json', '-p token=first-token', '--mocks', '--dry-run', '--timeout 1h'],
+    typed: [...UNTIL, '-P values.json', '-p token=first-token', '--mocks', '--dry-run', '--timeout 1h'],
   },
   { rows: ['start_beside'], args: 'run r.lua', typed: START, printed: /^run.*--fresh/ },
   { rows: ['start_beside'], start: ['--once-for', 'today'], args: 'resume -p region=eu', typed: ['--dry-run'], printed: /^run.*--fresh/ },
