@@ -23,12 +23,12 @@
 #include "engine/session/endings.h"
 #include "engine/session/location/closing.h"
 #include "engine/session/loop_options.h"
-#include "engine/session/omitted_work.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
-#include "engine/step/advance_decisions.h"
 #include "engine/step/examination.h"
+#include "engine/step/moves/work_question.h"
+#include "engine/step/moves/work_transfer.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/stored_trace.h"
 
@@ -54,6 +54,7 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
   dialog_ = std::make_unique<OperatorDialog>(parts_, context.reporter);
   questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
   confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
+  until_ = std::make_unique<UntilLimit>(parts_.session, options);
   targets_ = std::make_unique<TargetConfirmation>(*dialog_, run_->globals);
   stopper_ = std::make_unique<SessionStopper>(*dialog_);
   inbox_ = std::make_unique<Inbox>(parts_, *dialog_, *stopper_);
@@ -101,8 +102,7 @@ Task<void> RunningSession::drive() {
     }
   }
   RunReport& report = result_.report;
-  if (std::optional<Error> missed = confirmation_->missed_until();
-      missed && report.phase == RunPhase::ok) {
+  if (std::optional<Error> missed = until_->missed(); missed && report.phase == RunPhase::ok) {
     report.exit = code_info(missed->code).exit;  // of the command: the run itself is done
     report.error = std::move(missed);
   }
@@ -149,6 +149,7 @@ Task<void> RunningSession::drive_recipe() {
   if (options_.retry_failed) {
     record_retries(parts_.journal);
   }
+  apply_work_answers(parts_.session, options_.as_same, options_.removed);
   for (const Sentence& warning : kept_approval_warnings(parts_.journal.state(), parts_.run_id)) {
     parts_.session.show(Notice::note("kept_approval", warning));
   }
@@ -170,15 +171,9 @@ Task<void> RunningSession::run_recipe() {
     co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
-    check_payments_before_resending(parts_.session);
+    ask_about_work_at_end(parts_.session);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);
-    const std::vector<std::string> dropped =
-        dropped_item_warnings(parts_.journal.state(), parts_.session.view);
-    for (const std::string& warning : dropped) {
-      co_await parts_.journal.durable();  // the steps are printed first
-      parts_.session.warn("dropped_item", warning);
-    }
     check_items_done(parts_);
   } catch (const Error& error) {
     result_.report =
@@ -264,8 +259,8 @@ void RunningSession::on_idle() {
   }
   const RunState& state = parts_.journal.state();
   RunReport report{.phase = RunPhase::interrupted, .exit = 0, .error = std::nullopt};
-  if (confirmation_->is_until_reached()) {
-    report.error = confirmation_->missed_until();
+  if (until_->is_reached()) {
+    report.error = until_->missed();
     if (report.error) {
       report.exit = code_info(report.error->code).exit;
     }
@@ -286,11 +281,11 @@ void RunningSession::on_idle() {
 Task<void> RunningSession::decide() {
   const RunReport& report = result_.report;
   dialog_->end_recipe();
-  if (result_.has_begun && report.phase == RunPhase::interrupted &&
-      confirmation_->is_until_reached() && !confirmation_->missed_until()) {
+  if (result_.has_begun && report.phase == RunPhase::interrupted && until_->is_reached() &&
+      !until_->missed()) {
     co_await parts_.journal.durable();  // so that the notice follows the lines of the last steps
     context_.reporter.notice(fmt::format("stopped after {} (--until)",
-                                         shown_step(parts_.journal.state(), options_.until)));
+                                         shown_step(parts_.journal.state(), until_->step())));
   }
   if (report.phase == RunPhase::ok || report.phase == RunPhase::waiting) {
     questions_->report_unused_flags();

@@ -65,11 +65,12 @@ struct RunOptions {
   bool retry_failed = false;  ///< --retry-failed
 
   bool beside_others = false;      ///< --fresh: an unfinished run of the recipe does not matter
-  bool accept_new = false;         ///< --accept-new: steps that look renamed are new ones
+  bool accept_new = false;         ///< --accept-new: dismisses all missing work
   std::vector<std::string> rerun;  ///< --rerun STEP
   std::string from{};           ///< --from STEP, already confirmed; empty once the run is rewound
   bool is_from_prompt = false;  ///< the operator has chosen `from` with a key
-  std::vector<std::string> as_new, as_same;  ///< --new STEP, --same STEP
+  std::vector<std::string> as_new, as_same;  ///< --new STEP, --same NEW[=OLD]
+  std::vector<std::string> removed{};        ///< --removed STEP
   bool cancel_on_failure = false;            ///< a session that fails ends the run for good
   std::string reason;                        ///< of a cancel or an undo
   std::vector<std::string> except;           ///< undo: steps that are left as they are
@@ -95,7 +96,8 @@ struct RunOptions {
   std::vector<std::string> approve;  ///< --approve STEP
   std::vector<std::string> answers;  ///< --answer STEP.field=value, as typed
   bool confirm_steps = false;        ///< --step
-  std::string until;                 ///< --until STEP: stop after it
+  std::string until;                 ///< --until STEP: stop after it; may be kWholeRecipe
+  bool allow_unknown_step = false;   ///< --allow-unknown-step
 
   std::optional<std::chrono::milliseconds> timeout;  ///< --timeout
   std::chrono::milliseconds grace{30'000};     ///< --grace: for once calls when a sibling fails
@@ -110,7 +112,8 @@ struct RunOptions {
   /// Called when a session starts to execute the recipe, with the run's recorded findings. May be
   /// empty.
   std::function<RecipeCheck(const RunOptions&, const std::vector<std::string>&)> check_recipe;
-  FindExpectedSteps expected_steps{};  ///< for questions at a terminal; may be empty
+  FindExpectedSteps expected_steps{};        ///< for questions at a terminal; may be empty
+  std::function<RecipeOutline()> outline{};  ///< for --until; may be empty
 
   // Of tests
   std::filesystem::path files;  ///< relative paths of parameters and calls start here; empty: root

@@ -13,7 +13,8 @@ std::span<const SessionOption> session_option_table() {
       {"--step", &RunOptions::confirm_steps, "", kLasting, "",
        "prompt before each step and each call with a side effect"},
       {"--until", &RunOptions::until, "until", kLasting, "STEP",
-       "stop after this step; the run can be resumed"},
+       "stop after this step; a resume keeps the option until the run has stopped there, and / "
+       "lifts it"},
       {"--paths", &RunOptions::paths, "paths", kLasting, "WHERE",
        "if the project has moved, choose whether recorded paths refer to the old or the new "
        "location, or whether only path parameters follow",
@@ -38,7 +39,7 @@ std::span<const SessionOption> session_option_table() {
        "retry the items whose failure a loop has tolerated (max_failures), or that failed next to "
        "a suspended wait"},
       {"--accept-new", &RunOptions::accept_new, "accept_new", kLasting, "",
-       "treat steps that appear to be renamed as new steps"},
+       "dismiss all recorded work that the recipe no longer requests, and run the new steps"},
       {"--host-gone", &RunOptions::host_gone, "host_gone", kOneSession, "",
        "in a shared store: confirm that the host that lost its lease runs no command of this run"},
       {"--accept-files", &RunOptions::accept_files, "accept_files", kOneSession, "",
@@ -49,9 +50,11 @@ std::span<const SessionOption> session_option_table() {
       {"--accept-changes", &RunOptions::accept_changes, "accept_changes", kLasting, "",
        "continue although the run belongs to another commit, a later run has succeeded, or the "
        "recipe differs from that in the previous working directory"},
+      {"--allow-unknown-step", &RunOptions::allow_unknown_step, "allow_unknown_step"},
       {"--from", &RunOptions::from, "", kOneSession},
       {"--same", &RunOptions::as_same, "same"},
       {"--new", &RunOptions::as_new, "new"},
+      {"--removed", &RunOptions::removed, "removed"},
       {"--may-change", &RunOptions::may_change, "may_change"},
       {"--keep", &RunOptions::keep, "keep"},
       {"--except", &RunOptions::except, "except"},

@@ -266,9 +266,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   check_run_directory(context, project, options, "resume");
   warn_of_ignored_sources(context, project, *store, options);
   notifier.choose_profile_for(*store, options);
-  if (!check_typed_steps(context, *store, options)) {
-    return kNotConfirmed;
-  }
+  check_typed_steps(context, *store, options);
   check_newer_run(context, *store, row, options);
   if ((!options.from.empty() && !confirm_from_step(context, *store, options)) ||
       !ask_about_old_commit(context, *store, options)) {
@@ -319,7 +317,10 @@ Command resume_command() {
             optional},
            {"--yes", "", "confirm --from; answers no other question", optional},
            {"--same", "STEP",
-            "confirm that this step was renamed, and keep the work recorded under its old name",
+            "keep the work of a renamed or moved step; write NEW=OLD, or only NEW if there is no "
+            "choice",
+            many},
+           {"--removed", "STEP", "confirm that no step of the recipe replaces this recorded one",
             many},
            {"--new", "STEP",
             "treat this step or its changed call as new, even if a similar one is recorded", many},

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <cstddef>
 #include <exception>
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -93,12 +93,10 @@ std::string unfinished_step(const RunState& state) {
 }
 
 std::vector<std::string> hint_lines(const Error& error) {
-  std::string hint = error.hint.empty() ? std::string(code_info(error.code).hint) : error.hint;
+  std::istringstream hint(error.hint.empty() ? code_info(error.code).hint : error.hint);
   std::vector<std::string> lines;
-  while (!hint.empty()) {
-    const std::size_t end = std::min(hint.find('\n'), hint.size());
-    lines.push_back(hint.substr(0, end));
-    hint.erase(0, end + 1);
+  for (std::string line; std::getline(hint, line);) {
+    lines.push_back(line);
   }
   return lines;
 }
@@ -122,7 +120,8 @@ void Notifier::choose_profile_for(Store& store, RunOptions& options) {
 }
 
 bool Notifier::is_active() const {
-  return profile_ != nullptr && !profile_->notify.empty() && !context_.arguments.has("until");
+  const bool stops = context_.arguments.has("until") && context_.arguments.text("until") != "/";
+  return profile_ != nullptr && !profile_->notify.empty() && !stops;
 }
 
 std::string Notifier::masked(std::string text) const {

@@ -15,7 +15,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     // Sessions
     {"changed_context"},
     {"compressed_response"},
-    {"dropped_item"},
     {"failed_first_batch", printed, kNotInQuiet},
     {"failed_replay"},
     {"failure_outside_steps", printed, kNotInQuiet},
@@ -115,7 +114,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"unreadable_local_store"},
     {"unrecorded_download"},
     {"unused_key"},
-    {"unverifiable_until"},
     {"unwatched_overrun"},
     {"unwritten_summary"},
 
