@@ -29,33 +29,51 @@ bool starts_during_stop(const RunState& state, std::string_view path, Kind kind)
   return (kind == Kind::sleep || kind == Kind::wait) && has_working_step(state);
 }
 
+const char* time_of_stop(bool waits) {
+  return waits ? "after the running steps" : "now";
+}
+
 }  // namespace
 
-std::string SessionStopper::accept(const StopRequest& request) {
+bool SessionStopper::begin(RunReport ending, bool is_immediate, const std::string& cause) {
   Session& session = dialog_.parts.session;
-  if (!cause_) {
+  if (!ending_) {
     next_hook_ = std::move(session.before_attempt);
     session.before_attempt = [this](const std::string& step, Kind kind, CancelPtr cancel) {
       return before_attempt(step, kind, std::move(cancel));
     };
   }
-  cause_ = request.error();
-  const bool waits = !request.is_immediate && has_working_step(session.state());
-  const char* when = waits ? "after the running steps" : "now";
-  dialog_.reporter.notice(fmt::format("stopping {}, as requested by {}", when, request.actor));
+  ending_ = std::move(ending);
+  const bool waits = !is_immediate && has_working_step(session.state());
+  dialog_.reporter.notice(fmt::format("stopping {}, {}", time_of_stop(waits), cause));
   if (!waits) {
-    stop(request.is_immediate ? StopLevel::terminate : StopLevel::interrupt);
+    stop(is_immediate ? StopLevel::terminate : StopLevel::interrupt);
   }
+  return waits;
+}
+
+// The exit code is 130, because a cluster would restart the job after 143.
+std::string SessionStopper::accept(const StopRequest& request) {
+  const Error cause = request.error();
+  const bool waits =
+      begin({.phase = RunPhase::interrupted, .exit = code_info(cause.code).exit, .error = cause},
+            request.is_immediate, "as requested by " + request.actor);
   const char* advice = " Ctrl-C does not withdraw this request. To interrupt the steps, add --now.";
-  return fmt::format("Stopping run {} {}.{}", dialog_.parts.run_id, when,
+  return fmt::format("Stopping run {} {}.{}", dialog_.parts.run_id, time_of_stop(waits),
                      waits && !request.is_from_web ? advice : "");
 }
 
+void SessionStopper::hang_up() {
+  constexpr int kExitAfterSignal = 143;
+  if (!ending_) {
+    begin({.phase = RunPhase::interrupted, .exit = kExitAfterSignal, .error = std::nullopt}, false,
+          "because of a hang-up (SIGHUP)");
+  }
+}
+
 void SessionStopper::stop(StopLevel level) {
-  if (cause_) {
-    dialog_.stop(
-        {.phase = RunPhase::interrupted, .exit = code_info(cause_->code).exit, .error = cause_},
-        level);
+  if (ending_) {
+    dialog_.stop(*ending_, level);
   }
 }
 

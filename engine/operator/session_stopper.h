@@ -1,5 +1,5 @@
 #pragma once
-// Carries out `runbook stop` in the session that executes the run.
+// Carries out `runbook stop`, or a hang-up, in the session that executes the run.
 
 #include <optional>
 #include <string>
@@ -19,16 +19,19 @@ class SessionStopper {
   /// Stops the session if the request is immediate or no step is working. Otherwise holds back new
   /// steps, which then count as waiting for people. Returns the reply for the sender.
   std::string accept(const StopRequest& request);
-  bool is_requested() const { return cause_.has_value(); }
-  /// Ends the session with exit code 130; after 143, a cluster would restart the job. Does nothing
-  /// without a request.
+  /// Does the same for SIGHUP, but the session ends as it does after any other signal.
+  void hang_up();
+  bool is_requested() const { return ending_.has_value(); }
+  /// Ends the session. Does nothing without a request or a hang-up.
   void stop(StopLevel level);
 
  private:
+  /// Returns whether the session waits for running steps.
+  bool begin(RunReport ending, bool is_immediate, const std::string& cause);
   Task<void> before_attempt(std::string step, Kind kind, CancelPtr cancel);
 
   OperatorDialog& dialog_;
-  std::optional<Error> cause_;
+  std::optional<RunReport> ending_;
   decltype(Session::before_attempt) next_hook_;  ///< of --step and --until
 };
 

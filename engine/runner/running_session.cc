@@ -69,7 +69,7 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
 SessionResult RunningSession::run(std::vector<ContextDifference> differences) {
   differences_ = std::move(differences);
   const bool was_cancelled = is_cancelled(parts_.journal.state());
-  stops_.emplace(parts_, context_.reporter, options_.timeout);
+  stops_.emplace(parts_, context_.reporter, options_.timeout, [this] { stopper_->hang_up(); });
   parts_.loop.spawn(drive());
   parts_.loop.run();
   const bool was_stopped = stops_->stopped();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdint>
+#include <utility>
 
 #include "engine/journal/open_call.h"
 #include "engine/session/outages.h"
@@ -70,19 +71,21 @@ Task<void> stop_after(Loop& loop, std::chrono::milliseconds limit, CancelPtr roo
 }  // namespace
 
 Stops::Stops(EngineParts& parts, RunReporter& reporter,
-             std::optional<std::chrono::milliseconds> timeout)
-    : signals_(parts.loop, [this, &reporter, &parts, root = parts.session.root.cancel](
-                               StopLevel level, int signal) {
-        const bool is_first = signal_ == 0;
-        signal_ = is_first ? signal : signal_;
-        root->request(CancelReason::stop, level);
-        next_signal_->request(CancelReason::stop, level);
-        reporter.notice(what_a_stop_does(level, parts.processes));
-        if (is_first) {
-          report_remote_commands(parts.session.state(), reporter);
-        }
-        stop_during_outage(parts, reporter, level);
-      }) {
+             std::optional<std::chrono::milliseconds> timeout, std::function<void()> on_hang_up)
+    : signals_(
+          parts.loop,
+          [this, &reporter, &parts, root = parts.session.root.cancel](StopLevel level, int signal) {
+            const bool is_first = signal_ == 0;
+            signal_ = is_first ? signal : signal_;
+            root->request(CancelReason::stop, level);
+            next_signal_->request(CancelReason::stop, level);
+            reporter.notice(what_a_stop_does(level, parts.processes));
+            if (is_first) {
+              report_remote_commands(parts.session.state(), reporter);
+            }
+            stop_during_outage(parts, reporter, level);
+          },
+          std::move(on_hang_up)) {
   report_outages(parts, reporter);
   if (timeout) {
     parts.loop.spawn(stop_after(parts.loop, *timeout, parts.session.root.cancel, timed_out_));

@@ -2,6 +2,7 @@
 // What ends a session from outside: Ctrl-C, SIGTERM, SIGHUP, --timeout.
 
 #include <chrono>
+#include <functional>
 #include <optional>
 
 #include "engine/io/terminal/signals.h"
@@ -12,9 +13,10 @@ namespace runbook {
 class Stops {
  public:
   /// Cancels the session when such an end comes, and after a signal says what the next Ctrl-C would
-  /// do. REQUIRES: the parts outlive it, and their loop does not run after it.
-  Stops(EngineParts& parts, RunReporter& reporter,
-        std::optional<std::chrono::milliseconds> timeout);
+  /// do. SIGHUP only calls `on_hang_up`, if there is one. REQUIRES: the parts outlive it, and their
+  /// loop does not run after it.
+  Stops(EngineParts& parts, RunReporter& reporter, std::optional<std::chrono::milliseconds> timeout,
+        std::function<void()> on_hang_up = {});
   Stops(const Stops&) = delete;
   Stops& operator=(const Stops&) = delete;
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
 
 #include "engine/io/terminal/terminal.h"
@@ -12,6 +13,8 @@
 namespace runbook {
 
 namespace {
+
+bool has_hung_up = false;
 
 bool is_ignored(int signal) {
   struct sigaction action = {};
@@ -37,6 +40,12 @@ struct Signals::Impl {
       if (failure) {
         return;  // the set is being destroyed, and this with it
       }
+      if (number == SIGHUP && on_hang_up) {
+        has_hung_up = true;
+        wait();
+        on_hang_up();
+        return;
+      }
       const StopLevel next = raised(level, number);
       if (first == 0) {
         first = number;
@@ -52,17 +61,23 @@ struct Signals::Impl {
   Terminal terminal;
   boost::asio::signal_set set;
   std::function<void(StopLevel, int)> on_stop;
+  std::function<void()> on_hang_up;
   StopLevel level = StopLevel::none;
   int first = 0;
 };
 
-Signals::Signals(Loop& loop, std::function<void(StopLevel, int)> on_stop)
+Signals::Signals(Loop& loop, std::function<void(StopLevel, int)> on_stop,
+                 std::function<void()> on_hang_up)
     : impl_(std::make_unique<Impl>(loop.context(), std::move(on_stop))) {
   ::signal(SIGPIPE, SIG_IGN);  // a reader that went away is an error of the write
   for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
     if (!is_ignored(number)) {  // nohup, and background jobs of scripts, mean it
       impl_->set.add(number);
     }
+  }
+  impl_->on_hang_up = std::move(on_hang_up);
+  if (has_hung_up && impl_->on_hang_up) {
+    boost::asio::post(loop.context(), impl_->on_hang_up);
   }
   impl_->wait();
 }

@@ -14,7 +14,10 @@ namespace runbook {
 class Signals {
  public:
   /// Calls `on_stop` on the loop when the level rises. While it lives, run() always has work.
-  Signals(Loop& loop, std::function<void(StopLevel, int signal)> on_stop);
+  /// With `on_hang_up`, SIGHUP calls that function instead, and leaves the level as it is. The
+  /// function is also called if the process has had a hang-up before.
+  Signals(Loop& loop, std::function<void(StopLevel, int signal)> on_stop,
+          std::function<void()> on_hang_up = {});
   ~Signals();  ///< puts the terminal's settings back
   /// Returns how firmly the session is to be stopped; none if no signal came.
   StopLevel level() const;

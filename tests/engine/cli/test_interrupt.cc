@@ -87,7 +87,7 @@ TEST_CASE("A second Ctrl-C terminates, a third kills", "[cli]") {
   CHECK(resumed.exit == 11);  // nobody can tell what it did
 }
 
-TEST_CASE("SIGTERM and a closed terminal terminate the children and save the state", "[cli]") {
+TEST_CASE("SIGTERM terminates the children and saves the state", "[cli]") {
   const Folder folder;
   write_recipe(folder,
                std::string("trap 'echo TERM >> told; exit 0' TERM\necho ready >> told\n") + kLoop);
@@ -95,17 +95,27 @@ TEST_CASE("SIGTERM and a closed terminal terminate the children and save the sta
   {
     TerminalProgram program(on_terminal(folder, "run r.lua"));
     REQUIRE(has_told(folder, "ready"));
-    SECTION("SIGTERM") {
-      kill(program.pid(), SIGTERM);
-    }
-    SECTION("closed terminal") {
-      program.hang_up();
-    }
+    kill(program.pid(), SIGTERM);
     status = exit_of(program);
   }
   CHECK(status == 143);
   CHECK(has_told(folder, "TERM"));
   CHECK(run_runbook({"resume", "@last"}, folder.path()).exit == 0);
+}
+
+TEST_CASE("A closed terminal lets the running command finish", "[cli]") {
+  const Folder folder;
+  write_recipe(folder,
+               "echo ready >> told\nwhile [ ! -e go ]; do sleep 0.01; done\n"
+               "sleep 0.3\necho output\necho end >> told\n");
+  {
+    TerminalProgram program(on_terminal(folder, "run r.lua"));
+    REQUIRE(has_told(folder, "ready"));
+    program.hang_up();
+    folder.write("go", "");
+    CHECK(exit_of(program) == 0);
+  }
+  CHECK(folder.read("told") == "ready\nend\n");
 }
 
 TEST_CASE("A child that asks the terminal fails at once and leaves it alone", "[cli]") {
