@@ -109,6 +109,12 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
              "finishes the run that holds the lock; then resume this run"},
             {"cancel", other, "cancels the run that holds the lock; then resume this run"}};
   }
+  if (error.code == Code::store_was_read && state.find_step(error.path) != nullptr) {
+    return {rerun_suggestion(state, run, {error.path},
+                             "after you have excluded the directory: repeats the step"),
+            continuation(state, run, "if the output has no copy of the secrets: continues")
+                .with("--reuse", error.path)};
+  }
   if (error.code == Code::service_gone) {
     const std::vector<std::string> starters = names_in(error, "started_by");
     return {rerun_suggestion(

@@ -58,9 +58,6 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
     const StepState* step = state.find_step(warning.step);
     return step == nullptr ? std::uint32_t{0} : step->index;
   });
-  for (const std::string& finding : recorded_findings(state)) {
-    warnings.push_back({.step = "", .kind = "check", .call = "", .text = finding});
-  }
   return warnings;
 }
 

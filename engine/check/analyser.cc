@@ -144,9 +144,13 @@ std::vector<WrittenParameter> parameters_field(lua_State* L) {
   return parameters;
 }
 
+constexpr const char* kUsedOtherFiles = "used other files";  // in the registry
+
 /// A Lua function, so that the analysis never opens a named pipe or a device.
 int lua_is_file(lua_State* L) {
   const char* path = luaL_checkstring(L, 1);
+  lua_pushboolean(L, 1);
+  lua_setfield(L, LUA_REGISTRYINDEX, kUsedOtherFiles);
   std::error_code missing;
   lua_pushboolean(L, std::filesystem::is_regular_file(path, missing) ? 1 : 0);
   return 1;
@@ -226,6 +230,13 @@ Analyser::~Analyser() {
   }
 }
 
+bool Analyser::has_used_other_files() const {
+  lua_getfield(L_, LUA_REGISTRYINDEX, kUsedOtherFiles);
+  const bool has_used = lua_toboolean(L_, -1) != 0;
+  lua_pop(L_, 1);
+  return has_used;
+}
+
 StepLookup Analyser::find_step(const ProgramText& program, const std::string& path,
                                const std::set<std::string>& seen) {
   push_required(L_, "check.step_paths");
@@ -266,7 +277,8 @@ std::vector<WrittenCall> Analyser::find_calls(const ProgramText& program) {
                      .recipe = text_field(L_, "recipe"),
                      .parameters = parameters_field(L_),
                      .has_all_parameters = flag_field(L_, "has_all_parameters"),
-                     .is_guarded = flag_field(L_, "is_guarded")});
+                     .is_guarded = flag_field(L_, "is_guarded"),
+                     .is_ignored = flag_field(L_, "is_ignored")});
     lua_pop(L_, 1);
   }
   lua_pop(L_, 1);
@@ -302,8 +314,7 @@ std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {
                       text_field(L_, "message"), text_field(L_, "suggestion")},
                      text_field(L_, "word"),
                      text_field(L_, "advice"),
-                     flag_field(L_, "before_run"),
-                     text_field(L_, "example")});
+                     flag_field(L_, "before_run")});
     lua_pop(L_, 1);
   }
   lua_pop(L_, 1);

@@ -51,6 +51,7 @@ struct WrittenCall {
   std::vector<WrittenParameter> parameters;
   bool has_all_parameters = false;  ///< false: the call may pass others
   bool is_guarded = false;          ///< pcall(run_recipe, …)
+  bool is_ignored = false;          ///< its line has the comment "runbook: ignore"
 };
 
 /// A mistake, or a name that is one if no other file of the project has it.
@@ -58,8 +59,7 @@ struct Suspicion {
   Mistake mistake;
   std::string word;         ///< empty: it is certain
   std::string advice;       ///< not empty: it is only a warning
-  bool before_run = false;  ///< a run shows it too
-  std::string example{};    ///< indented lines of code below the advice; a run omits them
+  bool before_run = false;  ///< it rejects a run
 };
 
 /// Finds mistakes in programs, one after the other.
@@ -79,6 +79,8 @@ class Analyser {
   std::vector<WrittenCall> find_calls(const ProgramText& program);
   /// Returns the calls that may have a side effect (effect_sites.lua). Throws likewise.
   std::vector<EffectSite> find_effects(const ProgramText& program);
+  /// Returns whether an analysis has looked for a file that is not in its program.
+  bool has_used_other_files() const;
   /// Makes the destructor leave the Lua state to the operating system.
   void skip_cleanup() { closes_state_ = false; }
 

@@ -140,11 +140,28 @@ local function check_approvers(program, file, tree, what)
   end
 end
 
+--- A failed command does not replace its stdout_file, so `check = false` would continue with the old file.
+local function check_unchecked_output(program, file, tree, what)
+  local given = {}
+  for _, item in ipairs(tree) do
+    if item.tag == 'Pair' and item[1].tag == 'String' then
+      given[item[1][1]] = item[2]
+    end
+  end
+  if given.stdout_file and given.check and given.check.tag == 'False' then
+    program:report(file, given.check, 'RB0306', ('%s: with check = false, a failure would leave the old stdout_file. '
+      .. 'List the statuses that mean success instead: expect = { 0, 1 }'):format(what))
+  end
+end
+
 --- Names and values of a table of options.
 --- @return table<string, true> given what it has
 --- @return boolean is_whole false: it may have more than stands there
 function check_table(program, file, tree, class, what, later)
   local given, is_whole, vocabulary = {}, later == nil, program.vocabulary
+  if not later then
+    check_unchecked_output(program, file, tree, what)
+  end
   for _, item in ipairs(tree) do
     local key = item.tag == 'Pair' and item[1]
     if key and key.tag == 'String' and later and later[key[1]] then
@@ -259,7 +276,7 @@ local function report_line(program, call, tree, what)
     ('{ %s }'):format(table.concat(words, ', ')))
 end
 
---- Warns about more positional values than the function takes. One that is written in Lua declares its own.
+--- Reports more positional values than the function takes. One that is written in Lua declares its own.
 local function check_surplus(program, call, names, count, what)
   local own = 0
   for _, parameter in ipairs(declared.called(call).parameters) do
@@ -268,7 +285,7 @@ local function check_surplus(program, call, names, count, what)
   local handles = declared.called(call).is_method and not call.is_method and 1 or 0 -- pcall(web.run, web, …)
   if count - handles > math.max(#names, own) then
     local taken = #names == 0 and 'only named options' or ('only %s by position'):format(table.concat(names, ', '))
-    program:warn_before_run(call.file, call.tree, ('too many arguments: %s takes %s'):format(what, taken),
+    program:report_silent_mistake(call.file, call.tree, ('too many arguments: %s takes %s'):format(what, taken),
       'For its options, run: runbook explain ' .. what)
   end
 end

@@ -27,10 +27,6 @@ namespace runbook {
 
 namespace {
 
-std::string advice_with_example(const Suspicion& suspicion) {
-  return suspicion.advice + (suspicion.example.empty() ? "" : ":\n" + suspicion.example);
-}
-
 /// "recipes/a.lua:12: text" → 12; 0 if the error is of no line of a file.
 Mistake mistake_of(const Error& error, const std::string& recipe) {
   Mistake mistake{recipe, 1, 1, error.code, error.message, ""};
@@ -240,8 +236,7 @@ struct Checker::Impl {
     std::vector<Mistake> mistakes = program.undeclared;
     for (Suspicion& suspicion : analyser.analyse(program)) {
       if (const Mistake& at = suspicion.mistake; !suspicion.advice.empty()) {
-        step_warnings.insert(
-            {at.file, at.line, at.column, at.message, advice_with_example(suspicion)});
+        step_warnings.insert({at.file, at.line, at.column, at.message, suspicion.advice});
       } else if (suspicion.word.empty() || !neighbours.have(suspicion.word, files)) {
         mistakes.push_back(std::move(suspicion.mistake));
       }
@@ -319,22 +314,25 @@ std::string Mistake::sentence() const {
   return suggestion.empty() ? message : fmt::format("{}; did you mean {}?", message, suggestion);
 }
 
-std::set<StepWarning> Checker::check_before_run(const std::filesystem::path& recipe) {
+bool Checker::has_used_other_files() const {
+  return impl_->analyser.has_used_other_files();
+}
+
+std::vector<Mistake> Checker::check_before_run(const std::filesystem::path& recipe) {
   ProgramText program = impl_->program_of(recipe);
   program.is_limited = true;
   std::map<std::string, std::string> loaded;
   const std::optional<Error> unreadable = impl_->read_header(program, recipe, loaded);
-  std::set<StepWarning> findings;
-  for (const Suspicion& found : impl_->analyser.analyse(program)) {
-    if (const Mistake& at = found.mistake; found.before_run) {
-      findings.insert({at.file, at.line, at.column, at.sentence(), found.advice});
+  std::vector<Mistake> mistakes;
+  for (Suspicion& found : impl_->analyser.analyse(program)) {
+    if (found.before_run) {
+      mistakes.push_back(std::move(found.mistake));
     }
   }
-  if (unreadable && findings.empty()) {
-    const Mistake at = mistake_of(*unreadable, program.recipe);
-    findings.insert({at.file, at.line, at.column, at.message, ""});
+  if (unreadable && mistakes.empty()) {
+    mistakes.push_back(mistake_of(*unreadable, program.recipe));
   }
-  return findings;
+  return mistakes;
 }
 
 std::vector<EffectSite> Checker::effect_sites(const std::filesystem::path& recipe,

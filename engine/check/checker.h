@@ -66,9 +66,11 @@ class Checker {
   /// Lua is one. Of a file in lib/ also those of a recipe that uses it, if there is one. Throws
   /// Error(file_not_found | file_unreadable | file_too_large). REQUIRES: `file` is absolute.
   std::vector<Mistake> check(const std::filesystem::path& file);
-  /// Returns the findings that a run shows as warnings. Executes no library that the header does
-  /// not need. Throws likewise.
-  std::set<StepWarning> check_before_run(const std::filesystem::path& recipe);
+  /// Returns the mistakes that reject a run. Executes no library that the header does not need.
+  /// Throws likewise.
+  std::vector<Mistake> check_before_run(const std::filesystem::path& recipe);
+  /// Returns whether the results so far depend on more than Lua files, such as a sourced script.
+  bool has_used_other_files() const;
   /// Returns the side effects of the recipe's steps, without its handlers. Throws likewise, and
   /// with `is_limited` also if the analysis exceeds the limits of check_before_run().
   std::vector<EffectSite> effect_sites(const std::filesystem::path& recipe,

@@ -50,6 +50,13 @@ function File:column(tree)
   return #before:gsub('[\128-\191]', '') + 1
 end
 
+--- Returns whether a comment on the node's line silences its findings.
+--- @param tree table a node of the syntax tree, or a syntax error
+--- @return boolean
+function File:is_ignored(tree)
+  return (self.comment_lines[tree.line] or ''):find 'runbook: ignore' ~= nil
+end
+
 --- @param path string
 --- @param text string
 --- @return File

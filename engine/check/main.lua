@@ -58,29 +58,29 @@ local files = {}
 --- @field column integer
 --- @field code? string 'RB0206'; a warning has none
 --- @field advice? string of a warning: how to change the step
---- @field example? string code below the advice, which a run omits
 --- @field message string
 --- @field suggestion? string
 --- @field word? string it is right after all if another file of the project has this word
---- @field before_run? boolean a run shows it too
+--- @field before_run? boolean it rejects a run
 
 --- In a library, these are often in code for other versions of Lua, which never runs.
 local PORTABILITY_CODES = { RB0204 = true, RB0302 = true, RB0303 = true }
 
-local function is_ignored(file, tree)
-  return (file.comment_lines[tree.line] or ''):find 'runbook: ignore' ~= nil
-end
-
 function Program:report(file, tree, code, message, suggestion, word)
   local key = ('%s:%d'):format(file.path, tree.offset)
-  if not self.reported[key] then
+  if not self.reported[key] and not file:is_ignored(tree) then
     self.reported[key] = true
     self.findings[#self.findings + 1] = {
       file = file.path, line = tree.line, column = file:column(tree), code = code, message = message,
       suggestion = suggestion, word = word,
-      before_run = not (word or is_ignored(file, tree) or PORTABILITY_CODES[code] and file.path ~= self.path),
+      before_run = not (word or PORTABILITY_CODES[code] and file.path ~= self.path),
     }
   end
+end
+
+--- Reports code that would give a wrong result without raising an error.
+function Program:report_silent_mistake(file, tree, message, advice)
+  self:report(file, tree, 'RB0209', ('%s. %s'):format(message, advice))
 end
 
 --- Adds a warning, which does not fail the check. Only the first one for a location is shown.
@@ -88,21 +88,11 @@ end
 --- @param tree table
 --- @param message string
 --- @param advice string
---- @param before_run? boolean
---- @param example? string
-function Program:warn(file, tree, message, advice, before_run, example)
-  if not is_ignored(file, tree) then
+function Program:warn(file, tree, message, advice)
+  if not file:is_ignored(tree) then
     self.findings[#self.findings + 1] = {
       file = file.path, line = tree.line, column = file:column(tree), message = message, advice = advice,
-      before_run = before_run, example = example,
     }
-  end
-end
-
---- Adds a warning that a run shows too, unless the location has an error.
-function Program:warn_before_run(file, tree, message, advice, example)
-  if not self.reported[('%s:%d'):format(file.path, tree.offset)] then
-    self:warn(file, tree, message, advice, true, example)
   end
 end
 

@@ -10,7 +10,7 @@ local new_walker = require 'check.walker'
 --- @field path string of the recipe
 --- @field report fun(self: Program, file: File, tree: any, code: string, message: string) defined in main.lua
 --- @field warn fun(self: Program, file: File, tree: any, message: string, advice: string) defined in main.lua
---- @field warn_before_run fun(self: Program, file: File, tree: any, message: string, advice: string, example?: string)
+--- @field report_silent_mistake fun(self: Program, file: File, tree: any, message: string, advice: string)
 --- @field host table what C++ gives (main.lua)
 --- @field recipe Routine the top level of the recipe
 --- @field reads table[] names that are read of something

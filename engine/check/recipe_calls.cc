@@ -65,14 +65,16 @@ void RecipeCalls::follow_call(const std::filesystem::path& caller, WrittenCall w
     if (error.code != Code::recipe_not_found) {
       throw;
     }
-    if (!call.written.is_guarded) {
+    if (!call.written.is_guarded && !call.written.is_ignored) {
       mistakes_.push_back(missing_recipe(call.written, error));
     }
     return;
   }
   call.header = header_of(call.recipe);
-  check_cycle(call);
-  check_parameters(call);
+  if (!call.written.is_ignored) {
+    check_cycle(call);
+    check_parameters(call);
+  }
   calls_.push_back(call);
   follow(call.recipe);
 }

@@ -74,7 +74,7 @@ local function parameters_of(file, tree)
   local parameters, has_all = {}, true
   for _, item in ipairs(tree) do
     local key, value = item[1], item[2]
-    if item.tag ~= 'Pair' or key.tag ~= 'String' then
+    if item.tag ~= 'Pair' or key.tag ~= 'String' or file:is_ignored(key) then
       has_all = false
     elseif value.tag ~= 'Nil' then
       local parameter = { name = key[1], line = key.line, column = file:column(key) }
@@ -104,6 +104,7 @@ local function call_at(file, node)
   end
   local call = {
     file = file.path, line = name.line, column = file:column(name), recipe = name[1], is_guarded = is_guarded,
+    is_ignored = file:is_ignored(name),
   }
   call.parameters, call.has_all_parameters = parameters_of(file, node[callee + 2])
   return call

@@ -1,4 +1,4 @@
--- Warns about a shell script that behaves differently when each step sources it: its top level runs in every call, and
+-- Reports a shell script that behaves differently when each step sources it: its top level runs in every call, and
 -- $0 is not its path.
 
 --- The script of a call of process.sh.
@@ -59,8 +59,9 @@ local function check_file(program, path, callers)
     end
     local name = is_repeated and not in_function and varying_variable(line)
     if name then
-      program:warn(first.file, first.tree, ('%s:%d gives %s a new value in each call'):format(path, number, name),
-        ('Compute it in a step, pass it in the env option, and write %s=${%s:-...} in the script.'):format(name, name))
+      program:report_silent_mistake(first.file, first.tree,
+        ('%s:%d gives %s a new value in each call'):format(path, number, name),
+        ('Compute it in a step, pass it in the env option, and write %s=${%s:-...} in the script'):format(name, name))
     elseif line:find 'dirname[^;|]-%${?0' and not line:find 'BASH_SOURCE' then
       program:warn(first.file, first.tree, ('%s:%d uses $0, which is not its path when sourced'):format(path, number),
         'Write ${BASH_SOURCE[0]} instead.')

@@ -74,7 +74,7 @@ return {
         if name == 'ssh.write' then
           advice = 'Add the option details = true to get { path, size, changed }'
         end
-        program:warn_before_run(read.file, read.tree,
+        program:report_silent_mistake(read.file, read.tree,
           ('%s returns a string, so its field "%s" is always nil'):format(name, field), advice)
       end
     end

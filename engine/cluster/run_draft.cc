@@ -221,6 +221,7 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
   OpenedRun run{.id = unused_run_id(context.store),
                 .file = read_recipe_file(options.root, options.recipe, context.modules)};
   check_limit_applies(options, context.modules);
+  options.check_recipe(options);
   run.vault = std::make_unique<SecretVault>(run.id, *observer.redactor);
   mask_store_secrets(context.store.shared(), *run.vault, *observer.redactor);
   const Header header = run.file.header.value_or(Header());

@@ -132,6 +132,9 @@ void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& p
   }
   PreparedRun run(context, options, std::move(opened));
   run.take_inputs(context.reporter);
+  if (options.purpose == Purpose::run && !options.run.empty()) {
+    options.check_recipe(options);
+  }
   plan.parameters = recordable(run.parts.vault, run.inputs.values);
   for (const std::string& notice : run.inputs.path_notices) {
     plan.notes.push_back(Notice::note(notice));

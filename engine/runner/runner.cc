@@ -142,6 +142,9 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   change.check_commit();
   change.check_sources();  // first: another version may declare other parameters
   run->take_inputs(context.reporter);
+  if (options.purpose == Purpose::run && !options.run.empty()) {
+    options.check_recipe(options);
+  }
   change.check_files();
   const std::vector<ContextDifference> differences =
       establish_context(*run, options, !previous.has_begun);
@@ -227,6 +230,7 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
       if (is_first) {
         reject_self_approval_flags(read_run_state(context.store, run), options);
       }
+      options.check_recipe(options);
       std::unique_ptr<RunLock> lock = rewind_before_session(context, options, std::move(opened));
       options.from.clear();
       opened = open(context, options, std::move(lock), next);

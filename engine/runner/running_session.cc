@@ -10,6 +10,7 @@
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/file_recorder.h"
+#include "engine/lua/calls/store_reads.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/conflict_prompt.h"
@@ -158,6 +159,7 @@ Task<void> RunningSession::drive_recipe() {
   }
   listen();
   co_await wait_for_dead_session();
+  lua::accept_store_reads(parts_.session);
   take_rollback_answers(parts_.session);
   co_await run_recipe();
   co_await run_endings(parts_, run_->globals, result_.report);
@@ -170,6 +172,7 @@ Task<void> RunningSession::run_recipe() {
     co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
+    lua::check_store_reads(parts_.session, parts_.host);
     check_payments_before_resending(parts_.session);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);

@@ -206,6 +206,7 @@ OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
   }
   OpenedRun run = opened_from_disk(context, options, unused_run_id(context.store));
   check_beginning(context, options, run);
+  options.check_recipe(options);
   run.lock = lock_run(context.store, run.id, options, context.clock);
   const std::filesystem::path folder = options.state_folder / "runs" / run.id;
   try {

@@ -31,10 +31,6 @@ enum class Purpose {
   lock     ///< to ask a recipe for its lock before there is a run
 };
 
-struct RecipeCheck {
-  std::vector<std::string> warnings;
-};
-
 struct RunOptions {
   std::filesystem::path state_folder;  ///< .runbook, which exists; absolute
   std::filesystem::path root;          ///< of the project; with `run` that of place_of()
@@ -106,9 +102,8 @@ struct RunOptions {
   std::uint32_t submission = 0;
   JobWorkspace workspace = JobWorkspace::none;
 
-  /// Called when a session starts to execute the recipe, with the run's recorded findings. May be
-  /// empty.
-  std::function<RecipeCheck(const RunOptions&, const std::vector<std::string>&)> check_recipe;
+  /// Throws Error(recipe_mistake). Called before the recipe is executed, except to end a run.
+  std::function<void(const RunOptions&)> check_recipe = [](const RunOptions& /*options*/) {};
   FindExpectedSteps expected_steps{};  ///< for questions at a terminal; may be empty
 
   // Of tests

@@ -61,21 +61,6 @@ event::ValueRecorded completed_inputs(event::RunCreated created, const Inputs& i
                                           {"secrets", created.secrets}});
 }
 
-/// Replaces the findings of earlier sessions, so that a warning ends with its repair.
-void record_findings(EngineParts& parts, const RunOptions& options) {
-  if (!options.check_recipe) {  // a quiet session cannot tell whether they were repaired
-    return;
-  }
-  const std::vector<std::string> recorded = recorded_findings(parts.journal.state());
-  const RecipeCheck check = options.check_recipe(options, recorded);
-  for (const std::string& warning : check.warnings) {
-    parts.session.warn("recipe_mistake", ForeignText{warning});
-  }
-  if (check.warnings != recorded) {
-    parts.journal.append(kFindingsRecord.event(check.warnings));
-  }
-}
-
 /// Returns the value of kStartArguments; nothing if it would be too long to print.
 std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunOptions options,
                             const Inputs& inputs) {
@@ -272,9 +257,6 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   for (const std::string& name : inputs.late) {
     journal.append(
         records::kParameter.event(parts.vault.to_references(inputs.values.at(name)), name));
-  }
-  if (options.purpose == Purpose::run) {
-    record_findings(parts, options);
   }
 }
 

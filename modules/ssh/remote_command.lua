@@ -137,7 +137,7 @@ end
 --- @param options ssh.CommandOptions
 --- @return string
 local function accepted_statuses(options)
-  if options.check == false and not options.stdout_file then
+  if options.check == false then
     return 'any'
   end
   return table.concat(options.expect or { 0 }, ',')
@@ -322,18 +322,6 @@ local function run_ssh(request, call, input, input_kind)
   return process.run(handles.over(request.words, call))
 end
 
---- Raises an error if the status of an unchecked ssh is not that of the command.
---- @param result table of process.run
---- @param options ssh.CommandOptions
---- @param shown string
-local function require_command_status(result, options, shown)
-  local lines = connection.lines_of(result.stderr)
-  local report = connection.take_report(lines, result.code)
-  if result.code ~= 0 and not connection.status_in(report or '') then
-    error(connection.explained(options, shown, { unpack(lines, math.max(1, #lines - 19)) }, report), 0)
-  end
-end
-
 --- Runs a command on the host, and waits for it to end.
 --- @param options ssh.CommandOptions
 --- @param words ssh.Argument[]
@@ -361,14 +349,8 @@ function command.run(options, words, shown, name)
     }
     if is_once then
       call.as, call.intent = options.as or name or 'ssh.run', intent_of(options, words, shown, request)
-    elseif options.stdout_file then
-      call.check = options.check
     end
-    local ended = run_ssh(request, call, input, input_kind)
-    if call.check == false then
-      require_command_status(ended, options, shown)
-    end
-    return ended
+    return run_ssh(request, call, input, input_kind)
   end)
   if has_streams(result) then
     complete(result, options, shown)

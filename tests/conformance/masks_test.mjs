@@ -56,11 +56,11 @@ for (const [source, call] of Object.entries({
   'an annotation': `k:annotate { 'configmap/app', annotations = { a = '(redacted)' } }`,
   'the recipe': `k:apply { objects = { { data = { replacement = '(redacted)' } } } }`,
 })) {
-  test(`the mask in ${source} is applied with a warning`, async (t) => {
+  test(`the mask in ${source} is applied`, async (t) => {
     const project = projectFor(t, inStep(call));
     project.write('app.yaml', 'data: {replacement: (redacted)}\n');
     await project.sh('git init -q; git add app.yaml; git -c user.name=a -c user.email=a@b commit -qm one');
-    assert.match(await project.exits(0, 'run', 'r.lua'), /warning: .*RB1323/);
+    assert.equal(/warning: .*RB1323/.test(await project.exits(0, 'run', 'r.lua')), source === 'a committed manifest');
     project.write('app.yaml', 'data: {password: (redacted)}\n');
     await project.exits(call.includes('app.yaml') ? 1 : 0, 'run', 'r.lua');
   });
@@ -74,12 +74,22 @@ test('a mask that an earlier session has read is rejected', async (t) => {
   assert.match(await project.exits(1, 'resume', '--approve', 'go'), /RB1323/);
 });
 
-test('a file and stdin receive the mask with a warning', async (t) => {
-  const project = projectFor(t, inStep(`require('fs').write('report', 'a: (redacted)')
-    require('process').run { 'cat', stdin = '(redacted)' }`));
-  for (const command of ['plan', 'run']) {
-    assert.match(await project.exits(0, command, 'r.lua'), /fs\.write received the text[^]*process\.run received the text/);
+test('a file and stdin reject a mask that the run has read, unless the recipe replaces it', async (t) => {
+  const read = "local text = require('json').encode(k:get 'configmap/app')";
+  for (const write of ["require('fs').write('copy', text)", "require('process').sh { 'cat >copy', stdin = text }"]) {
+    const project = projectFor(t, inStep(`${read} ${write}`));
+    project.write('live.json', JSON.stringify({ kind: 'ConfigMap', metadata: { name: 'app' }, data: { password: 'correct-horse' } }));
+    for (const command of ['plan', 'run']) assert.match(await project.exits(1, command, 'r.lua'), /RB1323[^]*received the text \(redacted\)/);
+    assert.ok(!project.exists('copy'));
+    project.write('r.lua', project.read('r.lua').replace(write, () => `text = text:gsub('%(redacted%)', '***') ${write}`));
+    await project.exits(0, 'resume');
+    assert.match(project.read('copy'), /"password": ?"\*\*\*"/);
   }
+});
+
+test('a file accepts the literal text of a run that has read no mask', async (t) => {
+  const project = projectFor(t, inStep("require('fs').write('report', 'a: (redacted)')"));
+  assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
   assert.equal(project.read('report'), 'a: (redacted)');
 });
 

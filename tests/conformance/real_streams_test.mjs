@@ -69,7 +69,7 @@ test('docker streams binary data, and an interrupted transfer is unknown', async
   project.write('compose.yaml', 'services: {job: {image: "box:1", network_mode: none}}\n');
   writeRecipe(project, `step('s', function()
     docker.run { 'box:1', 'cat', network = 'none', stdin_file = 'in', stdout_file = 'out' }
-    assert(docker.run { 'box:1', 'sh', '-c', 'echo part; exit 3', network = 'none', stdout_file = 'out', check = false }.code == 3)
+    assert(not pcall(docker.run, { 'box:1', 'sh', '-c', 'echo part; exit 3', network = 'none', stdout_file = 'out' }))
     assert(select(2, pcall(docker.run, { 'box:1', 'true', flags = { '-t' }, stdout_file = 'out' })).code == 'RB0306')
     require('compose').run { 'run', '--rm', 'job', 'cat', project = 'streams', stdin_file = 'in', stdout_file = 'composed' }
   end)`);

@@ -100,7 +100,7 @@ for (const [returned, used] of [['.stdout', ''], ['', '.stdout']]) {
   });
 }
 
-test('only an untested read of incomplete stdout warns', async (t) => {
+test('only an untested read of truncated stdout fails', async (t) => {
   const project = create(t, inStep(`process.sh [[${LONG}]]
     fs.write('a', process.sh [[echo whole; ${BINARY} >&2; ${LONG} >&2]].stdout)
     local tested = process.sh [[${LONG}]]
@@ -109,8 +109,8 @@ test('only an untested read of incomplete stdout warns', async (t) => {
     for name in pairs(tested) do fields[name] = true end
     assert(fields.stdout and fields.truncated)
     fs.write('c', process.sh [[echo 42; ${LONG}]].stdout:match '^%d+')`));
-  assert.deepEqual((await run(project)).match(/warning: \S+ reads/g), ['warning: r.lua:10 reads']);
-  assert.deepEqual([project.read('a'), project.read('b').length, project.read('c')], ['whole\n', 1 << 20, '42']);
+  assert.match(await run(project, 1), /RB0617[^]*r\.lua:10/);
+  assert.deepEqual([project.read('a'), project.read('b').length, project.exists('c')], ['whole\n', 1 << 20, false]);
 });
 
 test('binary files pass through every kind of command, and reach neither log nor journal', async (t) => {
@@ -147,10 +147,11 @@ test('a command that does not succeed keeps the earlier file', async (t) => {
   const project = create(t, inStep(`
     local script = 'echo part; echo why >&2; exit 3'
     assert(not pcall(process.sh, { script, stdout_file = 'out' }))
-    assert(process.sh { script, stdout_file = 'out', check = false }.code == 3)
+    local checks = false
+    assert(select(2, pcall(process.sh, { script, stdout_file = 'out', check = checks })).code == 'RB0306')
+    assert(select(2, pcall(ssh.sh, script, { host = 'db', stdout_file = 'out', check = checks })).code == 'RB0306')
     for _, reads in ipairs { true, false } do
-      local result = ssh.sh(script, { host = 'db', stdout_file = 'out', check = false, reads = reads })
-      assert(result.code == 3 and result.stdout_state == 'redirected' and result.stderr == 'why\\n', result.stderr)
+      assert(select(2, pcall(ssh.sh, script, { host = 'db', stdout_file = 'out', reads = reads })).detail.exit == 3)
     end
     local _, lost = pcall(kubectl.exec, { 'dump', object = 'pod/db', context = 'test', namespace = 'shop', stdout_file = 'out', reads = true })
     assert(lost.code == 'RB0618')

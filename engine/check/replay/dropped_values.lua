@@ -1,4 +1,4 @@
--- Warns about arguments and return values that are dropped without an error.
+-- Reports arguments and return values that are dropped without an error.
 
 local values = require 'check.replay.values'
 
@@ -10,7 +10,7 @@ local dropped = {}
 --- @param arguments TracedValue[]
 function dropped.check_arguments(trace, call, name, arguments)
   if name == 'log' and call.trees[2] then
-    trace.program:warn_before_run(call.file, call.trees[2], 'log shows only its first argument',
+    trace.program:report_silent_mistake(call.file, call.trees[2], 'log shows only its first argument',
       "Join the values with .., or write log(('%s of %d'):format(a, b))")
   elseif name:find '^helm%.' then
     local _, named = values.spread(arguments)
@@ -21,7 +21,8 @@ function dropped.check_arguments(trace, call, name, arguments)
     end
     if first then
       local nested, depth = first:gsub('%.', ' = { ')
-      trace.program:warn_before_run(call.file, call.tree, ('Helm takes "%s" as one key, not as a path'):format(first),
+      trace.program:report_silent_mistake(call.file, call.tree,
+        ('Helm takes "%s" as one key, not as a path'):format(first),
         ('Nest the tables: values = { %s = …%s }'):format(nested, (' }'):rep(depth)))
     end
   end
@@ -34,8 +35,8 @@ function dropped.check_targets(trace, tree)
   local sources = tree[2] or {}
   local last, surplus = sources[#sources], tree[1][#sources + 1]
   if surplus and last and last.tag == 'Call' and last[1].global == 'step' then
-    trace.program:warn_before_run(trace.routine.file, surplus, 'a step returns only one value, so this one is nil',
-      'Return a table. To catch a failure, use pcall(step, …)')
+    trace.program:report_silent_mistake(trace.routine.file, surplus,
+      'a step returns only one value, so this one is nil', 'Return a table. To catch a failure, use pcall(step, …)')
   end
 end
 
@@ -57,7 +58,7 @@ end
 function dropped.check_step(trace, step, body)
   local failure, call = step.result.failure, trace.frames[#trace.frames]
   if failure and (failure.routine == body or call and trace.statements[call.tree]) then
-    trace.program:warn_before_run(failure.routine.file, failure.tree,
+    trace.program:report_silent_mistake(failure.routine.file, failure.tree,
       ('%s succeeds after this return, and the second value is lost'):format(step.title),
       'To fail the step, call fail(message)')
   end

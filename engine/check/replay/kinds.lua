@@ -89,7 +89,7 @@ end
 
 local function warn(trace, tree, kind, operation)
   local message, advice = unpack(WARNINGS[kind.name])
-  trace.program:warn_before_run(trace.routine.file, tree, message:format(operation), advice)
+  trace.program:report_silent_mistake(trace.routine.file, tree, message:format(operation), advice)
 end
 
 --- @param trace Trace
@@ -112,7 +112,7 @@ local function check_choice(trace, operand, literal, choices)
       names[#names + 1] = name
     end
     table.sort(names)
-    trace.program:warn_before_run(file, literal, ('this parameter is never "%s"'):format(literal[1]),
+    trace.program:report_silent_mistake(file, literal, ('this parameter is never "%s"'):format(literal[1]),
       'Its values are: ' .. table.concat(names, ', '))
   end
 end

@@ -28,9 +28,6 @@ local variables = {}
 --- @field may_refill boolean a step that reads the value needs no warning if it also assigns it
 
 local ADVICE = 'Return the value from the step instead'
-local EXAMPLE = [[
-  local value = step('name', function() return … end)
-  local by_item = each('name', items, function(item) return … end)]]
 
 local function is_within(step, outer)
   while step and step ~= outer do
@@ -202,7 +199,7 @@ function variables.assign(trace, target, value, is_insertion)
   end
 end
 
---- Warns about each lost assignment that is read. Call it when the trace is complete.
+--- Reports each lost assignment that is read. Call it when the trace is complete.
 --- @param trace Trace
 function variables.report(trace)
   for _, lost in ipairs(trace.assignments) do
@@ -216,8 +213,8 @@ function variables.report(trace)
     if places[1] then
       local message = '%s changes the outer variable "%s", which %s reads. A resume does not run a finished step '
         .. 'again, so the change is lost'
-      trace.program:warn_before_run(lost.file, lost.tree, message:format(lost.step.title, lost.name, places[1]),
-        ADVICE, EXAMPLE)
+      trace.program:report_silent_mistake(lost.file, lost.tree, message:format(lost.step.title, lost.name, places[1]),
+        ADVICE)
     end
   end
 end

@@ -86,7 +86,7 @@ int execute_job(Context& context, const std::string& run, std::uint32_t number) 
         go_on_with(options, project, *store, store->find_run(run).value());
         notifier.choose_profile_for(*store, options);
         notifier.check_webhooks();
-        enable_run_check(options, context.modules);
+        enable_run_check(options, context);
       });
   if (result) {
     view->end(result->report);

@@ -22,6 +22,7 @@
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/root_choice.h"
+#include "engine/cli/shared/run_check.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
@@ -183,6 +184,7 @@ int run_notifying(Context& context, Notifier& notifier) {
   RunOptions options = session_options(arguments, project);
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
                                context.modules);
+  enable_run_check(options, context);  // also for --restart and --schedule
   notifier.set_recipe(options.recorded_recipe());
   reject_forgotten_database(context, project, options.recipe);
   make_state_folder(project.state);

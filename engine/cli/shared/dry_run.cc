@@ -155,9 +155,7 @@ int report_plan(Context& context, Store& store, RunOptions options) {
     context.out.guard_commands();
     context.err.guard_commands();
   }
-  if (!is_output(arguments, "quiet")) {
-    enable_run_check(options, context.modules);
-  }
+  enable_run_check(options, context);
   PlanRequest request{context.clock, store, context.modules, std::move(options),
                       arguments.has("fork")};
   request.annotations = checker_definitions;

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string>
 #include <system_error>
@@ -13,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/command_text.h"
+#include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
@@ -24,6 +25,7 @@
 #include "engine/check/recipe_calls.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/session/reachable_sources.h"
+#include "engine/session/start_command.h"
 
 namespace runbook {
 namespace {
@@ -36,50 +38,54 @@ std::string run_check_key(const RunOptions& options, const ModuleList& modules) 
                                    Json(reachable_sources(options, modules)).dump())));
 }
 
-/// Returns the findings in the recipe and in those that it calls, except in installed files.
-std::set<StepWarning> run_check_findings(const RunOptions& options, const ModuleList& modules,
-                                         Checker& checker) {
+/// By file, line and column, so that a library that several recipes use is reported once.
+using Mistakes = std::map<std::tuple<std::string, int, int>, Mistake>;
+
+/// Returns the mistakes in the recipe and in those that it calls, except in installed files.
+Mistakes run_check_mistakes(const RunOptions& options, const ModuleList& modules,
+                            Checker& checker) {
+  Mistakes mistakes;
+  const auto add = [&](const std::vector<Mistake>& found) {
+    for (const Mistake& mistake : found) {
+      if (!is_installed(options.root / find_named_file(options.root, mistake.file))) {
+        mistakes.try_emplace({mistake.file, mistake.line, mistake.column}, mistake);
+      }
+    }
+  };
   RecipeCalls calls(options.project(), modules);
   calls.follow(options.recipe);
+  add(calls.mistakes());
   std::set<std::filesystem::path> recipes{options.recipe};
   for (const FollowedCall& call : calls.calls()) {
     recipes.insert(call.recipe);
   }
-  std::set<StepWarning> findings;
-  for (const Mistake& mistake : calls.mistakes()) {
-    findings.insert({mistake.file, mistake.line, mistake.column, mistake.sentence(), ""});
-  }
   for (const std::filesystem::path& recipe : recipes) {
     if (!is_installed(recipe)) {
-      findings.merge(checker.check_before_run(recipe));
+      add(checker.check_before_run(recipe));
     }
   }
-  std::erase_if(findings, [&options](const StepWarning& finding) {
-    return is_installed(options.root / find_named_file(options.root, finding.file));
-  });
-  return findings;
+  return mistakes;
 }
 
-std::vector<std::string> run_check_lines(const std::set<StepWarning>& findings,
-                                         const std::string& recipe) {
-  constexpr std::size_t kMostFindings = 3;
-  std::vector<std::string> lines;
-  for (const StepWarning& finding : findings) {
-    if (lines.size() == kMostFindings) {
-      lines.push_back(fmt::format("and {} more. To list them: {}", findings.size() - kMostFindings,
-                                  command_text("check", {recipe})));
-      break;
+Error rejection_of_mistakes(const Mistakes& mistakes, const RunOptions& options) {
+  constexpr std::size_t kListedMistakes = 3;
+  const std::size_t count = mistakes.size();
+  std::string message =
+      fmt::format("{} was not executed, because it has {}:", options.recorded_recipe(),
+                  count == 1 ? "a mistake" : fmt::format("{} mistakes", count));
+  std::size_t listed = 0;
+  for (const auto& [place, mistake] : mistakes) {
+    if (++listed <= kListedMistakes) {
+      message += "\n  " + one_line(fmt::format("{}:{}: {} {}", mistake.file, mistake.line,
+                                               code_text(mistake.code), mistake.sentence()),
+                                   500);
     }
-    const std::string& advice = finding.advice;
-    lines.push_back(one_line(fmt::format("{}:{}: {}{}{}", finding.file, finding.line,
-                                         finding.message, advice.empty() ? "" : ". ", advice),
-                             500));
   }
-  return lines;
-}
-
-std::string key_with_findings(const std::string& key, const std::vector<std::string>& findings) {
-  return to_hex(sha256(fmt::format("{}\n{}", key, fmt::join(findings, "\n"))));
+  return advised_error(
+      Code::recipe_mistake, std::move(message),
+      format_advice("correct the recipe, or end a line that is right with the comment -- runbook: "
+                    "ignore. To list all mistakes: {}",
+                    CommandLine{.command = "check", .words = {typed_recipe(options)}}));
 }
 
 /// Does not sync or report errors: after a lost or partial write, the next session checks again.
@@ -95,57 +101,41 @@ void write_check_cache(const std::filesystem::path& cache, const std::string& ha
   }
 }
 
-// The cache has only a hash of the findings, because they quote the source, which may contain a
-// secret. It confirms those that the run has `recorded`.
-RecipeCheck check_for_run(const RunOptions& options, const ModuleList& modules,
-                          const std::vector<std::string>& recorded) {
+void check_for_run(const RunOptions& options, const Context& context) {
   if (is_installed(options.recipe)) {
-    return {};
+    return;
   }
   const std::string recipe = options.recorded_recipe();
-  const std::string key = run_check_key(options, modules);
+  const std::string key = run_check_key(options, context.modules);
   const std::filesystem::path cache = options.state_folder / "checked" / to_hex(sha256(recipe));
-  std::string cached;
   try {
-    cached = read_file(cache);
+    if (read_file(cache) == key) {
+      return;
+    }
   } catch (const Error&) {  // the recipe is checked
   }
-  if (cached == key) {
-    return {};
-  }
-  RecipeCheck result;
-  if (cached == key_with_findings(key, recorded)) {
-    result.warnings = recorded;
-    return result;
-  }
-  std::string outcome = key;  // also after a failed check, which would only fail again
+  Mistakes mistakes;
+  bool may_cache = options.dry_run == nullptr;
   try {
-    Checker checker(options.root, modules, checker_definitions);
-    result.warnings = run_check_lines(run_check_findings(options, modules, checker), recipe);
-    if (!result.warnings.empty()) {
-      outcome = key_with_findings(key, result.warnings);
-    }
-  } catch (const Error& error) {
-    result.warnings = {fmt::format("{} could not be checked: {}", recipe, one_line(error.message))};
+    Checker checker(options.root, context.modules, checker_definitions);
+    mistakes = run_check_mistakes(options, context.modules, checker);
+    may_cache = may_cache && !checker.has_used_other_files();
+  } catch (const Error& error) {  // cached too, because the check would only fail again
+    context.warn("unchecked_recipe",
+                 fmt::format("{} could not be checked: {}", recipe, one_line(error.message)));
   }
-  if (options.dry_run == nullptr && outcome != cached) {
-    write_check_cache(cache, outcome);
+  if (!mistakes.empty()) {
+    throw rejection_of_mistakes(mistakes, options);
   }
-  return result;
+  if (may_cache) {
+    write_check_cache(cache, key);
+  }
 }
 
 }  // namespace
 
-void enable_run_check(RunOptions& options, const ModuleList& modules) {
-  options.check_recipe = [modules, other = std::move(options.check_recipe)](
-                             const RunOptions& session, const std::vector<std::string>& recorded) {
-    RecipeCheck check = check_for_run(session, modules, recorded);
-    if (other) {
-      const std::vector<std::string> warnings = other(session, recorded).warnings;
-      check.warnings.insert(check.warnings.begin(), warnings.begin(), warnings.end());
-    }
-    return check;
-  };
+void enable_run_check(RunOptions& options, const Context& context) {
+  options.check_recipe = [&context](const RunOptions& session) { check_for_run(session, context); };
 }
 
 }  // namespace runbook

@@ -1,12 +1,13 @@
 #pragma once
-// Checks a recipe at the start of a session, and caches the result in the state directory.
+// Rejects a session whose recipe has a mistake, and caches a clean result in the state directory.
 
-#include "engine/module/module_list.h"
+#include "engine/cli/shared/command.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {
 
-/// Extends RunOptions::check_recipe. Installed recipes are skipped, and a dry run writes no cache.
-void enable_run_check(RunOptions& options, const ModuleList& modules);
+/// Sets RunOptions::check_recipe. Installed recipes are skipped, and a dry run writes no cache.
+/// `context` must outlive the options.
+void enable_run_check(RunOptions& options, const Context& context);
 
 }  // namespace runbook

@@ -265,9 +265,7 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   const StateOption state_option =
       context.state_option.for_run(options.run, continuation_of(options.purpose));
   const OutputFormat format = output_format(context.arguments, true);
-  if (format != OutputFormat::quiet) {
-    enable_run_check(options, context.modules);
-  }
+  enable_run_check(options, context);
   options.expected_steps =
       expected_steps_finder(options.project(), options.recipe, context.modules);
   const auto add_details = [&](const std::string& run, std::vector<OpenConflict>& conflicts) {

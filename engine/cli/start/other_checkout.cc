@@ -117,13 +117,11 @@ void check_run_directory(Context& context, const Project& project, const RunOpti
 }
 
 void warn_of_ignored_sources(Context& context, const Project& project, Store& store,
-                             RunOptions& options) {
-  if (is_same_location(project.root, options.root) ||
-      output_format(context.arguments, true) == OutputFormat::quiet) {
+                             const RunOptions& options) {
+  if (is_same_location(project.root, options.root)) {
     return;
   }
   const RunState state = read_run_state(store, options.run);
-  RecipeCheck check;
   for (const auto& [name, hash] : records::kSource.all(state)) {
     const std::filesystem::path here = project.root / name;
     const std::filesystem::path there = options.root / name;
@@ -131,14 +129,13 @@ void warn_of_ignored_sources(Context& context, const Project& project, Store& st
         read_file(here) == read_file(there)) {
       continue;
     }
-    check.warnings.push_back(plain_text(fmt::format(
-        "the run uses {}, and ignores the different {}. If that has a fix, copy it over the "
-        "run's file, and resume with --rerun STEP for each finished step that needs it",
-        there.string(), here.string())));
+    context.warn(
+        "ignored_source",
+        plain_text(fmt::format(
+            "the run uses {}, and ignores the different {}. If that has a fix, copy it over the "
+            "run's file, and resume with --rerun STEP for each finished step that needs it",
+            there.string(), here.string())));
   }
-  options.check_recipe = [check](const RunOptions&, const std::vector<std::string>&) {
-    return check;
-  };
 }
 
 }  // namespace runbook

@@ -20,9 +20,8 @@ void check_runs_of_other_clones(Context& context, Store& store, const RunOptions
 void check_run_directory(Context& context, const Project& project, const RunOptions& options,
                          std::string_view command);
 
-/// Makes the resume warn of the run's Lua files that differ in this project, because it ignores
-/// them. Like the checker's findings, the warning lasts until a session no longer finds it.
+/// Warns of the run's Lua files that differ in this project, because the resume ignores them.
 void warn_of_ignored_sources(Context& context, const Project& project, Store& store,
-                             RunOptions& options);
+                             const RunOptions& options);
 
 }  // namespace runbook

@@ -109,7 +109,7 @@ class ReadWatch::Watch {
     return index;
   }
 
-  bool has_store_read() const { return has_store_read_; }
+  int store_reads() const { return store_reads_; }
 
  private:
   /// Names the watch of each directory with an index. No directory of the project has this name.
@@ -183,7 +183,7 @@ class ReadWatch::Watch {
     }
     if (!event.directory.empty() && event.directory == run_directory_) {
       // Of the files here, this one always exists, and `status` and `logs` do not read it.
-      has_store_read_ = has_store_read_ || (event.entry == "children.lock" && !running_.empty());
+      store_reads_ += event.entry == "children.lock" && !running_.empty() ? 1 : 0;
       return;
     }
     const bool is_listing = (event.mask & IN_ISDIR) != 0;
@@ -226,7 +226,7 @@ class ReadWatch::Watch {
   bool is_waiting_ = false;
   bool is_holding_index_ = false;
   bool may_git_scan_ = false;
-  bool has_store_read_ = false;
+  int store_reads_ = 0;
   std::string problem_;
   std::set<std::string> removed_;
   std::vector<std::filesystem::path> absent_submodules_;
@@ -255,8 +255,8 @@ HeldGitFile ReadWatch::hold_index(const GitRefs& refs) {
   return watch_ ? watch_->hold_index(refs) : refs.hold_index();
 }
 
-bool ReadWatch::take_store_read() {
-  return watch_ && watch_->has_store_read() && !std::exchange(has_reported_store_read_, true);
+int ReadWatch::store_reads() const {
+  return watch_ ? watch_->store_reads() : 0;
 }
 
 Task<void> ReadWatch::scan_checkout(Loop& loop, std::function<void()> work) {

@@ -27,8 +27,8 @@ class ReadWatch {
                                               const std::filesystem::path& run_folder);
   /// Adds the queued reads to the running commands. Call it when one has ended.
   void drain();
-  /// Returns true, once, after a command has read the run's directory inside the project.
-  bool take_store_read();
+  /// Returns how often commands have read the run's directory inside the project.
+  int store_reads() const;
   /// Holds the index, which then does not look like a scan by Git.
   HeldGitFile hold_index(const GitRefs& refs);
   /// Runs `work` on the blocking pool, and counts its listings for no command.
@@ -38,7 +38,6 @@ class ReadWatch {
   class Watch;
   std::unique_ptr<Watch> watch_;
   int scans_ = 0;
-  bool has_reported_store_read_ = false;
 };
 
 }  // namespace runbook

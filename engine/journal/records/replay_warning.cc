@@ -19,10 +19,6 @@ std::string key_of_warning(const ReplayWarning& warning) {
 
 }  // namespace
 
-std::vector<std::string> recorded_findings(const RunState& state) {
-  return kFindingsRecord.find(state).value_or(std::vector<std::string>());
-}
-
 std::string ReplayWarning::line() const {
   if (kind == stop_name(StopKind::rollback) || step.empty()) {
     return text;

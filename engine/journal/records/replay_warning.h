@@ -14,11 +14,6 @@ namespace runbook {
 class Journal;
 struct InputChange;
 
-/// The checker's findings in the latest session. replay_warnings() ends with them.
-inline constexpr records::RunRecord<std::vector<std::string>> kFindingsRecord{"later sources",
-                                                                              "findings"};
-std::vector<std::string> recorded_findings(const RunState& state);
-
 /// Returns the kind of the warning about changes: `usual`, unless Git sees none of them.
 std::string kind_of_changes(const std::vector<InputChange>& changes, std::string usual);
 

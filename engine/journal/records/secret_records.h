@@ -1,5 +1,5 @@
 #pragma once
-// The records by which a run deletes the secrets that it no longer needs.
+// The records about the secrets that a run stores.
 
 #include <set>
 #include <string>
@@ -16,5 +16,11 @@ inline constexpr records::RunRecord<std::set<std::string>> kSecretCopies{"later 
 /// The key is the name of a secret that no other record or file names. Displays need it to replace
 /// the secret's placeholder.
 inline constexpr records::RunRecord<bool> kUnstoredSecret{"later sources", "unstored secret "};
+
+/// `true`: crypto.random or a once call has kept a secret, of which the run may have the only copy.
+inline constexpr records::RunRecord<bool> kGeneratedSecret{"later sources", "generated secret"};
+
+/// Of a step: its command has read the state directory. `true` after --reuse.
+inline constexpr records::ScopedRecord<bool> kStoreRead{"later sources", "store read"};
 
 }  // namespace runbook

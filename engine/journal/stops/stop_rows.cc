@@ -268,6 +268,11 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .condition = "A secret parameter without `may_change` has changed after a finished step with "
                   "side effects used it",
      .answers = {{{Answer::update_inputs}, {Answer::other, "`--may-change NAME`"}}}},
+    {.kind = StopKind::read_of_store,
+     .name = "read_of_store",
+     .code = Code::store_was_read,
+     .condition = "A command has read the state directory, in which a run has stored secrets",
+     .answers = {{{Answer::other, "`--rerun`"}, {Answer::other, "`--reuse`"}}}},
     {.kind = StopKind::changed_variable,
      .name = "changed_variable",
      .code = Code::target_unconfirmed,

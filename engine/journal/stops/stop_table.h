@@ -50,6 +50,7 @@ enum class StopKind : std::uint8_t {
   removed_item,
   changed_secret,
   stored_secret,
+  read_of_store,
   changed_variable,
   other_state,
   ignored_setting,

@@ -22,9 +22,9 @@
 #include "engine/lua/calls/primitive.h"
 #include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/secrets/escaped_secrets.h"
+#include "engine/lua/calls/secrets/live_credentials.h"
 #include "engine/lua/calls/secrets/made_secrets.h"
 #include "engine/lua/calls/secrets/secret_numbers.h"
-#include "engine/lua/calls/stale_files.h"
 #include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/error_value.h"
@@ -41,15 +41,6 @@ namespace {
 /// In a dry run: is the call made by a function in Lua that has "Dry run: execute"?
 bool is_in_executed_body(lua_State* L) {
   return is_called_by(L, "executed");
-}
-
-/// Returns whether an earlier attempt of the step finished a once call that this attempt has not
-/// made yet. It may belong to a function in Lua, whose body must then run to find it.
-bool has_unclaimed_call(const RunState& state, const Attempt& attempt) {
-  const StepState* step = state.find_step(attempt.path);
-  return step != nullptr && std::ranges::any_of(state.calls_of(*step), [&](const CallState* call) {
-           return call->end == CallState::End::ok && !attempt.claimed.contains(call->begun);
-         });
 }
 
 /// Where nothing is repeated, nobody asks who handles the error.
@@ -209,16 +200,21 @@ void Adapter::Impl::check_input(const Primitive& primitive, const Json& options)
   }
   check_stream_options(primitive.name, options);
   check_expected_statuses(primitive, options);
-  StaleFiles(session, scheduler.scope(), host).check(primitive, options);
   if (!session.vault.empty()) {
     refuse_secret_paths(primitive.name, *primitive.function, options, host.root, session.vault);
   }
-  if (effect == Effect::read || incomplete.empty()) {
+  if (effect == Effect::read) {
     return;
   }
   // An earlier version may have finished this call, which is then only replayed.
-  if (effect != Effect::once || !has_unclaimed_call(session.state(), *scheduler.scope().attempt)) {
-    incomplete.check(primitive.name, options);
+  const std::vector<std::string> masked = redacted_inputs(session, host, primitive, options);
+  if ((masked.empty() && incomplete.empty()) ||
+      (effect == Effect::once && has_unclaimed_call(session.state(), *scheduler.scope().attempt))) {
+    return;
+  }
+  incomplete.check(primitive.name, options);
+  if (!masked.empty()) {
+    reject_redacted_input(primitive, masked.front());
   }
 }
 

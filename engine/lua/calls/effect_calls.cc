@@ -7,6 +7,7 @@
 
 #include "engine/base/id.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/journal/records/secret_records.h"
 #include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/partial_load.h"
@@ -19,6 +20,7 @@
 #include "engine/lua/calls/secrets/plain_hint.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/lua/calls/secrets/secret_numbers.h"
+#include "engine/lua/calls/store_reads.h"
 #include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/told_calls.h"
 #include "engine/lua/calls/traced_calls.h"
@@ -106,6 +108,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   }
   spec.description = name.empty() ? journal_description(session_, host_, primitive, options) : "";
   check_partial_load(session_, scope, spec);
+  check_store_reads(session_, host_, scope, spec.effect);
   Json with_numbers = options_with_numbers(vault, function, options);
   if (session_.before_call && spec.effect != Effect::read && spec.effect != Effect::pure) {
     spec.confirm = prompts_.confirmation(scope, {primitive, options}, caller.enclosing);
@@ -155,7 +158,6 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   if (session_.dry_run != nullptr) {
     plan(asked, spec, std::move(concealed), std::move(caller));
   }
-  warn_of_masks(session_, scope, primitive, asked->options);
   record_rotations(session_, spec);
   Task<Json> call = make_call(session_, scope, std::move(spec));
   Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
@@ -164,7 +166,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   if (!asked->is_answered && session_.dry_run == nullptr) {
     probes_.decode(scope, asked->options, result);
   }
-  check_stdout_file(session_, scope, host_, function, asked->options, result);
+  check_stdout_file(session_, host_, asked->options, result);
   inspect_result(session_, host_, primitive, asked->options, result);
   co_return result;
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
@@ -11,13 +12,10 @@ namespace runbook::lua {
 namespace {
 
 constexpr const char* kIncompleteOutputsFile = "incomplete_outputs.json";
+constexpr const char* kReplacedBytes = "is not UTF-8 text, so bytes were replaced";
 constexpr std::uint64_t kRollingHashBase = 0x100000001b3;
 /// Shorter output could occur in another string by chance, so it must be the whole string.
 constexpr std::size_t kShortestEmbeddedOutput = 16;
-
-std::string_view loss_text(const std::string& flag) {
-  return flag == "truncated" ? "was truncated" : "is not UTF-8 text, so bytes were replaced";
-}
 
 std::string loss_advice(const std::string& flag) {
   return fmt::format(
@@ -27,6 +25,13 @@ std::string loss_advice(const std::string& flag) {
 }
 
 }  // namespace
+
+bool has_unclaimed_call(const RunState& state, const Attempt& attempt) {
+  const StepState* step = state.find_step(attempt.path);
+  return step != nullptr && std::ranges::any_of(state.calls_of(*step), [&](const CallState* call) {
+           return call->end == CallState::End::ok && !attempt.claimed.contains(call->begun);
+         });
+}
 
 IncompleteOutputs::Identity IncompleteOutputs::Identity::of(std::string_view text) {
   std::uint64_t sum = 0;
@@ -68,14 +73,19 @@ IncompleteOutputs::~IncompleteOutputs() {
 
 void IncompleteOutputs::stdout_read(std::string_view text, const std::string& flag,
                                     const std::string& site) {
+  if (session_.settings.replay_only) {
+    return;
+  }
   if (flag == kUncaptured) {
-    if (warned_sites_.insert(site).second) {
-      session_.warn(
-          "incomplete_output",
-          fmt::format("{} reads the output of a command with interactive = true, which is not "
-                      "captured, so it is always empty. Redirect it to a file in the command, and "
-                      "use fs.read",
-                      site));
+    refuse(Code::output_incomplete,
+           "the output of a command with interactive = true is not captured, so it is always empty",
+           "redirect it to a file in the command, and use fs.read");
+  }
+  if (flag == "truncated") {
+    const auto known = outputs_.find(Identity::of(text));
+    if (known == outputs_.end() || !known->second.flag.empty()) {
+      refuse(Code::output_incomplete, "the recipe reads stdout that was truncated",
+             loss_advice(flag));
     }
     return;
   }
@@ -85,7 +95,7 @@ void IncompleteOutputs::stdout_read(std::string_view text, const std::string& fl
   }
   if (!output->second.flag.empty() && warned_sites_.insert(site).second) {
     session_.warn("incomplete_output", fmt::format("{} reads stdout that {}. For all of it, {}",
-                                                   site, loss_text(flag), loss_advice(flag)));
+                                                   site, kReplacedBytes, loss_advice(flag)));
   }
 }
 
@@ -110,7 +120,7 @@ void IncompleteOutputs::check(const std::string& primitive, const Json& options)
     if (!use.flag.empty() && identity.occurs_in(options.get_ref<const std::string&>())) {
       refuse(Code::output_incomplete,
              fmt::format("{} was given a command's stdout (read at {}) that {}", primitive,
-                         use.site, loss_text(use.flag)),
+                         use.site, kReplacedBytes),
              loss_advice(use.flag) + ". If its step has finished: runbook resume --rerun STEP");
     }
   }
@@ -130,22 +140,16 @@ void IncompleteOutputs::load() {
   }
 }
 
-// Truncated output is too large for a step's result. It is also a prefix of the complete output,
-// which a corrected recipe must be able to pass on.
 void IncompleteOutputs::save() const {
   Json entries = Json::array();
   for (const auto& [identity, use] : outputs_) {
-    if (use.flag != "truncated") {
-      entries.push_back({{"size", identity.size},
-                         {"hash", std::to_string(identity.hash)},
-                         {"flag", use.flag},
-                         {"site", use.site}});
-    }
+    entries.push_back({{"size", identity.size},
+                       {"hash", std::to_string(identity.hash)},
+                       {"flag", use.flag},
+                       {"site", use.site}});
   }
-  if (!entries.empty()) {
-    make_private_directory(host_.run_folder);
-    write_file_atomically(host_.run_folder / kIncompleteOutputsFile, dump_json(entries));
-  }
+  make_private_directory(host_.run_folder);
+  write_file_atomically(host_.run_folder / kIncompleteOutputsFile, dump_json(entries));
 }
 
 }  // namespace runbook::lua

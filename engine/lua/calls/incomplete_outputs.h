@@ -1,6 +1,6 @@
 #pragma once
-// Keeps truncated or altered stdout from being passed on as if it were complete. Lua strings cannot
-// carry a mark, so output that the recipe has read is recognized by its size and hash.
+// Keeps truncated stdout from being read, and altered stdout from being passed on. Lua strings
+// cannot carry a mark, so output that the recipe has read is recognized by its size and hash.
 
 #include <compare>
 #include <cstddef>
@@ -15,6 +15,10 @@
 #include "engine/step/session.h"
 
 namespace runbook::lua {
+
+/// Returns whether an earlier attempt of the step finished a once call that this attempt has not
+/// made yet. It may belong to a function in Lua, whose body must then run to find it.
+bool has_unclaimed_call(const RunState& state, const Attempt& attempt);
 
 class IncompleteOutputs final : public OutputListener {
  public:

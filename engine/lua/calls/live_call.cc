@@ -11,6 +11,7 @@
 #include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/secrets/outside.h"
+#include "engine/lua/calls/store_reads.h"
 #include "engine/lua/values.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/attempt_replay.h"
@@ -159,6 +160,7 @@ void LiveCall::begin_observing_reads() {
   if (observed_step(session_, scope_, *this) != nullptr) {
     reads_ =
         host().of_session<ReadWatch>().begin_command(session_.loop, host().root, host().run_folder);
+    earlier_store_reads_ = host().of_session<ReadWatch>().store_reads();
   }
 }
 
@@ -167,18 +169,8 @@ void LiveCall::end_observing_reads() {
     auto& watch = host().of_session<ReadWatch>();
     watch.drain();
     session_.inputs.add_reads(*step, std::move(*reads_));
-    if (watch.take_store_read()) {
-      session_.warn(
-          "read_of_store",
-          fmt::format(
-              "a command has read {}, which holds logs and kept secrets. If it copies or "
-              "packages the project, exclude that directory, for example in .dockerignore or "
-              ".helmignore",
-              host()
-                  .run_folder.parent_path()
-                  .parent_path()
-                  .lexically_relative(host().root)
-                  .string()));
+    if (watch.store_reads() > earlier_store_reads_) {
+      record_store_read(session_, host(), step->path);
     }
   }
   reads_.reset();

@@ -116,6 +116,7 @@ class LiveCall final : public Call, public PaymentHistory {
   Leases* holder_ = nullptr;
   std::unique_ptr<DeploymentLog> deployments_;
   std::shared_ptr<CommandReads> reads_;  ///< while they are observed
+  int earlier_store_reads_ = 0;
   std::vector<std::shared_ptr<Leases::Held>> held_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
   std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()

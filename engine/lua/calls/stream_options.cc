@@ -10,7 +10,6 @@
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/lua/calls/stale_files.h"
 #include "engine/lua/output_text.h"
 
 namespace runbook::lua {
@@ -29,6 +28,12 @@ void check_stream_options(const std::string& primitive, const Json& options) {
   };
   exclude("stdin_file", {"stdin", "json", "interactive"});
   exclude("stdout_file", {"keep", "decode", "bytes", "interactive"});
+  if (options.contains("stdout_file") && options.value("check", Json()) == false) {
+    refuse(
+        Code::option_invalid,
+        fmt::format("{}: with check = false, a failure would leave the old stdout_file", primitive),
+        "list the statuses that mean success instead: expect = { 0, 1 }");
+  }
 }
 
 void check_expected_statuses(const Primitive& primitive, const Json& options) {
@@ -52,9 +57,7 @@ bool only_writes_stdout_file(const Json& options) {
   return options.contains("stdout_file") && options.value("reads", Json()) == true;
 }
 
-void check_stdout_file(Session& session, const Scope& scope, Host& host, const Function& function,
-                       const Json& options, Json& result) {
-  StaleFiles(session, scope, host).update(function, options, result);
+void check_stdout_file(Session& session, Host& host, const Json& options, Json& result) {
   // A recipe test may compare the whole result.
   if (host.answers == nullptr && options.contains("interactive") &&
       options.at("interactive") == true && result.contains("stdout") && result.at("stdout") == "") {

@@ -11,7 +11,8 @@
 
 namespace runbook::lua {
 
-/// Throws Error(option_invalid) if another option needs the same stream.
+/// Throws Error(option_invalid) if another option needs the same stream, or if a
+/// failure would leave the old `stdout_file` unnoticed.
 void check_stream_options(const std::string& primitive, const Json& options);
 
 /// Throws Error(option_invalid) unless a command's option `expect` lists exit statuses, including
@@ -23,9 +24,8 @@ bool only_writes_stdout_file(const Json& options);
 
 /// Marks the result of a call with `stdout_file` as redirected. If an operator has supplied it,
 /// with `mark` or `--reuse`, nothing has written the file: then this throws Error(stream_failed) if
-/// the file is missing, and warns if it exists. Also updates the run's StaleFiles.
-void check_stdout_file(Session& session, const Scope& scope, Host& host, const Function& function,
-                       const Json& options, Json& result);
+/// the file is missing, and warns if it exists.
+void check_stdout_file(Session& session, Host& host, const Json& options, Json& result);
 
 /// Returns " < in > out", or the parts of it that apply.
 std::string redirection_text(const Json& options, const std::filesystem::path& root);

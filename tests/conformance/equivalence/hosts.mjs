@@ -58,7 +58,7 @@ const BACKUP = ['cd home/d; cp link backup; echo broken >link; cp backup link',
 const SELECT = 'grep overdue new >home/d/file || true; cat home/d/file >>home/d/charged';
 const select = (run, options) => `${run} { 'grep', 'overdue', stdin = 'paid\\n', stdout_file = 'home/d/file', ${options} }
   process.run { 'tee', '-a', 'home/d/charged', stdin_file = 'home/d/file' }`;
-const STALE = /home\/d\/file, which has old content/;
+const STALE = /a failure would leave the old stdout_file/;
 
 export const fs = {
   'fs.write keeps an ACL': row(WITH_ACL, OVERWRITE, `fs.write('home/d/file', 'new\\n')`),

@@ -103,7 +103,7 @@ step('c', function() count = count + 1 end) -- runbook: ignore
 log(count)`,
 };
 
-test('exactly the marked lines get a warning, and the check passes', async (t) => {
+test('exactly the marked lines get a finding', async (t) => {
   const project = new Project(t);
   const expected = new Map();
   for (const [name, body] of Object.entries(RECIPES)) {
@@ -112,8 +112,8 @@ test('exactly the marked lines get a warning, and the check passes', async (t) =
       if (line.includes('--! ')) expected.set(`${name}.lua:${index + 1}`, line.split('--! ')[1]);
     });
   }
-  const output = await project.exits(0, 'check', ...Object.keys(RECIPES).map((name) => `${name}.lua`));
-  const found = new Map([...output.matchAll(/^(\S+:\d+):\d+: warning: (.*)$/gm)].map((match) => match.slice(1)));
+  const output = await project.exits(3, 'check', ...Object.keys(RECIPES).map((name) => `${name}.lua`));
+  const found = new Map([...output.matchAll(/^(\S+:\d+):\d+: (?:warning:|RB0209) (.*)$/gm)].map((match) => match.slice(1)));
   assert.deepEqual([...found.keys()].sort(), [...expected.keys()].sort());
   for (const [place, text] of expected) assert.ok(found.get(place).includes(text), `${place}: ${found.get(place)}`);
 });
@@ -134,6 +134,6 @@ test('the step option inputs is rejected with its line and the available options
   const project = new Project(t);
   project.write('r.lua', "step('a', { inputs = 'v1' }, function() require('fs').write('done', '') end)");
   assert.match(await project.exits(3, 'check', 'r.lua'), /r\.lua:1:13: RB0307 step has no option "inputs"; available: .*on_replay/);
-  assert.match(await project.exits(3, 'run', 'r.lua'), /RB0307.*a step has no option "inputs"; available: /s);
+  assert.match(await project.exits(3, 'run', 'r.lua'), /RB0307 step has no option "inputs"; available: /s);
   assert.ok(!project.exists('done'));
 });

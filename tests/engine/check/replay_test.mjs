@@ -181,7 +181,7 @@ step('balance', { undo = function() log(old) end }, function()
 end)`,
 };
 
-test('exactly the marked lines get a warning, and the check passes', async (t) => {
+test('exactly the marked lines get a warning, or an error for a lost assignment', async (t) => {
   const project = new Project(t);
   const expected = new Map();
   for (const [name, body] of Object.entries(RECIPES)) {
@@ -192,18 +192,20 @@ test('exactly the marked lines get a warning, and the check passes', async (t) =
     });
   }
   const { code, stdout, output } = await project.runbook('check', ...Object.keys(RECIPES).map((name) => `${name}.lua`));
-  assert.deepEqual([code, stdout], [0, ''], output);
-  const found = new Map([...output.matchAll(/^(\S+:\d+):\d+: warning: (.*)$/gm)].map((match) => match.slice(1)));
+  assert.equal(code, 3, output);
+  const errors = stdout.trim().split('\n');
+  for (const error of errors) assert.match(error, /RB0209 .*outer variable/);
+  const found = new Map([...output.matchAll(/^(\S+:\d+):\d+: (?:warning:|RB0209) (.*)$/gm)].map((match) => match.slice(1)));
   assert.deepEqual([...found.keys()].sort(), [...expected.keys()].sort());
   for (const [place, text] of expected) assert.ok(found.get(place).includes(text), `${place}: ${found.get(place)}`);
   assert.match(output, /\n {4}local before = step\('read', function\(\) return fs.read\(…\) end\)\n/);
-  assert.ok(output.includes(`(${expected.size} warnings)`), output);
+  assert.ok(output.includes(`(${expected.size - errors.length} warnings)`), output);
 });
 
 test('a warning is an annotation for GitHub, and is not in the JSON list of errors', async (t) => {
   const project = new Project(t);
-  project.write('a.lua', "local x\nstep('a', function() x = 1 end)\nlog(x)\n");
-  assert.match((await project.runbook('check', 'a.lua', '-o', 'github')).stdout, /^::warning file=a.lua,line=2,col=22::step/);
+  project.write('a.lua', "local process = require 'process'\nstep('a', function() process.sh 'cd build' end)\n");
+  assert.match((await project.runbook('check', 'a.lua', '-o', 'github')).stdout, /^::warning file=a.lua,line=2,col=33::this script/);
   assert.equal((await project.runbook('check', 'a.lua', '-o', 'json')).stdout, '[]\n');
 });
 

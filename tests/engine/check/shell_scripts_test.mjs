@@ -53,11 +53,11 @@ const SOURCED = [
 ];
 
 for (const [script, warning, steps = TWICE] of SOURCED) {
-  test(`check ${warning ? 'warns of' : 'accepts'} the sourced ${JSON.stringify(script)}`, async (t) => {
+  test(`check ${warning ? 'reports' : 'accepts'} the sourced ${JSON.stringify(script)}`, async (t) => {
     const project = new Project(t);
     project.write('s.sh', script);
     project.write('r.lua', `local sh = require('process').sh\n${steps}`);
-    const output = await project.exits(0, 'check', 'r.lua');
+    const output = await project.exits(warning?.source.includes('gives') ? 3 : 0, 'check', 'r.lua');
     if (warning) assert.match(output, warning);
     else assert.doesNotMatch(output, /s\.sh:/);
   });

@@ -1,4 +1,4 @@
-// The warning about a field of a result that is a string.
+// The error about a field of a result that is a string.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -17,13 +17,13 @@ const CASES = [
   ["local function name(x) return x.name or x end return { name(web:read 'a'), name { name = 'b' } }", null],
 ];
 
-for (const [body, warning] of CASES) {
+for (const [body, mistake] of CASES) {
   test(body, async (t) => {
     const project = new Project(t);
     project.write('r.lua', `local ssh = require 'ssh'\nlocal web = ssh.host 'web'\nstep('s', function() ${body} end)\n`);
     const { code, output } = await project.runbook('check', 'r.lua');
-    assert.equal(code, 0, output);
-    if (warning) assert.match(output, warning);
+    assert.equal(code, mistake ? 3 : 0, output);
+    if (mistake) assert.match(output, mistake);
     else assert.doesNotMatch(output, /warning/);
   });
 }

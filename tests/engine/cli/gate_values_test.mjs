@@ -78,7 +78,7 @@ describe('the values of an approval', { concurrency: 2 }, () => {
 
   test('a retried item that changes the total reopens the gate', async (t) => {
     const amount = `10 each('extra', { 'a', 'b' }, { max_failures = 1 }, function(item)
-      if item == 'b' then fs.read 'fixed' amount = 99 end
+      if item == 'b' then fs.read 'fixed' amount = 99 end -- runbook: ignore
     end)`;
     const project = await approvedPayment(t, { amount });
     assert.match(await project.exits(10, 'resume', '--retry-failed'), /10 -> 99/);

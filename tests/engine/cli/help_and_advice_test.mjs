@@ -36,7 +36,7 @@ test('a failed check suggests neither skip nor mark', async (t) => {
     "step('s', function() assert(false, 'unhealthy') end)",
     "step('s', function() process.run { 'false', reads = true } end)",
     "step('s', { reads = true }, function() process.run { 'false' } end)",
-    "wait_until('s', { timeout = '1ms' }, function() end)",
+    "wait_until('s', { timeout = '1ms' }, function() return false end)",
     "each('s', { 1 }, { batches = 1, check = function() process.run { 'false' } end }, function() end)",
   ]) {
     const { output } = await expectExit(withRecipe(t, recipe).runbook('run', 'r.lua'), 1, /Next:.*\n.*\n +runbook resume/);
@@ -106,7 +106,7 @@ test('hints name the actual mistake', async (t) => {
   for (const [recipe, exit, hint] of [
     ["each('s', { 'a', 'a' }, function() end)", 3, /remove the duplicate/],
     ["step('s', function() require('fs').write('missing/file', '') end)", 1, /parents = true/],
-    ["sleep '50ms'", 2, /pass both arguments/],
+    ["sleep '50ms' -- runbook: ignore", 2, /pass both arguments/],
     ["recipe { needs = { ctl = '>=3' } }", 40, /has no --version option/],
   ]) {
     const project = withRecipe(t, recipe);

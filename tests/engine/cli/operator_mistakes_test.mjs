@@ -167,7 +167,7 @@ test('a variable with a secret name may hold the path of a file, but a secret ma
 
 test('a misspelled option of fail gets a warning, and a caught error does not', async (t) => {
   const project = new Project(t);
-  project.write('r.lua', "fail { 'rolled back', finall = true }");
+  project.write('r.lua', "fail { 'rolled back', finall = true } -- runbook: ignore");
   assert.match(await exits(project, 1, 'runbook run r.lua'), /fail ignores the option "finall"; did you mean final\?/);
   project.write('r.lua', "step('a', function() fail(select(2, pcall(require('fs').read, 'missing'))) end)");
   assert.doesNotMatch(await exits(project, 1, 'runbook run r.lua --fresh'), /ignores/);

@@ -75,9 +75,9 @@ test('a failed first batch stops the loop with canary, and causes a warning with
   assert.match(await project.exits(1, 'run', 'r.lua'), /the canary batch allows no failure/);
   assert.deepEqual(project.lines('effects'), ['a']);
   write('canary = true');
-  assert.match(await project.exits(1, 'resume'), /canary requires the option batches/);
+  assert.match(await project.exits(3, 'resume'), /canary requires the option batches/);
   write('batches = 1, canary = 1');
-  assert.match(await project.exits(1, 'resume'), /canary must be true or false/);
+  assert.match(await project.exits(3, 'resume'), /"canary" cannot be a number/);
   write('batches = 1');
   assert.match(await project.exits(1, 'resume'), /no item in the first batch of x succeeded.*canary = true/);
   assert.deepEqual(project.lines('effects'), ['a', 'b']);

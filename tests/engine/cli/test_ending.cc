@@ -198,7 +198,7 @@ fail { 'the old version is back', final = true, exit = 2 }
 
 TEST_CASE("fail refuses a final that is neither true nor false") {
   const Folder folder;
-  folder.write("r.lua", "step('a', function() fail { 'no', final = 'yes' } end)");
+  folder.write("r.lua", "fail { 'no', final = 'yes' } -- runbook: ignore");
   CHECK_THAT(run(folder, {"run", "r.lua"}).err, ContainsSubstring("final must be true or false"));
 }
 

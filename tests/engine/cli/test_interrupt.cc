@@ -33,7 +33,7 @@ void write_recipe(const Folder& folder, const std::string& script, const std::st
   folder.write("r.lua",
                "local process = require 'process'\n"
                "step('work', function() return process.run { 'sh', 'work.sh'" +
-                   more + " }.stdout end)\n" + "print('after it')\n");
+                   more + " }.code end)\n" + "print('after it')\n");
 }
 
 bool has_told(const Folder& folder, const std::string& word) {

@@ -86,8 +86,8 @@ local text = wait('file', function() return fs.read 'ready' ~= '' and fs.read 'r
 wait('command', function() return process.run { 'test', '-e', 'ready', reads = true }.code == 0 end)
 step('end', function() say(text) end)
 )lua") == "yes\n\n");
-  CHECK(said_by(folder, "wait_until('x', { timeout = '1m' }, function() fail 'no use' end)", 1) ==
-        "yes\n\n");
+  CHECK(said_by(folder, "wait_until('x', { timeout = '1m' }, function() return fail 'no use' end)",
+                1) == "yes\n\n");
 }
 
 TEST_CASE("situation tells what a function is called for", "[cli][language]") {

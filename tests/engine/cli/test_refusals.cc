@@ -20,7 +20,10 @@ struct Refusal {
 
 void check_refusal(const Refusal& refusal, const Environment& environment = {}) {
   const Folder folder;
-  folder.write("r.lua", refusal.recipe);
+  // The checker would reject some of them first.
+  std::string recipe = refusal.recipe;
+  recipe.insert(recipe.find_last_not_of('\n') + 1, " -- runbook: ignore");
+  folder.write("r.lua", recipe);
   const Ran ran = run_runbook({"run", "r.lua"}, folder.path(), environment);
   INFO(refusal.recipe << "\n" << ran.out << ran.err);
   CHECK(ran.exit == refusal.exit);

@@ -26,7 +26,6 @@ for (const [name, fields, expected] of [
   ['stdout is decoded', `stdout = '{"$id":1}'`, /^id: 1$/m],
   ["the probe's own value is kept", `stdout = 'text', value = { ['$id'] = 2 }`, /^id: 2$/m],
   ['invalid output is reported', "stdout = 'text'", /warning: order: the result has no value/],
-  ['truncated output is not decoded', "stdout = '12', truncated = true", /no value: the recovered output is truncated/],
 ]) {
   test(name, async (t) => {
     const project = create(t, 'echo x >>made; exit 1', fields, "value and value['$id']");
@@ -34,6 +33,11 @@ for (const [name, fields, expected] of [
     assert.equal(project.read('made'), 'x\n');
   });
 }
+
+test('truncated output is not decoded, and reading it fails the step', async (t) => {
+  const project = create(t, 'echo x >>made; exit 1', "stdout = '12', truncated = true", "value and value['$id']");
+  assert.match(await project.exits(1, 'run', 'r.lua'), /RB0617 the recipe reads stdout that was truncated/);
+});
 
 for (const [result, warns] of [['{"id":1}', true], ['[1]', true], ['{"value":{"id":1}}', false], ['{}', false]]) {
   test(`a call that is marked with ${result} gives ${warns ? 'a' : 'no'} warning`, async (t) => {

@@ -83,7 +83,7 @@ test('an error is a failure before the first skipped change, and abandons the st
 
 test('a failure that no skipped change can explain is a real failure', async (t) => {
   for (const [code, mistake] of [[1, "fs.write('missing/x', '1')"], [2, "sleep '1s'"], [1, 'return nil + 1']]) {
-    const project = projectWith(t, `step('a', function() fs.write('y', '1') ${mistake} end)`);
+    const project = projectWith(t, `step('a', function() fs.write('y', '1') ${mistake} end) -- runbook: ignore`);
     assert.deepEqual(states(await plan(project, code)), ['a: failed']);
     await exits(project, code, 'run', 'r.lua');
   }
@@ -234,7 +234,7 @@ step('wipe', function() process.run { 'rm', made.id } end)`);
 
 test('a loop that ends on an unknown value is abandoned', async (t) => {
   const project = projectWith(t, `local r = step('a', function() return ${touch('a')} end)
-step('loop', function() while r.more do end end)
+step('loop', function() while r.more do end end) -- runbook: ignore
 for index = 1, math.huge do if step('s' .. index, function() end) == r then break end end`);
   const planned = await plan(project);
   assert.equal(states(planned)[1], 'loop: abandoned');

@@ -257,14 +257,15 @@ sampledTest('a plan continues past the wait, and mistakes are rejected', async (
     ["wait_until('w', { show = 'x' }, function() return 1 end)", /needs the option suspend/],
     ["wait_until('w', { suspend = 'yes' }, function() return 1 end)", /true or false/],
   ]) {
-    project.write('r.lua', HELPERS + recipe);
+    project.write('r.lua', `${HELPERS}${recipe} -- runbook: ignore`);
     assert.match((await project.runbook('run', 'r.lua', '--fresh')).output, message);
   }
+  project.write('r.lua', project.read('r.lua').replace('runbook: ignore', ''));
   assert.match((await project.runbook('check', 'r.lua')).output, /"suspend" cannot be a string/);
 });
 
 test('note ignores a table that has neither opens nor closes', async (t) => {
-  const project = projectWith(t, "note('first', { k = 1 }) step('s', function() note('second', { 1, f = function() end }) end)");
+  const project = projectWith(t, "note('first', { k = 1 }) step('s', function() note('second', { 1, f = function() end }) end) -- runbook: ignore");
   await project.exits(0, ...RUN);
   assert.match((await project.exits(0, 'show', '@last', '--output', 'json')).stdout, /"first"[^]*"second"/);
 });

@@ -152,7 +152,7 @@ test('allow narrows, and never widens', async (t) => {
 });
 
 test('mistakes in a call are named before the child starts', async (t) => {
-  const project = projectWith(t, { online: '', 'recipes/db/backup.lua': BACKUP, 'loop.lua': `run_recipe 'main'`,
+  const project = projectWith(t, { online: '', 'recipes/db/backup.lua': BACKUP, 'loop.lua': `run_recipe 'main' -- runbook: ignore`,
     'tool.lua': `recipe { needs = { 'no-such-tool' } } step('x', function() did 'x' end)` });
   for (const [code, text, expected] of [
     [3, `run_recipe 'db/backpu'`, /RB0201[^]*db\/backup/],
@@ -162,11 +162,11 @@ test('mistakes in a call are named before the child starts', async (t) => {
     [3, `run_recipe 'loop'`, /RB0208[^]*main\.lua → loop\.lua → main\.lua/],
     [40, `pcall(run_recipe, 'tool')`, /tool\.lua[^]*no-such-tool/],
   ]) {
-    project.write('main.lua', text);
+    project.write('main.lua', `${text} -- runbook: ignore`);
     assert.match(await project.exits(code, 'run', 'main.lua', '--fresh'), expected);
   }
   assert.deepEqual(project.lines('effects'), []);
-  project.write('main.lua', `run_recipe('db/backup', { db = 'a' }) run_recipe('db/backup', { db = 'b' })`);
+  project.write('main.lua', `run_recipe('db/backup', { db = 'a' }) run_recipe('db/backup', { db = 'b' }) -- runbook: ignore`);
   assert.match(await project.exits(1, 'run', 'main.lua', '--fresh'), /"db:backup" is used twice[^]*name = /);
 });
 
@@ -220,7 +220,7 @@ for (const [how, options] of [['--same', ''], ['renamed_from', `, renamed_from =
 test('the finally of a child in a finished step runs although its file is gone', async (t) => {
   const project = projectWith(t, {
     'child.lua': `finally(function() did 'clean' end) step('work', function() end)`,
-    'main.lua': `step('outer', function() run_recipe 'child' end) step('end', function() need 'ready' end)`,
+    'main.lua': `step('outer', function() run_recipe 'child' end) step('end', function() need 'ready' end) -- runbook: ignore`,
   });
   await project.exits(1, 'run', 'main.lua');
   fs.rmSync(project.path('child.lua'));

@@ -387,7 +387,6 @@ test('a resume in a second clone warns of its ignored recipe until the fix is co
   assert.doesNotMatch(await exits(project, 1, 'b', 'resume'), warning);
   await project.sh(`echo " step('added', function() end)" >>b/r.lua`);
   assert.match(await exits(project, 1, 'b', 'resume'), warning);
-  assert.match(await exits(project, 0, 'b', 'status'), warning);
   await project.sh('cp b/r.lua a; touch online');
   assert.doesNotMatch(await exits(project, 0, 'b', 'resume'), warning);
 });

@@ -76,7 +76,7 @@ test('a retry does not ask again about an alert that follows a reused failure', 
 
 test('on_fail rejects an unknown option', async (t) => {
   const project = new StopProject(t);
-  project.recipe('on_fail({ revert = false }, verify)');
+  project.recipe('on_fail({ revert = false }, verify) -- runbook: ignore');
   assert.match(await project.exits(3, 'run', 'r.lua'), /the only option is reverts/);
 });
 

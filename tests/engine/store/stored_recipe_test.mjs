@@ -27,7 +27,7 @@ const journal = (project) => project.sh('runbook show @last --output json | grep
 const state = async (project) => JSON.parse(await project.sh('runbook status @last --output json')).state;
 
 test('a finally handler with a mistake runs once it is corrected, and the others do not run again', async (t) => {
-  const project = await unfinishedRun(t, RECIPE.replace("effect 'unlock'", "({}).unlock()"));
+  const project = await unfinishedRun(t, RECIPE.replace("effect 'unlock'", "assert(nil)"));
   await cancel(project, 1);
   edit(project, RECIPE);
   await cancel(project, 1);

@@ -61,7 +61,7 @@ test('errors from a called recipe say what to do before the resume', async (t) =
   project.write('child.lua', `recipe { params = { v = { type = 'string', required = true } } }
 step('one', function() end)
 step('two', function() error 'down' end)`);
-  project.write('r.lua', "run_recipe('child', {})");
+  project.write('r.lua', "run_recipe('child', {}) -- runbook: ignore");
   assert.match(await project.exits(2, 'run', 'r.lua'), /RB0103[^]*Continues after you correct the parameters/);
   project.write('r.lua', "run_recipe('child', { v = 'old' })");
   await project.exits(1, 'resume', '@last');

@@ -48,7 +48,7 @@ test('an error about a result is the same with -v', async (t) => {
   for (const mistake of ['result.stder:len()', 'result.value.nme:len()']) {
     const project = projectWith(t, `local _, problem = pcall(step, 'a', function()
       local result = sh { [[echo '{"name": "x"}']], decode = 'json' }
-      return ${mistake} end)
+      return ${mistake} end) -- runbook: ignore
     output { problem = problem.message .. (problem.hint or '') }`);
     const plain = await project.runbook('run', 'r.lua');
     assert.match(plain.stdout, /stderr|name/, plain.output);
@@ -67,13 +67,12 @@ test('suggested commands keep -v, and run as printed', async (t) => {
   assert.match(await project.exits(0, 'cancel', '@last', '-v'), /^ {2}\| cleaned/m);
 });
 
-test('reading the output of an interactive command warns, but reading its status does not', async (t) => {
-  const project = projectWith(t, `step('a', function() return sh { 'true', interactive = true }.code end)
-    step('b', function() return sh { 'echo 0', interactive = true }.text end)
-    step('c', function() return sh { 'echo 0', interactive = true }.stderr end)`);
-  const output = await project.exits(0, 'run', 'r.lua');
-  assert.deepEqual(output.match(/r.lua:\d(?= reads the output of a command with interactive)/g), ['r.lua:3', 'r.lua:4']);
-  assert.match(await project.exits(0, 'logs', '@last', 'b'), /output is not logged/);
+test('reading the output of an interactive command fails, but reading its status does not', async (t) => {
+  for (const [field, code] of [['code', 0], ['text', 1], ['stderr', 1]]) {
+    const project = projectWith(t, `step('a', function() return sh { 'echo 0', interactive = true }.${field} end)`);
+    assert.equal(/RB0617.*interactive = true is not captured/.test(await project.exits(code, 'run', 'r.lua')), code === 1);
+    assert.match(await project.exits(0, 'logs', '@last', 'a'), /output is not logged/);
+  }
 });
 
 test('the result of an interactive command has no stdout_state', async (t) => {

@@ -58,9 +58,9 @@ test('of concurrent resumes one acts, and stale repairs do nothing', async (t) =
 });
 
 test('an approval applies only to the question that was shown', async (t) => {
-  const { project, server, run } = await servedJob(t, 10, "gate('go', { show = 'one host' })");
+  const { project, server, run } = await servedJob(t, 10, "gate('go', { show = { 'one host' } })");
   const first = await server.form(run, 'approve', 1);
-  writeJob(project, "gate('go', { show = ('host\\n'):rep(9000) .. 'the last host' })");
+  writeJob(project, "gate('go', { show = { ('host\\n'):rep(9000) .. 'the last host' } })");
   await exits(project, 10, 'resume');
   assert.match((await server.submit(first.fields)).error, /RB3802/);
   const second = await server.form(run, 'approve', 1);

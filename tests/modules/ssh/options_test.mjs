@@ -54,29 +54,6 @@ test('cwd is a directory on the host, and a missing one starts nothing', async (
   assert.equal(await project.sh(`cd ${HOME}; ls; cat */a */b`), "it's here\ninput");
 });
 
-test('a stale file is rejected in a later session, and the advice finishes the run', async (t) => {
-  const project = create(t, `process.run { 'false', check = false, stdout_file = 'due' }`,
-    `gate 'go' step('use', function() assert(fs.read 'due' == '') end)`);
-  project.write('due', 'old');
-  await project.exits(10, 'run', 'r.lua');
-  assert.match(await project.exits(1, 'resume', '--approve', 'go'), /RB0617[^]*--rerun work/);
-  project.write('r.lua', project.read('r.lua').replace('check = false', 'expect = { 0, 1 }'));
-  await project.exits(0, 'resume', '--rerun', 'work');
-});
-
-test('a file is not stale before its command, or after it is written again', async (t) => {
-  const project = create(t, `
-    fs.read 'due'
-    process.run { 'false', check = false, stdout_file = 'due' }
-    process.run { 'test', '-e', 'fixed', reads = true }
-    fs.write('due', 'old')
-    fs.read 'due'`);
-  project.write('due', 'old');
-  await project.exits(1, 'run', 'r.lua');
-  project.write('fixed', '');
-  await project.exits(0, 'resume');
-});
-
 for (const [answer, payments] of [['resume', 2], ['call-done', 1]]) {
   test(`run --continue does not repeat a failed command, and ${answer} finishes the run`, async (t) => {
     const project = create(t, `web:run { 'sh', '-c', 'echo paid >>ledger; test -e fixed' }`);

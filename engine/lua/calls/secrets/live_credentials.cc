@@ -30,6 +30,10 @@ bool has_recorded_mask(const RunState& state) {
          contains_mask(dump_json(state.created.parameters) + recorded_values_text(state));
 }
 
+bool has_received_mask(const Session& session, Host& host) {
+  return host.of_session<ReceivedMasks>().has_any || has_recorded_mask(session.state());
+}
+
 }  // namespace
 
 void protect_credentials(Session& session, const Primitive& primitive, const Json& result) {
@@ -53,7 +57,7 @@ void inspect_result(Session& session, Host& host, const Primitive& primitive, co
 void allow_literal_masks(const Session& session, Host& host, const Primitive& primitive,
                          Json& options) {
   if (rejects_masks(*primitive.function) && !masked_fields(options, "").empty() &&
-      !host.of_session<ReceivedMasks>().has_any && !has_recorded_mask(session.state())) {
+      !has_received_mask(session, host)) {
     options[kLiteralMasks] = true;
   }
 }
@@ -63,22 +67,26 @@ Json recipe_options(Json options) {
   return options;
 }
 
-void warn_of_masks(Session& session, const Scope& scope, const Primitive& primitive,
-                   const Json& options) {
+std::vector<std::string> redacted_inputs(const Session& session, Host& host,
+                                         const Primitive& primitive, const Json& options) {
   const Function& function = *primitive.function;
-  const bool has_own_check = rejects_masks(function) && !options.contains(kLiteralMasks);
-  if (has_own_check || function.uses_only_names || session.settings.replay_only) {
-    return;
+  if (rejects_masks(function) || function.uses_only_names || session.settings.replay_only) {
+    return {};
   }
-  const std::vector<std::string> fields = masked_fields(options, "");
-  if (!fields.empty() && declared_effect(function, options) != Effect::read) {
-    session.warn(
-        "written_mask",
-        fmt::format(
-            "{}: {} received the text {} in {}. A copy or backup made from it lacks the real "
-            "values; see runbook explain RB1323",
-            scope.path, primitive.name, kRedacted, fields.front()));
+  std::vector<std::string> fields = masked_fields(options, "");
+  if (!fields.empty() && !has_received_mask(session, host)) {
+    fields.clear();
   }
+  return fields;
+}
+
+void reject_redacted_input(const Primitive& primitive, const std::string& option) {
+  refuse(
+      Code::mask_in_input,
+      fmt::format("{} received the text {} in {}, so a copy or backup would lack the real values",
+                  primitive.name, kRedacted, option),
+      "read the real values with the option keep. In a text for people, replace the mask "
+      "first: text:gsub('%(redacted%)', '***')");
 }
 
 }  // namespace runbook::lua

@@ -1,6 +1,9 @@
 #pragma once
 // What every call does about credentials in live configuration, and about their masks.
 
+#include <string>
+#include <vector>
+
 #include "engine/lua/calls/primitive.h"
 #include "engine/step/session.h"
 
@@ -21,9 +24,11 @@ void allow_literal_masks(const Session& session, Host& host, const Primitive& pr
 /// Returns the options without that switch, which is not a part of the call's identity.
 Json recipe_options(Json options);
 
-/// Warns if a call with a side effect receives the mask "(redacted)". That is not an error,
-/// because a report may contain it. Modules that write configuration reject it themselves.
-void warn_of_masks(Session& session, const Scope& scope, const Primitive& primitive,
-                   const Json& options);
+/// Returns the options that contain the mask "(redacted)", if it may stand for a credential.
+/// Returns none for a primitive that rejects masks itself.
+std::vector<std::string> redacted_inputs(const Session& session, Host& host,
+                                         const Primitive& primitive, const Json& options);
+/// Throws Error(mask_in_input) for one of those options.
+[[noreturn]] void reject_redacted_input(const Primitive& primitive, const std::string& option);
 
 }  // namespace runbook::lua

@@ -15,6 +15,16 @@ export default {
     },
     answers: [/--may-change PGDATABASE/],
   },
+  read_of_store: {
+    prepare(project, isHarmful) {
+      project.recipe(`step('generate', function() return require('crypto').random { keep = 'password' } end)
+        step('search', function() process.sh { 'test -e excluded || grep -rc x ${isHarmful ? '.' : 'r.lua'} >/dev/null', reads = true } end)
+        step('publish', function() effect 'publish' end)`);
+      return ['run', 'r.lua'];
+    },
+    correct: (project) => project.write('excluded', ''),
+    answers: [/--rerun search/, /--reuse search/],
+  },
   ignored_setting: {
     prepare(project, isHarmful) {
       project.install('helm', 'case "$*" in *version*) echo v3.19.0 ;; *) echo helm >>effects ;; esac');
