@@ -17,7 +17,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS modules.def)
 # runbook.NAME.FILE. Examples are files of their own everywhere.
 file(GLOB folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */README.md)
 set(in_lua "")
-set(parts "")
+set(parts process/progress_trap.lua)
 foreach(readme ${folders})
   get_filename_component(name ${readme} DIRECTORY)
   if(NOT EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/CMakeLists.txt)

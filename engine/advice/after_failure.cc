@@ -9,6 +9,7 @@
 
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/earlier_work.h"
+#include "engine/advice/failed_script.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
@@ -28,13 +29,6 @@ namespace {
 /// Returns false if the call's module knows that it has failed, and that it is safe to repeat.
 bool needs_judgement(const CallState* call) {
   return call != nullptr && !Error::from_json(call->error).detail.contains("repeatable");
-}
-
-Suggestion repeat_of_failed_command(const RunState& state, const std::string& run) {
-  Suggestion repeat = continuation(
-      state, run, "if it is safe to repeat: runs the failed command again from its start");
-  repeat.repeats_failed_command = true;
-  return repeat;
 }
 
 using Rank = Suggestion::Rank;
@@ -220,6 +214,12 @@ bool offers_call_done(const RunState& state, const StepState& failed) {
 Suggestions steps_for_unconfirmed(const RunState& state, const std::string& run,
                                   const StepState& failed) {
   const bool looks_done = Error::from_json(state.error).detail.value("looks_done", false);
+  const CallState* call = failed_command(state, failed);
+  if (!looks_done && call != nullptr && !finished_commands(call->error).empty()) {
+    Suggestions steps = steps_for_partial_script(state, run, failed);
+    steps.push_back({"cancel", run, "ends the run without repeating anything"});
+    return steps;
+  }
   const Suggestion repeat = repeat_of_failed_command(state, run);
   Suggestions steps{looks_done ? repeat.with("--repeat", failed.path) : repeat,
                     call_done_suggestion(run, failed),
@@ -361,6 +361,9 @@ Suggestions steps_after_failure(const RunState& state, const std::string& run) {
         continuation(state, run, "if the reused result causes the failure: makes the calls again")
             .with("--repeat", path),
         continuation(state, run, "if you have fixed another cause")};
+  }
+  if (Suggestions answers = answers_for_failed_script(state, run); !answers.empty()) {
+    steps = std::move(answers);
   }
   const Suggestions marks = marks_with_result(state, run);
   steps.insert(steps.begin(), marks.begin(), marks.end());

@@ -106,13 +106,18 @@ Suggestions with_rollbacks_answered(const RunState& state, const std::string& ru
       return step.command != "cancel" && step.command != "undo" && !restarts(state, step, rollback);
     };
     const Suggestion::Option excluded{"--repeat", rollback.question};  // by --reuse of that step
+    const auto is_excluded = [&excluded](const Suggestion& step) {
+      return std::ranges::count(step.options, excluded) > 0;
+    };
     std::erase_if(steps, [&](const Suggestion& step) {
       return meets_stop(step) &&
-             (rollback.is_certain || std::ranges::count(step.options, excluded) > 0);
+             (rollback.is_certain || (is_excluded(step) && !step.repeats_failed_command));
     });
     for (Suggestion& step : steps) {
       const Suggestion answered = step.with("--reuse", rollback.question);
-      if (step.command == "resume" && meets_stop(step) && !answered.is_same_command(step)) {
+      if (is_excluded(step) && meets_stop(step)) {
+        step.meaning += ", after a question about the rollback";
+      } else if (step.command == "resume" && meets_stop(step) && !answered.is_same_command(step)) {
         step = answered;
         step.condition = "only if nothing was rolled back; ";
         step.is_recommended = false;

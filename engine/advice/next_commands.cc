@@ -8,6 +8,7 @@
 #include "engine/advice/command_scanner.h"
 #include "engine/advice/conflict_answers.h"
 #include "engine/advice/decision_commands.h"
+#include "engine/advice/failed_script.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
@@ -49,6 +50,9 @@ Suggestions steps_for_cancelled(const RunState& state, const std::string& run, R
   const bool has_failed_handler = failed != nullptr && is_under(failed->path, "finally");
   Suggestions steps{{"resume", run, "continues the cancellation"}};
   if (has_failed_handler) {
+    if (Suggestions answers = answers_for_failed_script(state, run); !answers.empty()) {
+      steps = std::move(answers);
+    }
     const bool fails_again = Error::from_json(state.error).detail.contains("replayed");
     steps.insert(fails_again ? steps.begin() : steps.end(), corrected);
     std::ranges::move(steps_for_failed(*failed, run), std::back_inserter(steps));

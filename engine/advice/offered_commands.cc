@@ -207,7 +207,8 @@ Suggestions offered_steps(const RunState& state, const std::string& run, Suggest
 Suggestions printed_steps(Suggestions steps) {
   const bool can_restart = !steps.empty() && steps.back().command == "run";
   const bool is_correction = std::ranges::any_of(steps, is_correcting);
-  const std::size_t limit = !is_correction ? 3 : steps.front().has("--reuse") ? 5 : 4;
+  const std::size_t usual = !steps.empty() && steps.front().command == "status" ? 4 : 3;
+  const std::size_t limit = !is_correction ? usual : steps.front().has("--reuse") ? 5 : 4;
   const bool applies_first = std::ranges::any_of(
       steps, [](const Suggestion& step) { return is_correcting(step) && step.applies_change; });
   if (can_restart && applies_first) {

@@ -16,6 +16,7 @@
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/side_effects.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
 
@@ -37,6 +38,9 @@ std::string partly_done_text(const CallState& call, bool runs_again, const StepT
   const std::string command = fmt::format("{} in {}", call_command(call), titles.shown(call.step));
   if (call.is_abandoned) {
     return command + " was interrupted, and may have taken effect";
+  }
+  if (const std::string finished = finished_commands(call.error); !finished.empty()) {
+    return fmt::format("{} failed after it had run {}", command, finished);
   }
   std::string progress = recorded_progress(call);
   if (progress.empty()) {

@@ -215,10 +215,11 @@ FailedLine::~FailedLine() {
 }
 
 // Only where the failure ends the script: not behind `set +e`. In a sourced file, the first number
-// is the line of the `source` command.
+// is the line of the `source` command. An EXIT trap must not count as progress (script_progress.h).
 std::string FailedLine::trap() const {
   const std::string write = fmt::format(
-      "{{ [[ $- != *e* ]] || echo ${{BASH_LINENO[*]: -2:1}} $LINENO >| {}; }} 2>/dev/null",
+      "{{ [[ $- != *e* ]] || {{ trap - DEBUG; echo ${{BASH_LINENO[*]: -2:1}} $LINENO >| {}; }}; }} "
+      "2>/dev/null",
       quoted(path_.string()));
   return fmt::format("trap {} ERR; ", quoted(write));
 }

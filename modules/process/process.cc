@@ -3,6 +3,8 @@
 
 #include <fmt/core.h>
 
+#include <optional>
+
 #include "engine/base/fs/file.h"
 #include "engine/base/numbers/hash.h"
 #include "modules/declaration.h"
@@ -10,6 +12,7 @@
 #include "modules/plain_option.h"
 #include "modules/process/command.h"
 #include "modules/process/preview.h"
+#include "modules/process/script_progress.h"
 #include "modules/streams.h"
 
 namespace runbook {
@@ -175,9 +178,23 @@ Task<Json> sh(Call& call) {
     spec.argv.emplace_back(argument);
   }
   const command::FailedLine line(call.host().run_folder);
-  spec.attached = fmt::format("{}{}{}\n", line.trap(), kBeforeScript, script);
+  std::optional<command::ScriptProgress> progress;
+  if (!call.intents().empty() && !call.is_probed()) {
+    progress.emplace(call.host().run_folder);
+  }
+  spec.attached = fmt::format("{}{}{}{}\n", line.trap(), kBeforeScript,
+                              progress ? progress->trap() : "", script);
   std::string shown = first_line(script);
-  co_return co_await execute_marked(call, std::move(spec), std::move(shown), &line);
+  try {
+    co_return co_await execute_marked(call, std::move(spec), std::move(shown), &line);
+  } catch (Error& error) {
+    if (progress && error.detail.contains("exit")) {
+      if (std::vector<std::string> names = progress->finished_commands(); !names.empty()) {
+        error.detail["finished"] = std::move(names);
+      }
+    }
+    throw;
+  }
 }
 
 Json quote(Call& call) {

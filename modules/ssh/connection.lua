@@ -1,6 +1,7 @@
 -- The connection to a host: ssh and its arguments, and in our words why a call has failed.
 local connection, handles = ...
 local data, process = require 'data', require 'process'
+local progress = require 'runbook.ssh.script_progress'
 local joined, refuse = handles.joined, handles.refuse
 
 -- ssh on the way to a jump host knows no BatchMode: without a terminal to ask on it fails instead of waiting.
@@ -184,7 +185,8 @@ end
 --- @param report? string of the host script; nil if the connection failed
 --- @return table
 function connection.explained(options, shown, lines, report)
-  local problem = { code = 'RB0612', detail = { host = options.host, lines = data.array(lines) } }
+  local finished = progress.take_finished(lines)
+  local problem = { code = 'RB0612', detail = { host = options.host, lines = data.array(lines), finished = finished } }
   local said = table.concat(lines, '\n')
   if not report then
     explain_way(problem, options, said)

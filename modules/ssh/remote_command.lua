@@ -3,6 +3,7 @@ local command, handles = ...
 local crypto, json, process = require 'crypto', require 'json', require 'process'
 local time, yaml = require 'time', require 'yaml'
 local connection, pool = require 'runbook.ssh.connection', require 'runbook.ssh.pool'
+local progress = require 'runbook.ssh.script_progress'
 local QUIET, MARKER, refuse = connection.QUIET, connection.START_MARKER, handles.refuse
 
 local END = 'runbook-end\n' -- follows an input that has arrived completely
@@ -335,9 +336,12 @@ function command.run(options, words, shown, name)
       .. 'secret, is saved on the host', 'reads = true')
   end
   local sent, input = words, options.stdin or ''
+  if name == 'ssh.sh' and is_once and options.check ~= false then
+    sent, input = progress.traced(words, input, options.expect)
+  end
   if options.env then
     local delimiter = 'end-' .. crypto.random(16)
-    sent = handles.joined({ 'sh', '-c', READ_ENVIRONMENT, delimiter }, words)
+    sent = handles.joined({ 'sh', '-c', READ_ENVIRONMENT, delimiter }, sent)
     input = encode_environment(options.env, delimiter) .. input
   end
   local input_kind = kind_of_input(options)

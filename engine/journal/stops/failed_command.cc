@@ -6,6 +6,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
 
 namespace runbook {
 namespace {
@@ -66,6 +67,17 @@ const CallState* failed_command(const RunState& state, const StepState& step) {
   }
   const CallState& last = *calls.back();
   return has_failed_after_start(last) && !has_continued_after(state, last) ? &last : nullptr;
+}
+
+std::string finished_commands(const Json& error) {
+  const Json detail = Error::from_json(error).detail;
+  std::string text;
+  for (const Json& name : detail.contains("finished") ? detail.at("finished") : Json::array()) {
+    if (name.is_string()) {
+      text += (text.empty() ? "" : ", ") + name.get<std::string>();
+    }
+  }
+  return one_line(text);
 }
 
 bool is_partial_load(const CallState& failed) {

@@ -1,6 +1,8 @@
 #pragma once
 // A non-idempotent command that started and then failed may be partly done.
 
+#include <string>
+
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -8,6 +10,10 @@ namespace runbook {
 /// Returns the command whose failure ended the step's latest attempt, or may have been about to
 /// when the attempt was interrupted. Returns null if there is none, or an operator has marked it.
 const CallState* failed_command(const RunState& state, const StepState& step);
+
+/// Returns the commands that a script had finished when it failed with this error, as "tar, scp".
+/// Returns an empty string if there are none.
+std::string finished_commands(const Json& error);
 
 /// Returns whether a failed command may have applied a part of its `stdin_file`.
 bool is_partial_load(const CallState& failed);

@@ -358,6 +358,12 @@ void explain_next_attempt(const Attempt& attempt, Error& error) {
   if (attempt.replay && !error.message.empty() && attempt.replay->failed_script == error.message) {
     error.detail["script"] = true;
   }
+  if (error.detail.contains("finished") && attempt.retries != nullptr) {
+    const StepOptions& options = attempt.retries->options;
+    if (!options.idempotent && !options.probe && options.on_unknown != OnUnknown::rerun) {
+      error.detail["needs_answer"] = true;  // see command_consent.h
+    }
+  }
   const bool has_reused = attempt.replay && attempt.replay->conflicts.has_reused();
   if (!has_reused && attempt.number > 1 && attempt.nested_steps == 0 &&
       attempt.has_recorded_values && !attempt.has_new_values) {

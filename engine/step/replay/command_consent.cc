@@ -45,8 +45,10 @@ bool asks_about_partial_load(const Scope& outer, const CallState& call,
 
 Task<void> report_failed_command(Session& session, const Scope& outer, const CallState& call,
                                  bool looks_done) {
-  const char* evidence =
-      looks_done ? "the step's probe reports that it is done" : "it may be partly done";
+  const std::string finished = finished_commands(call.error);
+  const std::string evidence = looks_done         ? "the step's probe reports that it is done"
+                               : finished.empty() ? "it may be partly done"
+                                                  : "it had already run " + finished;
   Error error(Code::command_unconfirmed,
               fmt::format("the failed {} in {} was not repeated, because {}", call.primitive,
                           call.step, evidence),
@@ -68,14 +70,23 @@ Task<void> require_command_consent(Session& session, const Scope& outer, const S
   const CallState* call = failed_command(session.state(), step);
   const auto contains_step = [&step](const std::string& name) { return is_under(step.path, name); };
   if (call == nullptr || session.dry_run != nullptr || spec.options.idempotent ||
-      spec.options.reads || std::ranges::any_of(session.settings.repeat, contains_step)) {
+      spec.options.reads) {
+    co_return;
+  }
+  const bool is_partly_done =
+      !finished_commands(call->error).empty() && spec.options.on_unknown != OnUnknown::rerun;
+  if (std::ranges::any_of(session.settings.repeat, contains_step)) {
+    if (is_partly_done && !asks_about_partial_load(outer, *call, spec.options)) {
+      session.answered_steps.insert(step.path);  // the flag must not also decide a replay conflict
+    }
     co_return;
   }
   const Outcome::Kind probed = co_await probe_failed_step(session, outer, *call, spec);
   if (probed == Outcome::Kind::done) {
     co_return co_await report_failed_command(session, outer, *call, true);
   }
-  if (probed == Outcome::Kind::not_done || step.session <= session.settings.consented_sessions ||
+  const bool is_resumed_by_operator = step.session <= session.settings.consented_sessions;
+  if (probed == Outcome::Kind::not_done || (is_resumed_by_operator && !is_partly_done) ||
       spec.options.on_unknown == OnUnknown::rerun ||
       asks_about_partial_load(outer, *call, spec.options)) {
     co_return;

@@ -1,5 +1,6 @@
 #pragma once
-// A failed command runs again only with the consent of an operator or the recipe.
+// A failed command runs again only with the consent of an operator or the recipe. A plain resume
+// is no consent for a script that has finished some of its commands.
 
 #include <string>
 

@@ -251,10 +251,10 @@ test('the error of a failed step names the finished changes that a resume would 
   assert.ok(report.includes(error.detail.repeats[0]), report);
 });
 
-test('the error of a failed script says that a resume runs all of it again', async (t) => {
+test('the error of a failed script says that --repeat runs all of it again', async (t) => {
   const project = create(t, { body: `process.sh 'echo charged >>ledger\\ntest -e online'` });
   assert.match((await failAndRepair(project)).report, /if it is safe to repeat: runs the failed command again from its start/);
-  await exits(project, 0, 'resume');
+  await exits(project, 0, 'resume', '--repeat', 's');
   assertFiles(project, { ledger: 'charged charged' });
 });
 

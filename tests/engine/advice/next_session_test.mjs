@@ -135,7 +135,7 @@ test('cancel and status name the partly done command', async (t) => {
   await type(project, 'runbook run r.lua', 1);
   for (const line of ['runbook cancel @last', 'runbook status', 'runbook status -o json']) {
     const output = await type(project, line, 0);
-    assert.match(output, /work credited.* in credit did not finish; any changes/);
+    assert.match(output, /work credited.* in credit failed after it had run work/);
     assert.doesNotMatch(output, /Nothing is left/);
   }
 });

@@ -23,7 +23,7 @@ class Stopped extends Project {
 
   recipe(body) {
     this.write('r.lua', `local sh = require('process').sh
-      local function act(name) sh('echo ' .. name .. ' >> acts; [ -e again ] || { touch again; ${this.end}; }') end
+      local function act(name) require('process').run { 'sh', '-c', 'echo ' .. name .. ' >> acts; [ -e again ] || { touch again; ${this.end}; }' } end
       ${body}\n`);
   }
 

@@ -61,7 +61,7 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
     const ci = await create(t, "shell('write', 'echo 1 >new') shell('use', 'rm new && test -e $OUTSIDE/up')");
     await ci.job(1, 'run', 'r.lua');
     ci.write('up', '');
-    await ci.job(0, 'resume');
+    await ci.job(0, 'resume', '--repeat', 'use');
   });
 
   for (const flags of [[], ['--force']]) {

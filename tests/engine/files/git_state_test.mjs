@@ -160,7 +160,7 @@ test('a command that committed and then failed runs again at the first commit', 
   const ci = await create(t, `shell('bump', '${COMMIT}; test -e $OUTSIDE/up')`);
   await ci.job(1, 'run', 'r.lua');
   ci.write('up', '');
-  await ci.job(0, 'resume');
+  await ci.job(0, 'resume', '--repeat', 'bump');
   assert.deepEqual(await warnings(ci), []);
 });
 

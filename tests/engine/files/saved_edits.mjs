@@ -74,7 +74,7 @@ export function testSavedEdits(storeOf) {
     const ci = await create(t, `${append('one')} shell('two', 'echo two >>app.yaml; test -e $OUTSIDE/up') gate 'go' ${APPLY}`);
     await ci.job(1, 'run', 'r.lua');
     ci.write('up', '');
-    await ci.job(10, 'resume');
+    await ci.job(10, 'resume', '--repeat', 'two');
     await ci.job(0, ...APPROVE);
     assert.deepEqual(ci.done(), ['shop:1', 'one', 'two']);
   });

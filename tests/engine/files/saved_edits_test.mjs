@@ -71,7 +71,8 @@ test("a failed attempt's edit is dropped when another job finishes the step, and
     shell('check', 'test -e $OUTSIDE/up || { echo broken >app.yaml; false; }') gate 'go' ${APPLY}`);
   await ci.job(1, 'run', 'r.lua');
   ci.write('up', '');
-  assert.match(await ci.job(11, 'resume'), /may have rolled back/);
+  assert.match(await ci.job(12, 'resume'), /--repeat check/);
+  assert.match(await ci.job(11, 'resume', '--repeat', 'check'), /may have rolled back/);
   await ci.job(10, 'resume', '--reuse', 'check');
   await ci.job(0, ...APPROVE);
   assert.deepEqual(ci.done(), ['shop:2']);
@@ -87,7 +88,7 @@ test('an edit that a concurrent step finds first is still restored', async (t) =
     end) ${APPLY}`);
   await ci.job(1, 'run', 'r.lua');
   ci.write('up', '');
-  await ci.job(0, 'resume');
+  await ci.job(0, 'resume', '--repeat', 'both/fail');
   assert.deepEqual(ci.done(), ['shop:2']);
 });
 

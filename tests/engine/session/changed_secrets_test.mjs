@@ -11,7 +11,7 @@ async function corrected(t, effect = '', preparation = 'reads = true') {
     local sh = require('process').sh
     step('prepare', function() sh { 'true', ${preparation} } end)
     step('key', function() sh { 'echo $P >>keys', env = { P = p.pass }, ${effect} } end)
-    step('sign', function() sh { 'echo $P | grep -q right', env = { P = p.pass } } end)`);
+    step('sign', function() sh { 'grep -q right <<<$P', env = { P = p.pass } } end)`);
   await project.exits(1, 'run', 'r.lua');
   project.env.PASS = 'zq81-right';
   return project;

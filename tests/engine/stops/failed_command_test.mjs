@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { StopProject } from './cases.mjs';
 
-const PAY = "process.sh 'echo paid >>effects; test -e online'";
+// runbook cannot see how far this program got. tests/modules/process_progress_test.mjs has the scripts of process.sh.
+const PAY = "process.run { 'sh', '-c', 'echo paid >>effects; test -e online' }";
 const CONTINUE = ['run', 'r.lua', '--continue'];
 const payment = (options = '', body = PAY) => `step('pay', { ${options} }, function() ${body} end)`;
 const probe = (result) => payment(`probe = function() return ${result} end`);

@@ -77,6 +77,6 @@ export default {
       end)`);
       return ['run', 'r.lua', '--continue'];
     },
-    answers: [/^resume RUN$/m, /call-done/],
+    answers: [/^resume RUN --repeat pay$/m, /call-done/],
   },
 };
