@@ -296,6 +296,8 @@ std::vector<EffectSite> Analyser::find_effects(const ProgramText& program) {
                      text_field(L_, "arguments"), text_field(L_, "lines"),
                      text_field(L_, "methods"), text_field(L_, "recipe")});
     sites.back().is_temporary = program.effects.temporary.contains(sites.back().primitive);
+    sites.back().approvers = text_field(L_, "approvers");
+    sites.back().excludes_starter = flag_field(L_, "excludes_starter");
     lua_pop(L_, 1);
   }
   lua_pop(L_, 1);

@@ -22,6 +22,9 @@ struct EffectSite {
   std::string methods{};      ///< of a JSON-RPC request, separated by spaces; not masked
   std::string recipe{};       ///< the first argument of `run_recipe`
   bool is_temporary = false;  ///< the primitive has CallRole::temporary
+  /// Of a question: the names of its option `by`, one on each line, with "…" for a computed one.
+  std::string approvers{};
+  bool excludes_starter = false;  ///< of a question: its `self_approval` may be false
 
   bool is_effect() const { return primitive.find('.') != std::string::npos; }
 };

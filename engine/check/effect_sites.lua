@@ -17,6 +17,8 @@ local CREATES_STEPS = {
   step = true, each = true, parallel = true, wait_until = true, gate = true, ask = true, manual = true, sleep = true,
   run_recipe = true,
 }
+--- The position of the options of each question.
+local QUESTION_OPTIONS = { gate = 2, ask = 3, manual = 2 }
 --- The methods of built-in modules that create steps. Each returns the global that it calls, and the name.
 --- @type table<string, fun(arguments: TracedValue[]): string, string>
 local STEP_METHODS = {
@@ -132,6 +134,19 @@ local function load_library(trace, name, loaded)
   end
 end
 
+--- Adds the restrictions of a question to its site.
+--- @param site table
+--- @param options? TracedValue
+local function add_restrictions(site, options)
+  local fields = options and options.fields or {}
+  local names = {}
+  for index, name in ipairs(fields.by and (fields.by.items or { fields.by }) or {}) do
+    names[index] = name.text:find(COMPUTED) and '…' or name.text
+  end
+  site.approvers = table.concat(names, '\n')
+  site.excludes_starter = fields.self_approval ~= nil and fields.self_approval.text ~= 'true'
+end
+
 --- @param sites table[] receives the steps, and the places where steps may be hidden
 --- @param followed table<table, true> receives the syntax trees of the calls that create steps
 --- @return TraceObserver
@@ -162,7 +177,9 @@ local function step_observer(sites, followed)
       add(trace, name, call, options.name and options.name.text or '').recipe = first
     elseif STEP_METHODS[name] then
       local global, step = STEP_METHODS[name](arguments)
-      add(trace, global, call, step)
+      add_restrictions(add(trace, global, call, step), global == 'gate' and arguments[3] or nil)
+    elseif QUESTION_OPTIONS[name] then
+      add_restrictions(add(trace, name, call, first), arguments[QUESTION_OPTIONS[name]])
     elseif CREATES_STEPS[name] then
       add(trace, name, call, first)
       local branches = shapes.keys(name == 'parallel' and arguments[2] and arguments[2].fields or {})

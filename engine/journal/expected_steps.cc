@@ -198,6 +198,42 @@ ExpectedSteps expected_steps(const RecipeOutline& outline, const RunState& state
   return {OutlineProgress(outline, state).remaining(), outline.gap.empty()};
 }
 
+std::vector<RecipeOutline::Step> restricted_questions_below(const RecipeOutline& outline,
+                                                            const RunState& state,
+                                                            std::string_view path) {
+  std::vector<RecipeOutline::Step> questions;
+  for (RecipeOutline::Step question : outline.steps) {
+    if (question.approvers.empty() && !question.excludes_starter) {
+      continue;
+    }
+    bool is_in_step = false;  // the function of a skipped group still runs
+    std::string_view outer = parent_path(question.path);
+    for (; !outer.empty(); outer = parent_path(outer)) {
+      is_in_step =
+          is_in_step || std::ranges::any_of(outline.steps, [outer](const auto& step) {
+            const bool is_loop = step.function == "each" || step.function == "parallel";
+            return step.path == (is_loop ? parent_path(outer) : outer) && step.function != "group";
+          });
+      if (matches_outline_path(outer, path)) {
+        break;
+      }
+    }
+    if (outer.empty() || !is_in_step) {
+      continue;
+    }
+    question.path = std::string(path) + question.path.substr(outer.size());
+    const bool is_in_later_items =
+        parent_path(question.path).find(kComputedPart) != std::string::npos;
+    const bool was_asked = std::ranges::any_of(state.questions, [&question](const auto& asked) {
+      return matches_outline_path(question.path, asked.first);
+    });
+    if (!was_asked || is_in_later_items) {
+      questions.push_back(std::move(question));
+    }
+  }
+  return questions;
+}
+
 std::vector<std::string> expected_step_lines(const ExpectedSteps& expected, bool lists_all) {
   constexpr std::size_t kListedSteps = 12;
   std::vector<std::string> lines;

@@ -14,15 +14,23 @@ namespace runbook {
 /// The steps of a recipe, as far as they are known without running it.
 struct RecipeOutline {
   struct Step {
-    std::string path{};      ///< with "…" for each computed part
-    std::string title{};     ///< the same path with titles
-    std::string function{};  ///< the one that creates it, such as "gate"
-    std::string site{};      ///< "file:line"
+    std::string path{};                    ///< with "…" for each computed part
+    std::string title{};                   ///< the same path with titles
+    std::string function{};                ///< the one that creates it, such as "gate"
+    std::string site{};                    ///< "file:line"
+    std::vector<std::string> approvers{};  ///< a question's option `by`; "…" for a computed name
+    bool excludes_starter = false;         ///< a question's `self_approval` may be false
   };
   std::vector<Step> steps{};  ///< in the order of execution, including those of called recipes
   std::string gap{};          ///< why there may be other steps; empty if there are none
   bool has_finally = false;
 };
+
+/// Returns the restricted questions that the run has not asked, and that a skip or mark of `path`
+/// would pass, because the function around them would not run. Their paths start with `path`.
+std::vector<RecipeOutline::Step> restricted_questions_below(const RecipeOutline& outline,
+                                                            const RunState& state,
+                                                            std::string_view path);
 
 struct ExpectedSteps {
   struct Step {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/identity.h"
+#include "engine/operator/permitted_actors.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -25,6 +26,7 @@ std::string OperatorDialog::take(const Instruction& said) {
 
 bool OperatorDialog::try_take(const Instruction& said) {
   try {
+    check_questions_below(parts.journal.state(), said, outline);
     take(said);
     return true;
   } catch (const Error& error) {

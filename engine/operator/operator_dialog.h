@@ -1,10 +1,12 @@
 #pragma once
 // What people say to a session, at its terminal or from another one.
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 
+#include "engine/journal/expected_steps.h"
 #include "engine/operator/steering.h"
 #include "engine/session/engine_parts.h"
 
@@ -73,6 +75,7 @@ class OperatorDialog {
 
   EngineParts& parts;
   RunReporter& reporter;
+  std::function<RecipeOutline()> outline;  ///< as in RunOptions
 
  private:
   bool is_driven_ = true;  ///< steps may be acting

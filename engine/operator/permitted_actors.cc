@@ -62,6 +62,31 @@ void check_self_approval(const RunState& state, const Instruction& said, std::st
   }
 }
 
+void check_questions_below(const RunState& state, const Instruction& said,
+                           const std::function<RecipeOutline()>& outline) {
+  const bool passes =
+      said.kind == Instruction::Kind::skip || said.kind == Instruction::Kind::mark_done;
+  if (!passes || !outline || is_kept_on_resume(state, said.step)) {
+    return;
+  }
+  for (const RecipeOutline::Step& step : restricted_questions_below(outline(), state, said.step)) {
+    Question question;
+    question.asked.self_approval = !step.excludes_starter;
+    try {
+      check_actor(said, step.path, step.approvers);
+      check_self_approval(state, said, step.path, question);
+    } catch (Error& error) {
+      if (std::ranges::count(step.approvers, "…") > 0) {
+        error.message = step.path + " has approvers that are known only when the run reaches it";
+        error.hint = "let the step run, or move the question out of it";
+      }
+      error.message = fmt::format("{} contains a restricted question ({}): {}", said.step,
+                                  step.site, error.message);
+      throw;
+    }
+  }
+}
+
 void reject_self_approval_flags(const RunState& state, const RunOptions& options) {
   std::vector<std::string> steps = options.approve;
   for (const std::string& answer : options.answers) {

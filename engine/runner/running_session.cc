@@ -53,6 +53,7 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
       run_(std::move(run)),
       parts_(run_->parts) {
   dialog_ = std::make_unique<OperatorDialog>(parts_, context.reporter);
+  dialog_->outline = options.outline;
   questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
   confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
   targets_ = std::make_unique<TargetConfirmation>(*dialog_, run_->globals);

@@ -104,7 +104,8 @@ struct RunOptions {
 
   /// Throws Error(recipe_mistake). Called before the recipe is executed, except to end a run.
   std::function<void(const RunOptions&)> check_recipe = [](const RunOptions& /*options*/) {};
-  FindExpectedSteps expected_steps{};  ///< for questions at a terminal; may be empty
+  FindExpectedSteps expected_steps{};        ///< for questions at a terminal; may be empty
+  std::function<RecipeOutline()> outline{};  ///< for --until; may be empty
 
   // Of tests
   std::filesystem::path files;  ///< relative paths of parameters and calls start here; empty: root

@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -58,7 +59,14 @@ class RecipeOutliner {
       const auto found = titles.find(std::string(name));
       title = join_path(title, found == titles.end() ? name : std::string_view(found->second));
     }
-    return {join_path(parent.path, site.arguments), title, site.primitive, site.site};
+    RecipeOutline::Step step{join_path(parent.path, site.arguments), title, site.primitive,
+                             site.site};
+    std::istringstream approvers(site.approvers);
+    for (std::string name; std::getline(approvers, name);) {
+      step.approvers.push_back(name);
+    }
+    step.excludes_starter = site.excludes_starter;
+    return step;
   }
 
   void add_step(RecipeOutline::Step step) {
@@ -127,6 +135,12 @@ FindExpectedSteps expected_steps_finder(Project project, std::filesystem::path r
       *outline = outline_recipe(project, recipe, modules);
     }
     return expected_steps(**outline, state);
+  };
+}
+
+void enable_outline(RunOptions& options, const ModuleList& modules) {
+  options.outline = [project = options.project(), recipe = options.recipe, modules] {
+    return outline_recipe(project, recipe, modules);
   };
 }
 

@@ -6,6 +6,7 @@
 #include "engine/journal/expected_steps.h"
 #include "engine/module/module_list.h"
 #include "engine/recipe/project.h"
+#include "engine/session/run_options.h"
 
 namespace runbook {
 
@@ -20,5 +21,7 @@ RecipeOutline outline_of_run(const Project& project, Store& store, const RunRow&
 /// Returns a function for the runs of a recipe, which analyses the source when it is first called.
 FindExpectedSteps expected_steps_finder(Project project, std::filesystem::path recipe,
                                         ModuleList modules);
+/// Sets RunOptions::outline, for the recipe that the options name now.
+void enable_outline(RunOptions& options, const ModuleList& modules);
 
 }  // namespace runbook

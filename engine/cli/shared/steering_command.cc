@@ -13,6 +13,7 @@
 #include "engine/base/identity.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_session.h"
+#include "engine/cli/shared/recipe_outline.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/damaged_run.h"
@@ -20,6 +21,7 @@
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
+#include "engine/operator/permitted_actors.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/shared_store.h"
 #include "engine/view/errors/card.h"
@@ -36,6 +38,21 @@ std::string text_of(const Arguments& arguments, std::string_view name) {
 
 StepTitles recorded_titles(const SteeringCommand& command) {
   return StepTitles(read_intact_run_state(*command.store, command.row.id).value_or(RunState()));
+}
+
+/// The sender makes this check, because a session may have an earlier version of the recipe.
+void check_restricted_questions(const Context& context, const SteeringCommand& command) {
+  Instruction said = command.instruction;
+  if (said.kind != Instruction::Kind::skip && said.kind != Instruction::Kind::mark_done) {
+    return;
+  }
+  if (const SharedStore* shared = command.store->shared()) {
+    said.roles = shared->roles();
+  }
+  const RunState state = read_run_state(*command.store, command.row.id);
+  check_questions_below(state, said, [&] {
+    return outline_of_run(command.project, *command.store, command.row, state, context.modules);
+  });
 }
 
 }  // namespace
@@ -73,6 +90,7 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
   }
   InstructionResult done;
   try {
+    check_restricted_questions(context, command);
     done = instruct(with, command.instruction);
   } catch (const Error& error) {
     throw titled_error(recorded_titles(command), error);
