@@ -12,7 +12,6 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
 
 namespace runbook {
@@ -86,17 +85,11 @@ std::string keys_text(const std::vector<std::string>& keys) {
   throw SessionStop(RunPhase::interrupted, error);
 }
 
-std::string without_digits(std::string text) {
-  std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
-  return text;
-}
-
 bool lacks_comma(const Glob& glob) {
   return glob.text.find(":!") != std::string::npos || glob.text.find(" !") != std::string::npos;
 }
 
-/// Returns advice if a glob without a match looks like a mistyped exclusion; otherwise "". Next to
-/// web1, the name web3 does not: it is probably an item of another loop.
+/// Returns advice for an exclusion without a match, or "" if the glob may match nothing.
 std::string exclusion_advice(const Glob& glob, const std::vector<std::string>& keys) {
   const std::string& text = glob.text;
   if (lacks_comma(glob)) {
@@ -105,17 +98,10 @@ std::string exclusion_advice(const Glob& glob, const std::vector<std::string>& k
   if (!glob.excludes || text.find('[') != std::string::npos) {
     return {};
   }
-  const std::vector<std::string_view> candidates(keys.begin(), keys.end());
-  const std::string near(closest_match(text, candidates));
-  if (near.empty() || without_digits(near) == without_digits(text)) {
-    return {};
-  }
-  return fmt::format("did you mean {}? If the name is correct, put one of its letters in brackets",
-                     shell_word("!" + near));
+  return keys_text(keys) + ". If it is meant for another loop, put one of its letters in brackets";
 }
 
-/// Reports a mistyped exclusion, unless the loop has already started an item. A near miss is not
-/// always an error: a script may still exclude an item that has been removed.
+/// Stops at an exclusion that has matched no item so far, unless the loop has already started one.
 void check_exclusions(Session& session, const std::string& path, const std::vector<Glob>& globs,
                       const std::vector<std::string>& keys) {
   const auto is_started_item = [&path](const StepState& step) {
@@ -139,8 +125,6 @@ void check_exclusions(Session& session, const std::string& path, const std::vect
   }
 }
 
-/// A mistyped exclusion would change an item that was meant to be left alone, so the operator is
-/// told of every glob without a match.
 void report_selection(const Session& session, const std::string& path, const std::string& pattern,
                       const std::vector<std::string>& keys, std::size_t selected) {
   std::string notice = fmt::format("--limit {} selects {} of {} items of {}", shell_word(pattern),

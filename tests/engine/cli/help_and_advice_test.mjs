@@ -65,7 +65,7 @@ test('at a terminal, a mistyped exclusion stops before the loop, and can be corr
   await terminal.exits(2);
   assert.match(terminal.screen, /RB1224[^]*Next:.*\n.*\n +.*--limit PATTERN/);
   assert.ok(!project.exists('web-us'));
-  await expectExit(project.runbook('resume', '--limit', '!db-primary'), 0);
+  await expectExit(project.runbook('resume', '--limit', '!db-primar[y]'), 0);
   assert.deepEqual([project.exists('web-us'), project.exists('db-primary')], [true, false]);
 });
 
@@ -80,15 +80,16 @@ test('exclusions without a comma stop before the loop, and can be corrected', as
     const project = withRecipe(t, LOOPS);
     await expectExit(project.runbook('run', 'r.lua', '--limit', limit), 2, /RB1224[^]*Next:.*\n.*\n +.*--limit PATTERN/);
     assert.ok(!project.exists('web-us'));
-    await expectExit(project.runbook('resume', '--limit', '!db-primary'), 0);
+    await expectExit(project.runbook('resume', '--limit', '!db-primar[y]'), 0);
     assert.deepEqual([project.exists('web-us'), project.exists('db-primary')], [true, false]);
   }
 });
 
-test('an exclusion may belong to another loop', async (t) => {
-  for (const limit of ['!web2,!web-eu,!db-primary', '!web-u[s]']) {
+test('an exclusion may belong to an earlier loop, or to a later one if it has brackets', async (t) => {
+  for (const limit of ['!web[2],!web-eu', '!web-u[s]']) {
     await expectExit(withRecipe(t, LOOPS).runbook('run', 'r.lua', '--limit', limit), 0, /matches none/);
   }
+  await expectExit(withRecipe(t, LOOPS).runbook('run', 'r.lua', '--limit', '!web2'), 2, /excludes no item of first/);
 });
 
 test('a missing profile names the runbook.yaml that was passed over', async (t) => {

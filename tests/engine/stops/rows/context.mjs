@@ -118,11 +118,11 @@ export default {
   },
   mistyped_limit: {
     prepare(project, isHarmful) {
-      project.recipe("each('restart', { 'frontend', 'database' }, { limit = true }, effect)");
-      return ['run', 'r.lua', '--limit', isHarmful ? '!databse' : '!retired'];
+      project.recipe("each('restart', { 'frontend', 'db01' }, { limit = true }, effect)");
+      return ['run', 'r.lua', '--limit', isHarmful ? '!db1' : '!db[1]'];
     },
     async otherAnswer(project) {
-      await project.exits(0, 'resume', '--limit', '!database');
+      await project.exits(0, 'resume', '--limit', '!db01');
       assert.deepEqual(project.lines('effects'), ['frontend']);
     },
   },
