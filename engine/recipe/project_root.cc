@@ -65,11 +65,6 @@ bool is_home_or_world_writable(const fs::path& directory) {
          (fs::status(directory, absent).permissions() & fs::perms::others_write) != fs::perms::none;
 }
 
-fs::path subdirectory_marker(const fs::path& root, const fs::path& inner) {
-  return root / kStateFolder / "subdirectories" /
-         to_hex(sha256(inner.lexically_relative(root).string()));
-}
-
 /// A root that serves one checkout below it may be meant for all, such as the clones of a release.
 bool may_store_serve_checkouts(const fs::path& outer) {
   const std::unique_ptr<Store> store = open_store(outer / kStateFolder, OpenMode::read_only);
@@ -151,6 +146,11 @@ std::optional<fs::path> inner_project(const fs::path& root, const fs::path& star
     return std::nullopt;
   }
   return inner;
+}
+
+fs::path subdirectory_marker(const fs::path& root, const fs::path& inner) {
+  return root / kStateFolder / "subdirectories" /
+         to_hex(sha256(inner.lexically_relative(root).string()));
 }
 
 void keep_in_project(const fs::path& root, const fs::path& inner) {

@@ -22,6 +22,10 @@ std::optional<std::filesystem::path> inner_project(const std::filesystem::path& 
                                                    const std::filesystem::path& start,
                                                    const std::filesystem::path& recipe_directory);
 
+/// Returns the file or directory whose existence makes `inner` a part of the project at `root`.
+std::filesystem::path subdirectory_marker(const std::filesystem::path& root,
+                                          const std::filesystem::path& inner);
+
 /// Records that `inner` is a part of the project at `root`. Throws Error(file_unwritable |
 /// store_unreadable).
 void keep_in_project(const std::filesystem::path& root, const std::filesystem::path& inner);

@@ -46,7 +46,6 @@ struct RunOptions {
   std::shared_ptr<std::map<std::string, std::string>> prompted =
       std::make_shared<std::map<std::string, std::string>>();
   std::filesystem::path directory;  ///< where -p was typed; empty: relative paths start at base()
-  std::string root_warning{};       ///< recorded with a new run; the command has printed it
   std::string paths;                ///< --paths: "old", "new", "parameters" or empty
   /// --may-change NAME: parameters and secrets that may have another value than the run began with.
   std::vector<std::string> may_change;

@@ -22,7 +22,6 @@
 #include "engine/io/process/process_table.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/submission.h"
@@ -122,14 +121,6 @@ void record_same_directory(Journal& journal, const RunOptions& options, const st
   const std::string previous = first_directory_id(state, state.directories.back());
   if (previous != first_directory_id(state, id) && is_directory_of(options, state.session)) {
     journal.append(records::kSameDirectory.event(previous, id));
-  }
-}
-
-void record_root_warning(EngineParts& parts, const RunOptions& options) {
-  if (!options.root_warning.empty()) {
-    const std::string text = parts.vault.conceal(options.root_warning);
-    record_replay_warning(parts.journal,
-                          {.step = {}, .kind = "project_root", .call = {}, .text = text}, 0);
   }
 }
 
@@ -242,7 +233,6 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     journal.append(language_rules_event());
   }
   record_kubeconfig_target(parts);
-  record_root_warning(parts, options);
   record_titles(parts, options, journal.state().created.recipe);
   const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
   if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {

@@ -186,6 +186,7 @@ int run_notifying(Context& context, Notifier& notifier) {
                                context.modules);
   enable_run_check(options, context);  // also for --restart and --schedule
   notifier.set_recipe(options.recorded_recipe());
+  reject_ambiguous_root(arguments, options);
   reject_forgotten_database(context, project, options.recipe);
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
@@ -223,7 +224,8 @@ int run_notifying(Context& context, Notifier& notifier) {
 }
 
 int run(Context& context) {
-  return choose_root(context) ? with_notifier(context, run_notifying) : kNotConfirmed;
+  choose_root(context);
+  return with_notifier(context, run_notifying);
 }
 
 }  // namespace

@@ -109,6 +109,7 @@ int plan_new_run(Context& context) {
   RunOptions options = session_options(arguments, project);
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
                                context.modules);
+  reject_ambiguous_root(arguments, options);
   const std::unique_ptr<Store> store =
       has_store(project) ? open_store(project, OpenMode::read_only) : make_memory_store();
   resolve_step_titles(options, context, *store);

@@ -7,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/journal/stops/stop_table.h"
 #include "engine/recipe/project.h"
 #include "engine/recipe/project_root.h"
 #include "engine/session/run_options.h"
@@ -57,18 +57,17 @@ std::string typed_format(const Arguments& arguments) {
 
 }  // namespace
 
-bool choose_root(Context& context) {
+void choose_root(Context& context) {
   const Arguments& arguments = context.arguments;
   // These options refer to the existing runs, or promise not to prompt.
   for (const char* option : {"continue", "once-for", "restart", "dry-run", "yes"}) {
     if (arguments.has(option)) {
-      return true;
+      return;
     }
   }
   const std::string format = typed_format(arguments);
-  if (!must_stop(StopKind::ambiguous_root, {.has_terminal = can_ask(arguments)}) ||
-      format == "json" || format == "quiet") {
-    return true;
+  if (!can_ask(arguments) || format == "json" || format == "quiet") {
+    return;
   }
   const Project project = project_of(arguments);
   const std::optional<fs::path> recipe =
@@ -78,7 +77,7 @@ bool choose_root(Context& context) {
   const std::optional<fs::path> inner =
       recipe ? other_likely_root(arguments, project.root, recipe->parent_path()) : std::nullopt;
   if (!inner) {
-    return true;
+    return;
   }
   context.err.write(plain_text(fmt::format(
       "Which directory is the project root? Commands and relative paths start there.\n"
@@ -91,14 +90,14 @@ bool choose_root(Context& context) {
         ask_line(context, "Your answer is saved. 1, 2 or [q]uit: ").value_or("q");
     if (answer == "1") {
       keep_in_project(project.root, *inner);
-      return true;
+      return;
     }
     if (answer == "2") {
       make_state_folder(*inner / kStateFolder);
-      return true;
+      return;
     }
     if (answer == "q" || answer == "quit") {
-      return false;
+      return;
     }
   }
 }
@@ -116,19 +115,33 @@ std::string root_warning(const Arguments& arguments, const fs::path& root,
       root.string(), inner->string(), shell_word((*inner / kStateFolder).string()));
 }
 
-void announce_project(Context& context, RunOptions& options) {
-  if (options.run.empty()) {
-    options.root_warning =
-        root_warning(context.arguments, options.root, options.recipe.parent_path());
+void reject_ambiguous_root(const Arguments& arguments, const RunOptions& options) {
+  const fs::path& root = options.root;
+  const std::optional<fs::path> inner =
+      other_likely_root(arguments, root, options.recipe.parent_path());
+  if (!inner) {
+    return;
   }
+  const auto make = [](const fs::path& directory) {
+    return ShellLine{"mkdir -p " + shell_word(directory.string())};
+  };
+  throw answered_error(
+      Code::ambiguous_root,
+      fmt::format("commands would run in the project root {}, not in {}. Choose a root, and repeat "
+                  "your command",
+                  root.string(), inner->string()),
+      {{"to keep the outer root" + unfinished_run_remark(project_of(arguments), options.recipe),
+        {make(subdirectory_marker(root, *inner))}},
+       {"to create a new root, which starts without the existing runs and deployments",
+        {make(*inner / kStateFolder)}}});
+}
+
+void announce_project(Context& context, const RunOptions& options) {
   const std::string format = typed_format(context.arguments);
-  if (!options.root_warning.empty()) {
-    context.warn("project_root", plain_text(options.root_warning));
-  }
   if (format == "json" || format == "quiet") {
     return;
   }
-  if (options.root_warning.empty() && options.root != fs::current_path()) {
+  if (options.root != fs::current_path()) {
     context.err.write(plain_text("Project root: " + options.root.string()) + "\n");
   }
   note_ignored_configuration(context, options.root);

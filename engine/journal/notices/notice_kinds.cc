@@ -67,7 +67,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     {"outdated_commit", until_resolved},
     {"outdated_tag", until_repeated},
     {"payment_against_decision", until_repeated},
-    {"project_root", until_repeated, kNotInQuiet},
     {"unconfirmed_change", until_repeated},
     {"undecoded result", until_repeated},
     {"unmodified_source", until_repeated, kAlways, "changed_command_input"},

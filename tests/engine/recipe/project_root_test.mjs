@@ -7,7 +7,7 @@ import { releasedProgram } from '../../support/released.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
 const earlier = process.argv.includes('--released') ? releasedProgram : runbook;
-const WARNING = /warning: commands run in the project root .* without the existing runs and deployments: (mkdir \S+)/;
+const STOP = /RB1242:? +commands would run in the project root [^]*?(mkdir -p \S+)[^]*without the existing runs and deployments[^]*(mkdir -p \S+)/;
 const PAY = `step('pay', function() require('process').sh 'echo paid >>ledger' end)`;
 
 /** A home directory in which a recipe has run, with the checkout `shop`. */
@@ -62,7 +62,8 @@ for (const [reason, script] of Object.entries({
   test(`a checkout keeps an outer root that has ${reason}`, async (t) => {
     const home = await Home.create(t);
     await home.sh(script);
-    assert.match(await home.inShop(0, 'run pay.lua'), WARNING);
+    await home.sh(STOP.exec(await home.inShop(12, 'run pay.lua'))[1]);
+    await home.inShop(0, 'run pay.lua');
     assert.deepEqual([home.read('ledger'), home.exists('shop/.runbook')], ['paid\n', false]);
   });
 }
@@ -78,7 +79,7 @@ test('a recipe of the home directory keeps its root when it is started in a chec
 test('a damaged outer store does not count as empty', async (t) => {
   const home = await Home.create(t);
   await home.sh('rm .runbook/state.db*');
-  assert.match(await home.inShop(50, 'run pay.lua'), /state.db is missing/);
+  assert.match(await home.inShop(12, 'run pay.lua'), /state.db is missing/);
 });
 
 test('a run in an outer store resumes in the same working directory', async (t) => {
@@ -91,19 +92,18 @@ test('a run in an outer store resumes in the same working directory', async (t) 
   assert.deepEqual(home.lines('ledger'), ['paid', home.root]);
 });
 
-test('the warning in a worktree lasts, and both of its remedies work', async (t) => {
+test('an unattended run in a worktree stops, and each remedy works', async (t) => {
   const home = await Home.create(t);
   home.env.HOME = home.path('elsewhere');
   await home.sh(`rm -rf shop; git init -q; git -c user.name=a -c user.email=a@b commit -qm a --allow-empty; git worktree add -q shop`);
   home.write('shop/pay.lua', PAY);
-  assert.match(await home.inShop(0, 'plan pay.lua -o markdown'), WARNING);
-  const output = await home.inShop(0, 'run pay.lua');
-  for (const line of [0, -1]) assert.match(output.trim().split('\n').at(line), WARNING);
-  for (const command of ['status', 'status -o json', 'doctor pay.lua']) assert.match(await home.inShop(0, command), /commands run in the project root/);
+  for (const args of ['plan pay.lua -o markdown', 'run pay.lua -o quiet', 'run pay.lua --continue']) assert.match(await home.inShop(12, args), STOP);
+  const output = await home.inShop(12, 'run pay.lua');
+  assert.equal(home.read('ledger'), '');
+  assert.match(await home.inShop(0, 'doctor pay.lua'), /commands run in the project root/);
   assert.doesNotMatch(await home.exits(0, 'run', 'shop/pay.lua'), /root/);
   for (const args of ['../hello.lua', 'pay.lua --state ../.runbook/']) assert.doesNotMatch(await home.inShop(0, `run ${args}`), /warning/);
-  assert.equal(await home.inShop(0, 'run pay.lua -o quiet'), '');
-  await home.sh(WARNING.exec(output)[1]);
+  await home.sh(STOP.exec(output)[2]);
   assert.doesNotMatch(await home.inShop(0, 'run pay.lua'), /warning/);
   assert.equal(home.read('shop/ledger'), 'paid\n');
 });
@@ -133,8 +133,8 @@ for (const [answer, ledger] of [['1', 'ledger'], ['2', 'shop/ledger']]) {
 test("a job's pseudo-terminal is not asked with quiet or JSON output", async (t) => {
   const home = await Home.create(t);
   await home.sh('rm -rf shop/.git');
-  for (const format of ['quiet', 'json']) await home.terminal('run', 'pay.lua', '-o', format).exits(0);
-  assert.deepEqual(home.lines('ledger'), ['paid', 'paid']);
+  for (const format of ['quiet', 'json']) await home.terminal('run', 'pay.lua', '-o', format).exits(12);
+  assert.deepEqual(home.lines('ledger'), []);
 });
 
 test('every session reports an ignored runbook.yaml', async (t) => {
@@ -159,7 +159,7 @@ test('a mistake in runbook.yaml does not block a resume', async (t) => {
 test('a repository in the home directory covers only the directories that it tracks', async (t) => {
   const home = await Home.create(t);
   await home.sh('rm -rf shop/.git; git init -q; git add hello.lua');
-  assert.match(await home.inShop(0, 'run pay.lua'), WARNING);
+  assert.match(await home.inShop(12, 'run pay.lua'), STOP);
   await home.sh('git add shop');
   assert.doesNotMatch(await home.inShop(0, 'run pay.lua'), /warning/);
 });

@@ -53,7 +53,7 @@ const rows = stopTable();
 
 test('the exceptions to the rule are those of the manual', () => {
   assert.deepEqual(rows.filter(({ stopsUnattended }) => !stopsUnattended).map(({ kind }) => kind).sort(),
-    ['ambiguous_root', 'file_without_git', 'untracked_files', 'unverified_until']);
+    ['file_without_git', 'untracked_files', 'unverified_until']);
 });
 
 describe('attendance', { concurrency: 2 }, () => {

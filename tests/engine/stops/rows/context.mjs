@@ -110,10 +110,18 @@ export default {
   },
   ambiguous_root: {
     async prepare(project, isHarmful) {
-      await project.sh(`mkdir .runbook; git init -q inner; ${isHarmful ? '' : 'mkdir inner/.runbook'}`);
+      project.recipe('');
+      await project.exits(0, 'run', 'r.lua');
+      await project.sh(`git init -q inner; ${isHarmful ? '' : 'mkdir inner/.runbook'}`);
       project.enter('inner');
       project.recipe("step('build', function() effect 'build' end)");
       return ['run', 'r.lua'];
+    },
+    async otherAnswer(project) {
+      const [keepsOuterRoot] = (await project.exits(12, 'run', 'r.lua')).match(/mkdir .*/);
+      await project.sh(keepsOuterRoot);
+      await project.exits(0, 'run', 'r.lua');
+      assert.ok(!project.exists('.runbook'));
     },
   },
   mistyped_limit: {
