@@ -6,11 +6,13 @@
 #include <memory>
 #include <utility>
 
+#include "engine/base/advice_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/job_request.h"
 #include "engine/journal/load.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/step_titles.h"
@@ -20,6 +22,7 @@
 #include "engine/session/context/differences.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/given_answers.h"
+#include "engine/session/location/directory_change.h"
 #include "engine/session/location/run_commits.h"
 #include "engine/store/shared_store.h"
 
@@ -91,6 +94,33 @@ std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state
     return std::nullopt;
   }
   return OtherCommit{.started = own.front(), .requested = here.commit};
+}
+
+bool was_stopped_by_operator(const RunState& state) {
+  const auto is_stop = [](const Json& error) {
+    return string_field(error, "code") == code_text(Code::run_stopped);
+  };
+  return !is_submitted(state) &&
+         (is_stop(state.error) || (runs_on_cluster(state) && is_stop(state.submission->error)));
+}
+
+void reject_stopped_run(const RunRow& row, const RunState& state) {
+  if (was_stopped_by_operator(state)) {
+    throw answered_error(
+        Code::unfinished_run,
+        fmt::format("an operator has stopped run {}, so only a resume continues it", row.id),
+        {{"to see who stopped it", {CommandLine{"status", row.id}}},
+         {"to continue it", {CommandLine{"resume", row.id}}},
+         {"to end it", {CommandLine{"cancel", row.id}}}},
+        Json{{"run", row.id}});
+  }
+}
+
+bool has_left_first_directory(const RunOptions& options, const RunState& state) {
+  return state.directories.empty() ||
+         first_directory_id(state, state.directories.front()) !=
+             first_directory_id(state, state.directories.back()) ||
+         is_other_directory(options, state);
 }
 
 std::vector<std::string> withhold_denied_answers(const RunState& state, RunOptions& options) {

@@ -18,6 +18,14 @@ namespace runbook {
 std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state,
                                              const RunOptions& options);
 
+bool was_stopped_by_operator(const RunState& state);
+/// Throws Error(unfinished_run) for such a run, so that an automatic start does not resume it.
+void reject_stopped_run(const RunRow& row, const RunState& state);
+
+/// Returns whether this checkout is not the only one that the run has used. A CI job that is
+/// repeated in one workspace thus gets the same result each time.
+bool has_left_first_directory(const RunOptions& options, const RunState& state);
+
 /// Removes the answers for questions that were denied: cron and CI repeat a command without anyone
 /// deciding again. Returns a sentence for each step that loses its answer.
 std::vector<std::string> withhold_denied_answers(const RunState& state, RunOptions& options);

@@ -23,7 +23,6 @@
 #include "engine/cli/start/outdated_run.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/load.h"
-#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
@@ -65,15 +64,6 @@ void report_withheld(Context& context, const std::vector<std::string>& sentences
   for (const std::string& sentence : sentences) {
     context.err.write(sentence + "\n");
   }
-}
-
-/// Returns whether this checkout is not the only one that the run has used. A CI job that is
-/// repeated in one workspace thus gets the same result each time.
-bool has_left_first_directory(const RunOptions& options, const RunState& state) {
-  return state.directories.empty() ||
-         first_directory_id(state, state.directories.front()) !=
-             first_directory_id(state, state.directories.back()) ||
-         is_other_directory(options, state);
 }
 
 /// Returns why the run has failed, if a resume would only ask the same question again.
@@ -120,6 +110,7 @@ std::optional<int> RunStart::use_existing_run() {
       }
       continue;
     }
+    reject_stopped_run(*row, state);
     RunOptions options = options_of(*row);
     check_still_current(*row, state, options);
     const OutputFormat format = output_format(context_.arguments, true);
@@ -216,9 +207,12 @@ std::optional<int> RunStart::finish(const RunRow& row) {
   const bool has_failed = !is_submitted(state) && unanswered_conflicts(state).empty() &&
                           suspended_waits(state).empty() &&
                           !is_wait_over(state, context_.clock.now());
-  if (is_cancelled(state) || (ends_by_failure(state) && has_failed)) {
+  const bool is_replaced =
+      ends_by_failure(state) || (options_.cancel_on_failure && was_stopped_by_operator(state));
+  if (is_cancelled(state) || (is_replaced && has_failed)) {
     return cancel(row, kWasInterrupted);
   }
+  reject_stopped_run(row, state);
   if (options_.cancel_on_failure && has_failed && state.phase == RunPhase::failed &&
       other_commit_error(context_, store_, state, options_of(row))) {
     return cancel(row, kCancelledOnFailure);

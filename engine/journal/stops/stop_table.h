@@ -40,6 +40,7 @@ enum class StopKind : std::uint8_t {
   later_run,
   other_run,
   other_clone,
+  stopped_run,
   missing_file,
   missing_edit,
   unsaved_work,

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { KUBECONFIG } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 
 const STEPS = "step('build', function() effect 'build' end)\nstep('deploy', function() verify() effect 'deploy' end)";
 const helm = (options) => `step('s', function() require('helm').cluster { context = 'test', ${options} }:run { 'test', 'web' } end)`;
@@ -24,6 +25,20 @@ export default {
     },
     correct: (project) => project.write('excluded', ''),
     answers: [/--rerun search/, /--reuse search/],
+  },
+  stopped_run: {
+    async prepare(project, isHarmful) {
+      project.recipe(`step('wait', function() process.sh { 'touch ready; until [ -e go ]; do sleep 0.01; done', idempotent = true } end)
+        step('deploy', function() effect 'deploy' end)`);
+      const run = project.start(project.program, 'run', 'r.lua');
+      await waitUntil(() => project.exists('ready'), { process: run });
+      if (isHarmful) await project.exits(0, 'stop', '@last', '--now');
+      else run.child.kill();
+      await run.ended;
+      project.write('go', '');
+      return ['run', 'r.lua', '--continue'];
+    },
+    answers: [/^resume RUN$/m],
   },
   ignored_setting: {
     prepare(project, isHarmful) {
