@@ -87,8 +87,7 @@ Suggestions listed_answers(const RunState& state, const std::string& run,
 
 std::vector<Rollback> stopping_rollbacks(const RunState& state) {
   std::vector<Rollback> rollbacks = open_rollbacks(state);
-  std::erase_if(rollbacks,
-                [](const Rollback& one) { return !one.is_certain && one.question.empty(); });
+  std::erase_if(rollbacks, [](const Rollback& one) { return !one.stops_session(); });
   return rollbacks;
 }
 

@@ -80,7 +80,7 @@ std::vector<std::string> warning_lines(const RunState& state, std::size_t limit)
 std::vector<Notice> final_warnings(const RunState& state, bool is_quiet) {
   std::vector<Notice> warnings;
   for (const Rollback& rollback : recorded_rollbacks(state)) {
-    // After `mark` or `skip`, no step may have been left to ask about the run's rollback.
+    // With on_replay = 'reuse', no step may have been left to continue past the run's rollback.
     if (rollback.status == Rollback::Status::continued ||
         (rollback.failed.empty() && rollback.status != Rollback::Status::dismissed)) {
       warnings.push_back(

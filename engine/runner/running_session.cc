@@ -173,6 +173,9 @@ Task<void> RunningSession::run_recipe() {
     co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
+    if (run_->opened.resumed) {
+      RollbackWatch::of(parts_.session).resolve_remaining();
+    }
     lua::check_store_reads(parts_.session, parts_.host);
     check_payments_before_resending(parts_.session);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);

@@ -1,12 +1,24 @@
 #include "engine/journal/stops/open_conflicts.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
+#include "engine/journal/stops/rollbacks.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
+
+namespace {
+
+bool is_rollback_asked(const RunState& state, const std::string& step) {
+  return std::ranges::any_of(open_rollbacks(state), [&step](const Rollback& rollback) {
+    return rollback.status == Rollback::Status::asked && rollback.question == step;
+  });
+}
+
+}  // namespace
 
 std::vector<OpenConflict> conflicts_in_error(const Error& error) {
   std::vector<OpenConflict> conflicts;
@@ -41,6 +53,9 @@ std::vector<OpenConflict> unanswered_conflicts(const RunState& state) {
     const StepState* step = state.find_step(conflict.step);
     if (conflict.row().is_about_finished_work) {
       return step == nullptr || step->state == State::pending || state.cancel.has_value();
+    }
+    if (conflict.row().kind == StopKind::rollback && is_rollback_asked(state, conflict.step)) {
+      return false;
     }
     return step == nullptr ||
            (step->state != State::interrupted && step->state != State::unknown) ||

@@ -70,10 +70,20 @@ std::vector<Rollback> open_rollbacks(const RunState& state) {
   std::vector<Rollback> rollbacks = recorded_rollbacks(state);
   std::erase_if(rollbacks, [&state](const Rollback& rollback) {
     return state.finished || state.cancel || rollback.status == Rollback::Status::dismissed ||
-           is_only_replayed(state, rollback.failed) ||
+           (is_only_replayed(state, rollback.failed) && !is_bypassed(state, rollback)) ||
            is_only_replayed(state, rollback.continued_at);
   });
   return rollbacks;
+}
+
+bool is_bypassed(const RunState& state, const Rollback& rollback) {
+  for (std::string_view path = rollback.failed; !path.empty(); path = parent_path(path)) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && has_operator_decision(*step) && has_result(step->state)) {
+      return rollback.stops_session() && !is_under(rollback.step, path);
+    }
+  }
+  return false;
 }
 
 bool is_only_replayed(const RunState& state, std::string_view path) {

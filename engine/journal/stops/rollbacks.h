@@ -32,6 +32,7 @@ struct Rollback {
   std::string question{};
   std::string reacting_steps{};  ///< those that made `effects`, if the run had failed
 
+  bool stops_session() const { return is_certain || !question.empty(); }
   /// Returns a sentence that names the two steps, or the calls within one step.
   std::string text() const;
   /// Returns a sentence without arguments, which a notification may contain.
@@ -44,6 +45,10 @@ void record_rollback(Journal& journal, const Rollback& rollback);
 std::vector<Rollback> recorded_rollbacks(const RunState& state);
 /// Returns those that the next session stops at, asks about or warns of.
 std::vector<Rollback> open_rollbacks(const RunState& state);
+
+/// Returns whether an operator has skipped or marked the step whose next attempt would have asked
+/// about the rollback. That is no answer if the change belongs to an earlier step.
+bool is_bypassed(const RunState& state, const Rollback& rollback);
 
 /// Returns whether the step, or a step around it, has a recorded end.
 bool is_only_replayed(const RunState& state, std::string_view path);

@@ -18,9 +18,13 @@ namespace {
 
 /// The calls that followed a call in its attempt.
 struct Reaction {
-  std::vector<std::string> effects;  ///< those that finished, or were interrupted
+  std::vector<std::string> effects;  ///< those that have or may have acted
   bool ends_with_effect = false;     ///< so no later read can have caused a `fail`
 };
+
+bool has_exited(const replay::TracedCall& failed) {
+  return failed.end.value.is_object() && Error::from_json(failed.end.value).detail.contains("exit");
+}
 
 Reaction reaction_to(const RunState& state, const StepChanges& changes, const std::string& step,
                      const replay::Trace& trace, const replay::TracedCall& cause) {
@@ -38,8 +42,10 @@ Reaction reaction_to(const RunState& state, const StepChanges& changes, const st
       continue;
     }
     reaction.ends_with_effect = call.type != replay::CallClass::read;
-    if (call.is_effect() && !rewritten.contains(call.target) &&
-        status_of(state, step, call) != replay::CallStatus::failed) {
+    // A failed command may have taken effect. At the site of the cause, it is only a retry.
+    const bool may_have_acted = status_of(state, step, call) != replay::CallStatus::failed ||
+                                (call.site != cause.site && has_exited(call));
+    if (call.is_effect() && !rewritten.contains(call.target) && may_have_acted) {
       const CallState* once = once_call_of(state, step, call);
       reaction.effects.push_back(once == nullptr ? call.name() : call_command(*once));
     }
@@ -66,6 +72,15 @@ bool has_rollback_since(const RunState& state, const std::string& failed, Sequen
   return std::ranges::any_of(recorded_rollbacks(state), [&](const Rollback& rollback) {
     return rollback.failed == failed && rollback.failure >= failure;
   });
+}
+
+ReplayConflict question_about(const Rollback& rollback, bool rewinds) {
+  return {.kind = StopKind::rollback,
+          .call = rollback.effects,
+          .text = rollback.summary(),
+          .can_reuse = !rollback.is_certain,
+          .rewind_to = rewinds ? rollback.restart : "",
+          .headline = rollback.text()};
 }
 
 }  // namespace
@@ -243,7 +258,8 @@ void RollbackWatch::resolve(Attempt& attempt) {
     return;
   }
   for (auto rollback = undecided_.begin(); rollback != undecided_.end();) {
-    if (rollback->failed.empty() || rollback->failed == attempt.path) {
+    if (rollback->failed.empty() || rollback->failed == attempt.path ||
+        is_bypassed(session_.state(), *rollback)) {
       decide(attempt, *rollback);
       rollback = undecided_.erase(rollback);
     } else {
@@ -283,6 +299,25 @@ void RollbackWatch::resolve_bypassed_failures(Attempt& attempt) {
   }
 }
 
+void RollbackWatch::resolve_remaining() {
+  for (Rollback& rollback : open_rollbacks(session_.state())) {
+    const bool is_earlier_change =
+        rollback.failed.empty() || !is_under(rollback.step, rollback.failed);
+    if (!rollback.stops_session() || !is_earlier_change) {
+      continue;
+    }
+    rollback.status = Rollback::Status::asked;
+    rollback.question = rollback.question.empty() ? rollback.step : rollback.question;
+    record_rollback(session_.journal, rollback);
+    ReplayConflict conflict = question_about(rollback, true);
+    conflict.step = rollback.question;
+    Error error(Code::replay_conflict, conflict.text, {}, conflict_fields_json(conflict));
+    error.path = conflict.step;
+    session_.open_conflicts.push_back(std::move(conflict));
+    throw SessionStop(RunPhase::unknown, error);
+  }
+}
+
 std::optional<Rollback> RollbackWatch::interrupted_rollback(const Attempt& attempt) const {
   const RunState& state = session_.state();
   const replay::Trace& trace = attempt.replay->trace;
@@ -315,12 +350,7 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
     rollback.question = attempt.path;
     record(Status::asked);
     const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
-    conflicts.ask_about_rollback({.kind = StopKind::rollback,
-                                  .call = rollback.effects,
-                                  .text = rollback.summary(),
-                                  .can_reuse = !rollback.is_certain,
-                                  .rewind_to = rewinds ? rollback.restart : "",
-                                  .headline = rollback.text()});
+    conflicts.ask_about_rollback(question_about(rollback, rewinds));
   }
   rollback.question.clear();
   rollback.continued_at = attempt.path;

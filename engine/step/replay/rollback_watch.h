@@ -44,6 +44,9 @@ class RollbackWatch {
   /// Does the same when the body has succeeded without reaching a call that failed in an
   /// interrupted attempt, as after a correction of the call's arguments.
   void resolve_bypassed_failures(Attempt& attempt);
+  /// Asks about a rollback that no attempt has resolved, as after a skip of the last step. Call it
+  /// before the run succeeds. Throws SessionStop.
+  void resolve_remaining();
   /// Returns a possible rollback by an interrupted attempt that is not recorded yet.
   std::optional<Rollback> interrupted_rollback(const Attempt& attempt) const;
 

@@ -1,0 +1,63 @@
+// Neither a skip nor a failure of the rollback itself hides a possible rollback.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { StopProject } from './cases.mjs';
+
+const DEPLOY = "step('deploy', function() effect 'v2' end)";
+const RECIPES = {
+  on_fail: `on_fail(function() effect 'v1' end)\n${DEPLOY}\nstep('check', verify)`,
+  'the step': `${DEPLOY}\nstep('check', function() if not pcall(verify) then effect 'v1' fail 'unhealthy' end end)`,
+};
+const ANNOUNCE = "\nstep('announce', function() effect 'announce' end)";
+
+for (const [name, recipe] of Object.entries(RECIPES)) {
+  for (const [decision, rest] of [[['skip', '@last', 'check'], ''], [['mark', '@last', 'check', 'done'], ANNOUNCE]]) {
+    test(`after a rollback by ${name}, ${decision[0]} leaves the question open, and both printed resumes answer it`, async (t) => {
+      for (const [flag, expected] of [['--reuse', ['v2', 'v1']], ['--from', ['v2', 'v1', 'v2']]]) {
+        const project = new StopProject(t);
+        await project.fails(recipe + rest);
+        await project.exits(0, ...decision, '--reason', 'flaky');
+        await project.exits(11, 'resume');
+        const output = await project.exits(11, 'resume');
+        assert.match(output, /may have rolled back step "deploy"/);
+        assert.deepEqual(project.lines('effects'), ['v2', 'v1']);
+        const [, command] = output.match(new RegExp(`runbook (resume \\S+ ${flag} .*)`));
+        await project.exits(0, ...command.split(' '));
+        assert.deepEqual(project.lines('effects'), rest ? [...expected, 'announce'] : expected);
+      }
+    });
+  }
+}
+
+test('a skip of the step that made and reverted the change needs no other answer', async (t) => {
+  const project = new StopProject(t);
+  await project.fails("step('deploy', function() effect 'v2' if not pcall(verify) then effect 'v1' fail 'unhealthy' end end)");
+  await project.exits(0, 'skip', '@last', 'deploy', '--reason', 'not today');
+  await project.exits(0, 'resume');
+});
+
+test('a rollback command that fails may have taken effect', async (t) => {
+  for (const isIdempotent of [true, false]) {
+    const project = new StopProject(t);
+    await project.fails(`${DEPLOY}\nstep('check', function()
+      if not pcall(verify) then
+        process.run { 'sh', '-c', 'echo v1 >>effects; false', idempotent = ${isIdempotent} }
+        fail 'unhealthy'
+      end
+    end)`);
+    await project.exits(11, 'resume');
+    assert.match(await project.exits(11, 'resume', '--repeat', 'check'), /may have rolled back step "deploy"/);
+  }
+});
+
+test('the failed attempts of a retry loop are no rollback', async (t) => {
+  const project = new StopProject(t);
+  await project.fails(`${DEPLOY}\nstep('notify', function()
+    for _ = 1, 2 do
+      if pcall(process.sh, { 'test -e online', idempotent = true }) then return end
+    end
+    fail 'offline'
+  end)`);
+  await project.exits(0, 'resume');
+});
