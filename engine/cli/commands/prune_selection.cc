@@ -19,6 +19,7 @@
 #include "engine/io/loop.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/pseudo_run.h"
+#include "engine/journal/records/secret_records.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/service/service.h"
@@ -42,6 +43,9 @@ constexpr KeepReason kKeptSuperseding{"supersedes",
                                       "stops an older unfinished run from blocking its recipe"};
 constexpr KeepReason kKeptSchedule{"schedule", "holds the files of a schedule"};
 constexpr KeepReason kKeptKey{"key", "a generated key was never downloaded"};
+constexpr KeepReason kKeptGenerated{
+    "generated_secret",
+    "may have the only copy of a generated secret (remove with --include-keys)"};
 constexpr KeepReason kKeptSecrets{"secrets", "kept secrets (--keep-secrets)"};
 constexpr KeepReason kKeptDamaged{"damaged", "damaged journal (remove with --include-damaged)"};
 
@@ -111,6 +115,10 @@ class PruneJudge {
     } catch (const Error& error) {
       entry.kept = &kKeptInaccessible;
       entry.problem = error.message;
+    }
+    if (entry.kept == nullptr && entry.has_secrets && !policy_.include_keys && state &&
+        kGeneratedSecret.exists(*state)) {
+      entry.kept = &kKeptGenerated;
     }
     return entry;
   }

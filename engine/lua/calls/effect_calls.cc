@@ -7,7 +7,6 @@
 
 #include "engine/base/id.h"
 #include "engine/base/numbers/hash.h"
-#include "engine/journal/records/secret_records.h"
 #include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/partial_load.h"
@@ -316,7 +315,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     co_return unusable_record(unusable);
   }
   try {
-    secrets_.keep_and_log(call, result);
+    secrets_.keep_and_log(call, asked->primitive.name, result);
   } catch (const Error& error) {  // the secret may stand anywhere in it: nothing is recorded
     co_return unusable_record({error, Json::object()});
   }

@@ -13,7 +13,7 @@ export const JOB = `local p = recipe { params = { tag = param.string {} } }
 step('work', { undo = function() end }, function()
   require('fs').write('note.txt', 'CONTENT-' .. p.tag)
   attach('note.txt')
-  require('crypto').random { 24, keep = 'password' }
+  require('process').run { 'cat', '/proc/sys/kernel/random/uuid', reads = true, keep = 'password' }
   require('process').run { 'seq', '1000', reads = true }
 end)`;
 

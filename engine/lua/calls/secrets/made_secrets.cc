@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <functional>
 #include <iterator>
 #include <sstream>
@@ -12,6 +13,7 @@
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/secret_records.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/secrets/kept_fingerprints.h"
 #include "engine/lua/calls/secrets/kept_secrets.h"
@@ -155,8 +157,13 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
   save();
 }
 
-void MadeSecrets::keep_and_log(LiveCall& call, Json& result) {
+void MadeSecrets::keep_and_log(LiveCall& call, const std::string& primitive, Json& result) {
+  const std::size_t known_secrets = file_.values().size();
   keep_produced(call.options(), result);
+  if (file_.values().size() > known_secrets &&
+      (!call.intents().empty() || primitive == "crypto.random")) {
+    session_.journal.append(kGeneratedSecret.event(true));
+  }
   if (!call.keeps() || !result.is_object() || call.options().value("quiet", false)) {
     return;
   }

@@ -46,8 +46,8 @@ class MadeSecrets {
   /// recorded yet, since the values must be known before.
   void keep_produced(const Json& options, Json& result);
   /// Calls keep_produced(). If `keep` has only field rules (secret_fields.h), then logs the output,
-  /// which was held back until its secrets were known.
-  void keep_and_log(LiveCall& call, Json& result);
+  /// which was held back until its secrets were known. Records whether the call has generated one.
+  void keep_and_log(LiveCall& call, const std::string& primitive, Json& result);
   /// Makes a secret of each text in a result that was computed from secrets, unless it is empty,
   /// and returns the result with their placeholders. Equal texts have the same. Keys and numbers
   /// stay. Fails as keep() does.
