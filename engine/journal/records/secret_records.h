@@ -20,7 +20,7 @@ inline constexpr records::RunRecord<bool> kUnstoredSecret{"later sources", "unst
 /// `true`: crypto.random or a once call has kept a secret, of which the run may have the only copy.
 inline constexpr records::RunRecord<bool> kGeneratedSecret{"later sources", "generated secret"};
 
-/// Of a step: the session in which its command read the state directory; 0 after --reuse.
-inline constexpr records::ScopedRecord<std::uint32_t> kStoreRead{"later sources", "store read"};
+/// Of a step: its command has read the state directory. `true` after --reuse.
+inline constexpr records::ScopedRecord<bool> kStoreRead{"later sources", "store read"};
 
 }  // namespace runbook
