@@ -28,8 +28,7 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
      "--approve --step --until --allow-unknown-step --paths --timeout --grace --cancel-on-failure "
      "--rerun --reuse --repeat --limit --retry-failed --accept-new --host-gone --accept-files "
      "--restore-files --accept-changes --from --same --new --removed --may-change --keep --except "
-     "--include-failed "
-     "--despite -P -p --here --on --update --mocks --dry-run *"},
+     "--include-failed --despite -P -p --here --on --update --mocks --dry-run *"},
     {CommandUse::new_values, "", "-P -p --mocks *"},
     {CommandUse::after_session, "",
      "--approve --step --until --allow-unknown-step --timeout --grace --cancel-on-failure --reuse "

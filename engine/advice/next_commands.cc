@@ -8,6 +8,7 @@
 #include "engine/advice/command_scanner.h"
 #include "engine/advice/conflict_answers.h"
 #include "engine/advice/decision_commands.h"
+#include "engine/advice/failed_script.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
@@ -52,6 +53,9 @@ Suggestions steps_for_cancelled(const RunState& state, const std::string& run, R
   const bool has_failed_handler = failed != nullptr && is_under(failed->path, "finally");
   Suggestions steps{{"resume", run, "continues the cancellation"}};
   if (has_failed_handler) {
+    if (Suggestions answers = answers_for_failed_script(state, run); !answers.empty()) {
+      steps = std::move(answers);
+    }
     const bool fails_again = Error::from_json(state.error).detail.contains("replayed");
     steps.insert(fails_again ? steps.begin() : steps.end(), corrected);
     std::ranges::move(steps_for_failed(*failed, run), std::back_inserter(steps));
@@ -133,6 +137,12 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
     return {{way_on.empty() ? "resume" : way_on, other,
              "finishes the run that holds the lock; then resume this run"},
             {"cancel", other, "cancels the run that holds the lock; then resume this run"}};
+  }
+  if (error.code == Code::store_was_read && state.find_step(error.path) != nullptr) {
+    return {rerun_suggestion(state, run, {error.path},
+                             "after you have excluded the directory: repeats the step"),
+            continuation(state, run, "if the output has no copy of the secrets: continues")
+                .with("--reuse", error.path)};
   }
   if (error.code == Code::service_gone) {
     const std::vector<std::string> starters = names_in(error, "started_by");

@@ -43,9 +43,6 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
     const StepState* step = state.find_step(warning.step);
     return step == nullptr ? std::uint32_t{0} : step->index;
   });
-  for (const std::string& finding : recorded_findings(state)) {
-    warnings.push_back({.step = "", .kind = "check", .call = "", .text = finding});
-  }
   return warnings;
 }
 
@@ -68,7 +65,7 @@ std::vector<std::string> warning_lines(const RunState& state, std::size_t limit)
 std::vector<Notice> final_warnings(const RunState& state, bool is_quiet) {
   std::vector<Notice> warnings;
   for (const Rollback& rollback : recorded_rollbacks(state)) {
-    // After `mark` or `skip`, no step may have been left to ask about the run's rollback.
+    // With on_replay = 'reuse', no step may have been left to continue past the run's rollback.
     if (rollback.status == Rollback::Status::continued ||
         (rollback.failed.empty() && rollback.status != Rollback::Status::dismissed)) {
       warnings.push_back(

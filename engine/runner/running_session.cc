@@ -10,6 +10,7 @@
 #include "engine/journal/step_titles.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/file_recorder.h"
+#include "engine/lua/calls/store_reads.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/conflict_prompt.h"
@@ -52,6 +53,7 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
       run_(std::move(run)),
       parts_(run_->parts) {
   dialog_ = std::make_unique<OperatorDialog>(parts_, context.reporter);
+  dialog_->outline = options.outline;
   questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
   confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
   until_ = std::make_unique<UntilLimit>(parts_.session, options);
@@ -70,7 +72,7 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
 SessionResult RunningSession::run(std::vector<ContextDifference> differences) {
   differences_ = std::move(differences);
   const bool was_cancelled = is_cancelled(parts_.journal.state());
-  stops_.emplace(parts_, context_.reporter, options_.timeout);
+  stops_.emplace(parts_, context_.reporter, options_.timeout, [this] { stopper_->hang_up(); });
   parts_.loop.spawn(drive());
   parts_.loop.run();
   const bool was_stopped = stops_->stopped();
@@ -159,6 +161,7 @@ Task<void> RunningSession::drive_recipe() {
   }
   listen();
   co_await wait_for_dead_session();
+  lua::accept_store_reads(parts_.session);
   take_rollback_answers(parts_.session);
   co_await run_recipe();
   co_await run_endings(parts_, run_->globals, result_.report);
@@ -171,6 +174,10 @@ Task<void> RunningSession::run_recipe() {
     co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
+    if (run_->opened.resumed) {
+      RollbackWatch::of(parts_.session).resolve_remaining();
+    }
+    lua::check_store_reads(parts_.session, parts_.host);
     ask_about_work_at_end(parts_.session);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);

@@ -21,7 +21,6 @@
 #include "engine/io/process/process_table.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/submission.h"
@@ -59,21 +58,6 @@ event::ValueRecorded completed_inputs(event::RunCreated created, const Inputs& i
   return records::kCompletedInputs.event({{"parameters", created.parameters},
                                           {"sources", created.sources},
                                           {"secrets", created.secrets}});
-}
-
-/// Replaces the findings of earlier sessions, so that a warning ends with its repair.
-void record_findings(EngineParts& parts, const RunOptions& options) {
-  if (!options.check_recipe) {  // a quiet session cannot tell whether they were repaired
-    return;
-  }
-  const std::vector<std::string> recorded = recorded_findings(parts.journal.state());
-  const RecipeCheck check = options.check_recipe(options, recorded);
-  for (const std::string& warning : check.warnings) {
-    parts.session.warn("recipe_mistake", ForeignText{warning});
-  }
-  if (check.warnings != recorded) {
-    parts.journal.append(kFindingsRecord.event(check.warnings));
-  }
 }
 
 /// Returns the value of kStartArguments; nothing if it would be too long to print.
@@ -138,14 +122,6 @@ void record_same_directory(Journal& journal, const RunOptions& options, const st
   const std::string previous = first_directory_id(state, state.directories.back());
   if (previous != first_directory_id(state, id) && is_directory_of(options, state.session)) {
     journal.append(records::kSameDirectory.event(previous, id));
-  }
-}
-
-void record_root_warning(EngineParts& parts, const RunOptions& options) {
-  if (!options.root_warning.empty()) {
-    const std::string text = parts.vault.conceal(options.root_warning);
-    record_replay_warning(parts.journal,
-                          {.step = {}, .kind = "project_root", .call = {}, .text = text}, 0);
   }
 }
 
@@ -259,7 +235,6 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   }
   record_kubeconfig_target(parts);
   record_parameter_files(journal, inputs.recorded_files, options);
-  record_root_warning(parts, options);
   record_titles(parts, options, journal.state().created.recipe);
   const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
   if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {
@@ -272,9 +247,6 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   for (const std::string& name : inputs.late) {
     journal.append(
         records::kParameter.event(parts.vault.to_references(inputs.values.at(name)), name));
-  }
-  if (options.purpose == Purpose::run) {
-    record_findings(parts, options);
   }
 }
 

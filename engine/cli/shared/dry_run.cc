@@ -109,6 +109,7 @@ int plan_new_run(Context& context) {
   RunOptions options = session_options(arguments, project);
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
                                context.modules);
+  reject_ambiguous_root(arguments, options);
   const std::unique_ptr<Store> store =
       has_store(project) ? open_store(project, OpenMode::read_only) : make_memory_store();
   resolve_step_titles(options, context, *store);
@@ -155,9 +156,7 @@ int report_plan(Context& context, Store& store, RunOptions options) {
     context.out.guard_commands();
     context.err.guard_commands();
   }
-  if (!is_output(arguments, "quiet")) {
-    enable_run_check(options, context.modules);
-  }
+  enable_run_check(options, context);
   PlanRequest request{context.clock, store, context.modules, std::move(options),
                       arguments.has("fork")};
   request.annotations = checker_definitions;

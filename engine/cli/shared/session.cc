@@ -265,12 +265,11 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   const StateOption state_option =
       context.state_option.for_run(options.run, continuation_of(options.purpose));
   const OutputFormat format = output_format(context.arguments, true);
-  if (format != OutputFormat::quiet) {
-    enable_run_check(options, context.modules);
-  }
+  enable_run_check(options, context);
   enable_outline(options, context.modules);
   options.expected_steps =
       expected_steps_finder(options.project(), options.recipe, context.modules);
+  enable_outline(options, context.modules);
   const auto add_details = [&](const std::string& run, std::vector<OpenConflict>& conflicts) {
     load_conflict_details(conflicts, run_folder(project, run),
                           placement.is_remote() ? store.shared() : nullptr);

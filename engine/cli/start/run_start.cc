@@ -105,6 +105,7 @@ std::optional<int> RunStart::use_existing_run() {
       }
       continue;
     }
+    reject_stopped_run(*row, state);
     RunOptions options = options_of(*row);
     check_still_current(*row, state, options);
     const OutputFormat format = output_format(context_.arguments, true);
@@ -201,13 +202,16 @@ std::optional<int> RunStart::finish(const RunRow& row) {
   const bool has_failed = !is_submitted(state) && unanswered_conflicts(state).empty() &&
                           suspended_waits(state).empty() &&
                           !is_wait_over(state, context_.clock.now());
-  if (is_cancelled(state) || (ends_by_failure(state) && has_failed)) {
+  const bool is_replaced =
+      ends_by_failure(state) || (options_.cancel_on_failure && was_stopped_by_operator(state));
+  if (is_cancelled(state) || (is_replaced && has_failed)) {
     return cancel(row, kWasInterrupted);
   }
   if (options_.cancel_on_failure && options_.once_for.empty() &&
       is_blocked_by_file(state, row.id)) {
     return cancel(row, kBlockedByFile, true);
   }
+  reject_stopped_run(row, state);
   if (options_.cancel_on_failure && has_failed && state.phase == RunPhase::failed &&
       other_commit_error(context_, store_, state, options_of(row))) {
     return cancel(row, kCancelledOnFailure);

@@ -13,11 +13,6 @@ namespace runbook {
 
 class Journal;
 
-/// The checker's findings in the latest session. replay_warnings() ends with them.
-inline constexpr records::RunRecord<std::vector<std::string>> kFindingsRecord{"later sources",
-                                                                              "findings"};
-std::vector<std::string> recorded_findings(const RunState& state);
-
 struct ReplayWarning {
   std::string step, kind, call, text;
 

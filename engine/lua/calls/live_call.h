@@ -120,6 +120,7 @@ class LiveCall final : public Call, public PaymentHistory {
   std::unique_ptr<DeploymentLog> deployments_;
   std::shared_ptr<CommandReads> reads_;  ///< while they are observed
   std::shared_ptr<void> running_;        ///< see InputTracker::begin_running_call()
+  int earlier_store_reads_ = 0;
   std::vector<std::shared_ptr<Leases::Held>> held_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
   std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()

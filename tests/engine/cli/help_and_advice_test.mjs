@@ -36,7 +36,7 @@ test('a failed check suggests neither skip nor mark', async (t) => {
     "step('s', function() assert(false, 'unhealthy') end)",
     "step('s', function() process.run { 'false', reads = true } end)",
     "step('s', { reads = true }, function() process.run { 'false' } end)",
-    "wait_until('s', { timeout = '1ms' }, function() end)",
+    "wait_until('s', { timeout = '1ms' }, function() return false end)",
     "each('s', { 1 }, { batches = 1, check = function() process.run { 'false' } end }, function() end)",
   ]) {
     const { output } = await expectExit(withRecipe(t, recipe).runbook('run', 'r.lua'), 1, /Next:.*\n.*\n +runbook resume/);
@@ -65,7 +65,7 @@ test('at a terminal, a mistyped exclusion stops before the loop, and can be corr
   await terminal.exits(2);
   assert.match(terminal.screen, /RB1224[^]*Next:.*\n.*\n +.*--limit PATTERN/);
   assert.ok(!project.exists('web-us'));
-  await expectExit(project.runbook('resume', '--limit', '!db-primary'), 0);
+  await expectExit(project.runbook('resume', '--limit', '!db-primar[y]'), 0);
   assert.deepEqual([project.exists('web-us'), project.exists('db-primary')], [true, false]);
 });
 
@@ -80,15 +80,16 @@ test('exclusions without a comma stop before the loop, and can be corrected', as
     const project = withRecipe(t, LOOPS);
     await expectExit(project.runbook('run', 'r.lua', '--limit', limit), 2, /RB1224[^]*Next:.*\n.*\n +.*--limit PATTERN/);
     assert.ok(!project.exists('web-us'));
-    await expectExit(project.runbook('resume', '--limit', '!db-primary'), 0);
+    await expectExit(project.runbook('resume', '--limit', '!db-primar[y]'), 0);
     assert.deepEqual([project.exists('web-us'), project.exists('db-primary')], [true, false]);
   }
 });
 
-test('an exclusion may belong to another loop', async (t) => {
-  for (const limit of ['!web2,!web-eu,!db-primary', '!web-u[s]']) {
+test('an exclusion may belong to an earlier loop, or to a later one if it has brackets', async (t) => {
+  for (const limit of ['!web[2],!web-eu', '!web-u[s]']) {
     await expectExit(withRecipe(t, LOOPS).runbook('run', 'r.lua', '--limit', limit), 0, /matches none/);
   }
+  await expectExit(withRecipe(t, LOOPS).runbook('run', 'r.lua', '--limit', '!web2'), 2, /excludes no item of first/);
 });
 
 test('a missing profile names the runbook.yaml that was passed over', async (t) => {
@@ -106,7 +107,7 @@ test('hints name the actual mistake', async (t) => {
   for (const [recipe, exit, hint] of [
     ["each('s', { 'a', 'a' }, function() end)", 3, /remove the duplicate/],
     ["step('s', function() require('fs').write('missing/file', '') end)", 1, /parents = true/],
-    ["sleep '50ms'", 2, /pass both arguments/],
+    ["sleep '50ms' -- runbook: ignore", 2, /pass both arguments/],
     ["recipe { needs = { ctl = '>=3' } }", 40, /has no --version option/],
   ]) {
     const project = withRecipe(t, recipe);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { KUBECONFIG } from '../../../support/project.mjs';
+import { waitUntil } from '../../../support/wait.mjs';
 
 const STEPS = "step('build', function() effect 'build' end)\nstep('deploy', function() verify() effect 'deploy' end)";
 const helm = (options) => `step('s', function() require('helm').cluster { context = 'test', ${options} }:run { 'test', 'web' } end)`;
@@ -14,6 +15,30 @@ export default {
       return args;
     },
     answers: [/--may-change PGDATABASE/],
+  },
+  read_of_store: {
+    prepare(project, isHarmful) {
+      project.recipe(`step('generate', function() return require('crypto').random { keep = 'password' } end)
+        step('search', function() process.sh { 'test -e excluded || grep -rc x ${isHarmful ? '.' : 'r.lua'} >/dev/null', reads = true } end)
+        step('publish', function() effect 'publish' end)`);
+      return ['run', 'r.lua'];
+    },
+    correct: (project) => project.write('excluded', ''),
+    answers: [/--rerun search/, /--reuse search/],
+  },
+  stopped_run: {
+    async prepare(project, isHarmful) {
+      project.recipe(`step('wait', function() process.sh { 'touch ready; until [ -e go ]; do sleep 0.01; done', idempotent = true } end)
+        step('deploy', function() effect 'deploy' end)`);
+      const run = project.start(project.program, 'run', 'r.lua');
+      await waitUntil(() => project.exists('ready'), { process: run });
+      if (isHarmful) await project.exits(0, 'stop', '@last', '--now');
+      else run.child.kill();
+      await run.ended;
+      project.write('go', '');
+      return ['run', 'r.lua', '--continue'];
+    },
+    answers: [/^resume RUN$/m],
   },
   ignored_setting: {
     prepare(project, isHarmful) {
@@ -100,19 +125,27 @@ export default {
   },
   ambiguous_root: {
     async prepare(project, isHarmful) {
-      await project.sh(`mkdir .runbook; git init -q inner; ${isHarmful ? '' : 'mkdir inner/.runbook'}`);
+      project.recipe('');
+      await project.exits(0, 'run', 'r.lua');
+      await project.sh(`git init -q inner; ${isHarmful ? '' : 'mkdir inner/.runbook'}`);
       project.enter('inner');
       project.recipe("step('build', function() effect 'build' end)");
       return ['run', 'r.lua'];
     },
+    async otherAnswer(project) {
+      const [keepsOuterRoot] = (await project.exits(12, 'run', 'r.lua')).match(/mkdir .*/);
+      await project.sh(keepsOuterRoot);
+      await project.exits(0, 'run', 'r.lua');
+      assert.ok(!project.exists('.runbook'));
+    },
   },
   mistyped_limit: {
     prepare(project, isHarmful) {
-      project.recipe("each('restart', { 'frontend', 'database' }, { limit = true }, effect)");
-      return ['run', 'r.lua', '--limit', isHarmful ? '!databse' : '!retired'];
+      project.recipe("each('restart', { 'frontend', 'db01' }, { limit = true }, effect)");
+      return ['run', 'r.lua', '--limit', isHarmful ? '!db1' : '!db[1]'];
     },
     async otherAnswer(project) {
-      await project.exits(0, 'resume', '--limit', '!database');
+      await project.exits(0, 'resume', '--limit', '!db01');
       assert.deepEqual(project.lines('effects'), ['frontend']);
     },
   },
