@@ -176,7 +176,8 @@ function Program:module(name, call)
     return shape
   end
   shapes.mark(shape, 'unknown')
-  if call.place ~= 'guarded' then
+  local builtin = name:match '^runbook%.([^.]+)' -- a built-in module that a library may override, or a file of it
+  if call.place ~= 'guarded' and not self.host.modules[builtin] then
     self:report_name(call.file, call.trees[1], 'RB0204', ('module "%s" not found'):format(name), self.host.modules,
       'to list the modules, run: runbook explain')
   end

@@ -8,13 +8,12 @@
 #include "engine/base/error.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/parameter_records.h"
 #include "engine/session/context/variables.h"
 #include "engine/session/parameter_sources.h"
 
 namespace runbook {
 namespace {
-
-constexpr records::RunRecord<bool> kKeptChildParameter{"later sources", "kept parameter "};
 
 void add_child_parameters(std::vector<std::string>& names, const RunState& state) {
   for (const auto& child : records::kChildCall.all(state)) {
@@ -58,7 +57,8 @@ std::set<std::string> changes_allowed(const RunState& state, const RunOptions& o
 
 bool is_kept_child_parameter(const RunState& state, const RunOptions& options,
                              const std::string& name) {
-  return std::ranges::count(options.keep, name) > 0 || kKeptChildParameter.exists(state, name);
+  return std::ranges::count(options.keep, name) > 0 ||
+         records::kKeptChildParameter.exists(state, name);
 }
 
 void allow_changes(Header& header, const RunState& state, const RunOptions& options) {
@@ -105,7 +105,7 @@ void record_allowed_changes(Journal& journal, const RunOptions& options,
   }
   for (const std::string& name : options.keep) {
     if (!parameters.contains(name)) {  // the context lacks a called recipe's parameters
-      journal.append(kKeptChildParameter.event(true, name));
+      journal.append(records::kKeptChildParameter.event(true, name));
     }
   }
 }

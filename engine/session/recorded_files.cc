@@ -13,14 +13,13 @@
 #include "engine/base/path.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/journal/records/input_records.h"
-#include "engine/journal/records/record.h"
+#include "engine/journal/records/parameter_records.h"
 
 namespace runbook {
 namespace {
 
-/// Each path, and its status change time in nanoseconds if that was the run's own edit.
-using FileList = std::vector<std::pair<std::string, std::string>>;
-constexpr records::RunRecord<FileList> kParameterFiles{"later sources", "parameter files"};
+using records::FileList;
+using records::kParameterFiles;
 
 std::int64_t last_change(const std::string& path) {
   struct stat status {};

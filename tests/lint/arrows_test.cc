@@ -131,9 +131,9 @@ const std::map<std::string, Folders> kLibraries = {
 
 /// Families of modules that build on others; all others stand alone.
 const std::map<std::string, Folders> kModuleArrows = {
-    {"compose", {"docker"}}, {"devspace", {"helm"}}, {"hardhat", {"eth"}},
-    {"helm", {"kubectl"}},   {"http", {"fs"}},       {"process", {"fs"}},
-    {"systemd", {"ssh"}},    {"template", {"fs"}},   {"safe", {"eth", "state"}}};
+    {"compose", {"docker"}}, {"devspace", {"helm"}},    {"hardhat", {"eth"}}, {"helm", {"kubectl"}},
+    {"http", {"fs"}},        {"process", {"fs"}},       {"ssh", {"process"}}, {"systemd", {"ssh"}},
+    {"template", {"fs"}},    {"safe", {"eth", "state"}}};
 
 /// What every module in Lua may require by its bare name: no library of a project replaces these.
 const Folders kForAll = {"crypto",  "data",    "fs",   "http", "json",

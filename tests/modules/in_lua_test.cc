@@ -122,7 +122,7 @@ TEST_CASE("Its comments may stand close to the dashes, as many editors write the
   }
   library.folder.write("lib/shelf.lua", close);
   const Ran ran = library.run("step('put', function() shelf.put('Emma', { onn = 'a' }) end)\n");
-  CHECK(ran.exit == 1);
+  CHECK(ran.exit == 3);
   CHECK_THAT(ran.err, ContainsSubstring("did you mean on?"));
 }
 
@@ -185,7 +185,7 @@ TEST_CASE("A call is named after a module that can be asked", "[in_lua]") {
                std::pair("fs.write", "is the name of another primitive"));
   const Ran ran =
       library.run("step('take', function()\n  require('process').run { 'touch', 'taken', as = '" +
-                  std::string(name) + "' }\nend)\n");
+                  std::string(name) + "' } -- runbook: ignore\nend)\n");
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring(said));
   CHECK_FALSE(std::filesystem::exists(library.folder.path() / "taken"));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/utf8.h"
@@ -32,7 +33,8 @@ std::string InputTracker::outside_name(const std::string& path) const {
   std::error_code absent;
   if (!baseline_->earlier || !is_utf8(full.native()) || contains_file(project_.root) ||
       contains_file(project_.runs) || contains_file("/proc") || contains_file("/sys") ||
-      contains_file("/dev") || !std::filesystem::is_regular_file(full, absent)) {
+      contains_file("/dev") || is_installed(full) ||
+      !std::filesystem::is_regular_file(full, absent)) {
     return {};
   }
   return contains_file(git_work_tree(project_.root)) ? full.lexically_relative(project_.root)

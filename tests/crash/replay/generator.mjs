@@ -9,12 +9,12 @@ export const INITIAL_FILES = { a: 'A', b: 'B', c: 'C', flag: 'F', 'out/x': 'X', 
 const PRELUDE = `local fs, process, state = require 'fs', require 'process', require 'state'
 local passes, reached = setup(function() return process.run { 'cat', 'faults/points', reads = true, decode = 'json' }.value end), {}
 local function point(id)
-  reached[#reached + 1] = id
+  reached[#reached + 1] = id -- runbook: ignore
   passes[id] = (passes[id] or -1) - 1
   if passes[id] == -1 then fail { 'injected at ' .. id, transient = true } end
 end
 local function command(id, script, value)
-  reached[#reached + 1] = id
+  reached[#reached + 1] = id -- runbook: ignore
   local class = id:match '%a+'
   return { 'sh', 'command.sh', id, script, value or '', reads = class == 'read' or nil, idempotent = class == 'set' or nil }
 end`;

@@ -118,6 +118,6 @@ TEST_CASE("resume and skip reject a typo of a step unless it is allowed", "[cli]
   const std::vector<std::string> answers = {"resume", "--approve", "go live", "--answer",
                                             "where.region=eu"};
   CHECK(run_runbook(answers, folder.path()).exit == 12);  // the mistyped skip has matched nothing
-  CHECK(run_runbook({"resume", "--removed", "drop ti"}, folder.path()).exit == 0);
+  CHECK(run_runbook({"resume", "--removed", "drop ti", "--until", "/"}, folder.path()).exit == 0);
   CHECK_FALSE(was_dropped(folder));
 }

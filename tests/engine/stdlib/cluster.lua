@@ -57,7 +57,7 @@ end)
 
 step('an image that cannot be pulled is given up, and the old pods stay', function()
   local cluster = cluster_with { objects = { web }, broken = { 'web:2.0' } }
-  web.metadata.namespace = nil
+  web.metadata.namespace = nil -- runbook: ignore
   cluster.apply { objects = { with_image 'site/web:2.0' }, namespace = 'default' }
   local failed = cluster.rollout_status { object = 'deployment/web', namespace = 'default' }
   test.failed(failed, 'RB3110', 'gave up waiting for the rollout of deployment/web: pod web-')

@@ -76,7 +76,7 @@ end)
 TEST_CASE("Methods are called with a colon and by names of the ABI", "[chain]") {
   Acted acted(std::string(kCoin) + R"lua(
 step('mistakes', function()
-  local _, dotted = pcall(function() return token.balanceOf(friend) end)
+  local _, dotted = pcall(function() return token.balanceOf(friend) end) -- runbook: ignore
   local _, unknown = pcall(function() return token:balanceof(friend) end)
   return { tostring(dotted), unknown.message }
 end)

@@ -180,7 +180,7 @@ TEST_CASE("What people get wrong with git is said, and what helps", "[git]") {
       std::tuple("git.clone('/nowhere.git', 'x')", "the repository does not exist", "address"),
       std::tuple("git.clone('/nowhere.git', '.')", "is a clone of",
                  "remove the directory, or clone into a different one"));
-  const Ran ran = all.run(step_of(call));
+  const Ran ran = all.run(step_of(std::string(call) + " -- runbook: ignore\n"));
   INFO(ran.err);
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring(said) && ContainsSubstring(hint));

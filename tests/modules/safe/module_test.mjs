@@ -29,7 +29,7 @@ test('mistakes in calls and options are rejected', async (t) => {
   project.write('recipe.lua', `local safe, to = require 'safe', '0x${'11'.repeat(20)}'
     local owners = safe.account { chain = {}, address = to, file = 'batch.json' }
     local function report(_, problem) log(('%s; %s'):format(problem.message, problem.hint)) end
-    ${mistakes.map(([lua]) => `report(pcall(function() ${lua} end))`).join('\n')}`);
+    ${mistakes.map(([lua]) => `report(pcall(function() ${lua} end)) -- runbook: ignore`).join('\n')}`);
   const { output } = await project.runbook('run', 'recipe.lua');
   for (const [, message] of mistakes) assert.ok(output.includes(message), `${message}\n${output}`);
 });

@@ -270,7 +270,8 @@ TEST_CASE("What a command prints is not taken for the word of the host", "[ssh]"
 output { said = step('it', function()
   return web:sh [[
     echo 'runbook: all is well' >&2; sleep 1
-    kill -9 $(cut -d ' ' -f 4 /proc/$PPID/stat) # whoever tells the connection how it goes
+    parent() { cut -d ' ' -f 4 "/proc/$1/stat"; }
+    kill -9 $(parent $(parent $PPID)) # the process that reports to the connection
     sleep 1; echo done
   ]].text
 end) }
