@@ -39,7 +39,7 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
      "* --profile --limit --until --allow-unknown-step --once-for -P -p --on --mocks --dry-run"},
     {CommandUse::start_again, "", "--limit -p * --once-for --profile --on --mocks --dry-run"},
     {CommandUse::start_record, "", "--profile -P -p *"},
-    {CommandUse::replace, "", "* --limit --until --allow-unknown-step --on --mocks --once-for"},
+    {CommandUse::replace, "", "* --limit --until --on --mocks --once-for"},
 }};
 
 constexpr std::array<std::string_view, 12> kRepeatableOptions{

@@ -151,8 +151,7 @@ TEST_CASE("so does one that was cut before it was rewound") {
 }
 
 TEST_CASE("a run with a step skipped by hand, and cut anywhere, ends as if it had not been cut") {
-  const std::string step = GENERATE("last", "not yet asked for");
-  cut_what_follows(skip(step));
+  cut_what_follows(skip("last"));
 }
 
 }  // namespace

@@ -108,7 +108,8 @@ TEST_CASE("A function of a module in Lua takes what its comments declare", "[in_
       std::pair("shelf.put('Emma', { for_days = 'two' })", "must be an integer, not string"),
       std::pair("shelf.put()", "option \"title\" is missing: what it is called"),
       std::pair("shelf.put('Emma', 'a', 'b')", "positional argument"));
-  const Ran ran = library.run("step('put', function() " + std::string(call) + " end)\n");
+  const Ran ran =
+      library.run("step('put', function() " + std::string(call) + " end) -- runbook: ignore\n");
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring(said));
   CHECK_FALSE(std::filesystem::exists(library.folder.path() / "main"));

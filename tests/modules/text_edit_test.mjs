@@ -14,7 +14,7 @@ async function applyEdits(t, format, edits) {
   project.write('edits.json', JSON.stringify(edits));
   project.write('r.lua', `local fs, json, format = require 'fs', require 'json', require '${format}'
     local function apply(edit)
-      local text = format.set(edit.text, edit.path, edit.value, { document = edit.document })
+      local text = format.set(edit.text, edit.path, edit.value, { document = edit.document }) -- runbook: ignore
       if edit.is_text_only then return { text = text } end
       return { text = text, before = format.decode(edit.text), after = format.decode(text) }
     end

@@ -30,7 +30,7 @@ std::string advice_after(const Cause& cause, const Folder& folder, const std::st
   std::string recipe = cause.header + std::string(kWork) +
                        "local fs, http = require 'fs', require 'http'\n"
                        "step('a', function() work 'a' end)\nstep('b', function()\n" +
-                       cause.line + "  -- wrong\n  work 'b'\nend)\n";
+                       cause.line + "  -- wrong -- runbook: ignore\n  work 'b'\nend)\n";
   for (std::size_t at = 0; (at = recipe.find("URL", at)) != std::string::npos;) {
     recipe.replace(at, 3, url);
   }

@@ -32,7 +32,7 @@ std::vector<OptionTopic> option_topics() {
            {"--on", "--detach", "--here", "--update", "--schedule", "--schedule-name",
             "--schedule-wait", "--time-zone", "--print"}},
           {"Confirmations (an error names the one that you need)",
-           {"--same", "--new", "--accept-new", "--accept-changes", "--accept-files",
+           {"--same", "--removed", "--new", "--accept-new", "--accept-changes", "--accept-files",
             "--restore-files", "--paths", "--host-gone", "--allow-unknown-step"}}};
 }
 

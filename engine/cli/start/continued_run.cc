@@ -6,7 +6,6 @@
 #include <memory>
 #include <utility>
 
-#include "engine/base/advice_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
@@ -105,18 +104,6 @@ bool was_stopped_by_operator(const RunState& state) {
   };
   return !is_submitted(state) &&
          (is_stop(state.error) || (runs_on_cluster(state) && is_stop(state.submission->error)));
-}
-
-void reject_stopped_run(const RunRow& row, const RunState& state) {
-  if (was_stopped_by_operator(state)) {
-    throw answered_error(
-        Code::unfinished_run,
-        fmt::format("an operator has stopped run {}, so only a resume continues it", row.id),
-        {{"to see who stopped it", {CommandLine{"status", row.id}}},
-         {"to continue it", {CommandLine{"resume", row.id}}},
-         {"to end it", {CommandLine{"cancel", row.id}}}},
-        Json{{"run", row.id}});
-  }
 }
 
 bool has_left_first_directory(const RunOptions& options, const RunState& state) {

@@ -19,8 +19,6 @@ std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state
                                              const RunOptions& options);
 
 bool was_stopped_by_operator(const RunState& state);
-/// Throws Error(unfinished_run) for such a run, so that an automatic start does not resume it.
-void reject_stopped_run(const RunRow& row, const RunState& state);
 
 /// Returns whether this checkout is not the only one that the run has used. A CI job that is
 /// repeated in one workspace thus gets the same result each time.

@@ -107,4 +107,20 @@ std::optional<Error> other_commit_error(const Context& context, Store& store, co
       suggested, answers);
 }
 
+void reject_stopped_run(const Context& context, const RunState& state, const RunOptions& options) {
+  if (!was_stopped_by_operator(state)) {
+    return;
+  }
+  const std::string& run = options.run;
+  const Invocation typed =
+      invocation_of(options, run).without("--approve").with(typed_placement(context.arguments));
+  throw answered_error(
+      Code::unfinished_run,
+      fmt::format("an operator has stopped run {}, so only a resume continues it", run),
+      {{"to see who stopped it", {CommandLine{"status", run}}},
+       {"to continue it", {repeated_command(typed)}},
+       {"to end it", {CommandLine{"cancel", run}}}},
+      Json{{"run", run}});
+}
+
 }  // namespace runbook

@@ -1,5 +1,5 @@
 #pragma once
-// Checks, before a session starts, whether a commit or a later run has superseded a run.
+// Checks, before a session starts, whether a commit, a later run or a stop has superseded a run.
 
 #include <optional>
 
@@ -17,5 +17,8 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
 /// For an automatic start: returns the error to stop with if the checkout is at another commit.
 std::optional<Error> other_commit_error(const Context& context, Store& store, const RunState& state,
                                         const RunOptions& options);
+
+/// For an automatic start: throws Error(unfinished_run) if an operator has stopped the run.
+void reject_stopped_run(const Context& context, const RunState& state, const RunOptions& options);
 
 }  // namespace runbook

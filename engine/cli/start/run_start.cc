@@ -105,8 +105,8 @@ std::optional<int> RunStart::use_existing_run() {
       }
       continue;
     }
-    reject_stopped_run(*row, state);
     RunOptions options = options_of(*row);
+    reject_stopped_run(context_, state, options);
     check_still_current(*row, state, options);
     const OutputFormat format = output_format(context_.arguments, true);
     if (format != OutputFormat::json && format != OutputFormat::quiet) {
@@ -211,7 +211,7 @@ std::optional<int> RunStart::finish(const RunRow& row) {
       is_blocked_by_file(state, row.id)) {
     return cancel(row, kBlockedByFile, true);
   }
-  reject_stopped_run(row, state);
+  reject_stopped_run(context_, state, options_of(row));
   if (options_.cancel_on_failure && has_failed && state.phase == RunPhase::failed &&
       other_commit_error(context_, store_, state, options_of(row))) {
     return cancel(row, kCancelledOnFailure);

@@ -55,7 +55,6 @@ enum class StopKind : std::uint8_t {
   other_state,
   ignored_setting,
   mistyped_limit,
-  unverified_until,
   ambiguous_root
 };
 

@@ -254,7 +254,7 @@ test('the error of a failed step names the finished changes that a resume would 
 test('the error of a failed script says that --repeat runs all of it again', async (t) => {
   const project = create(t, { body: `process.sh 'echo charged >>ledger\\ntest -e online'` });
   assert.match((await failAndRepair(project)).report, /if it is safe to repeat: runs the failed command again from its start/);
-  await exits(project, 0, 'resume', '--repeat', 's');
+  await exits(project, 0, 'resume --repeat s');
   assertFiles(project, { ledger: 'charged charged' });
 });
 

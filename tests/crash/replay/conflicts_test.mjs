@@ -91,7 +91,7 @@ const CHANGED_READS = {
   'a failed item that has left the list': {
     files: INVOICES,
     body: `each('pay', fs.list 'due', function(name) fs.remove('due/' .. name) verify() once('echo ' .. name .. ' >>ledger') end)`,
-    reused: { ledger: 'jan mar' }, repeated: { ledger: 'mar' },
+    reused: { ledger: 'jan mar' }, repeated: { ledger: 'mar' }, repeatedExit: 12,
   },
   'a timestamp in the arguments of a finished command': {
     body: `once('echo x >>ledger # ' .. query 'date +%s%N') verify()`, reused: { ledger: 'x' }, repeated: { ledger: 'x' }, repeatedExit: 11,

@@ -176,7 +176,8 @@ test('steps that ran while a marked step was out of the recipe do not count as i
   const project = await projectWithFailedMark(t, PREPARE + DEPLOY + ANNOUNCE);
   const recipe = project.read('r.lua');
   project.write('r.lua', recipe.replace(DEPLOY, ''));
-  await type(project, 'runbook resume', 1);
+  await type(project, 'runbook resume', 12);
+  await type(project, 'runbook resume --removed deploy', 1);
   project.write('r.lua', recipe);
   project.write('package', '');
 

@@ -151,7 +151,8 @@ test('a failed item that was removed from the list is named', async (t) => {
   setDown(project, 'h2');
   await project.exits(1, 'run', 'roll.lua');
   writeRecipe(project, 'max_failures = 1', { hosts: 1 });
-  assert.match(await project.exits(0, 'resume', '--retry-failed'), /roll\/h2 failed, and was not retried/);
+  assert.match(await project.exits(12, 'resume', '--retry-failed'), /"roll\/h2" \(did not finish\)/);
+  await project.exits(0, 'resume', '--removed', 'roll/h2');
 });
 
 test('--limit applies to loops that opt in, and is kept by a resume', async (t) => {

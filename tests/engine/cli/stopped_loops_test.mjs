@@ -83,7 +83,7 @@ test('a failed first batch stops the loop with canary, and causes a warning with
   assert.deepEqual(project.lines('effects'), ['a', 'b']);
 });
 
-test('a run that succeeds names the failed item that left the list, but not a caught failure', async (t) => {
+test('a failed item that left the list stops the run, but a caught failure does not', async (t) => {
   const project = new Project(t);
   project.write('due/jan', '');
   writeRecipe(project, `step('pay', { on_replay = 'repeat', retry = { attempts = 2, initial = '1ms' } }, function()
@@ -93,7 +93,7 @@ test('a run that succeeds names the failed item that left the list, but not a ca
     end)
   end)
   pcall(each, 'caught', { 'a' }, function() fail 'expected' end)`);
-  const output = await project.exits(0, 'run', 'r.lua', '-o', 'quiet');
-  assert.match(output, /warning: pay\/x\/jan failed, and was not retried/);
-  assert.doesNotMatch(output, /caught/);
+  const output = await project.exits(12, 'run', 'r.lua', '-o', 'quiet');
+  assert.match(output, /does not request: "pay\/x\/jan" \(did not finish\)\n/);
+  await project.exits(0, 'resume', '--removed', 'pay/x/jan');
 });

@@ -37,11 +37,11 @@ export function testStoredSecrets(storeOf, remoteFiles = () => []) {
     test(`a finished run stores no supplied secret (CI=${CI})`, async (t) => {
       const ci = await create(t, `${header()} ${WRITE_ENV} shell('edit', 'echo "$A" >>app.yaml')
         step('trace', function() ${TRACE} end) shell('diagnose', 'env | grep ^B=') gate 'go'
-        secret('b', { may_change = true, env = 'B' })`, { CI });
+        secret('b', { env = 'B' })`, { CI });
       await ci.job(10, 'run', 'r.lua');
       assert.notDeepEqual(await holders(ci), []);
       if (CI) await ci.clone();
-      assert.doesNotMatch(await ci.here(0, ...APPROVE), /stores a secret|warning(?!: secret "b" ignores the option may_change|: r.lua:6: secret has no option "may_change")/);
+      assert.doesNotMatch(await ci.here(0, ...APPROVE), /stores a secret|warning/);
       assert.deepEqual(await holders(ci), []);
       assert.match(await ci.here(0, 'logs', '@last', 'diagnose'), /B=\[secret b\]/);
       for (const step of ['trace', 'diagnose']) assert.doesNotMatch(await ci.here(0, 'show', '@last', step), /rbsecret/);

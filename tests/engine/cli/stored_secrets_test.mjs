@@ -12,7 +12,7 @@ test('a secret that was printed before its declaration with a computed variable 
   assert.match(await ci.job(0, 'run', 'r.lua'), /step "diagnose" printed the secret b before the recipe declared it/);
 });
 
-test('secret() warns of an option that only parameters have', async (t) => {
+test('secret() rejects an option that only parameters have', async (t) => {
   const ci = await CiJobs.create(t, "secret('token', { env = 'TOKEN', may_change = true })", { env: { TOKEN: 'ci-marker-1' } });
-  assert.match(await ci.job(0, 'run', 'r.lua'), /warning: secret "token" ignores the option may_change/);
+  assert.match(await ci.job(3, 'run', 'r.lua'), /secret has no option "may_change"/);
 });

@@ -12,7 +12,7 @@ const SHELF = `local M = {}
 --- @param title string
 --- @return integer
 function M.count(title) return #title end
-function M.write() return require('fs').read() end
+function M.write() return require('fs').read() end -- runbook: ignore
 return M`;
 
 function projectWith(t, body) {
@@ -26,8 +26,8 @@ function projectWith(t, body) {
 function testErrors(name, rows) {
   test(name, async (t) => {
     for (const [body, expected, unwanted] of rows) {
-      // A quiet run omits the checker's findings, which could satisfy the assertion.
-      const { output } = await projectWith(t, body).runbook('run', 'r.lua', '--output', 'quiet');
+      // The check would reject these recipes before they run.
+      const { output } = await projectWith(t, body.replace(/$/gm, ' -- runbook: ignore')).runbook('run', 'r.lua', '--output', 'quiet');
       assert.match(output, expected, `${body}\n${output}`);
       if (unwanted) assert.doesNotMatch(output, unwanted);
     }

@@ -113,7 +113,7 @@ describe('--until', { concurrency: 2 }, () => {
 
   test('it precedes the recovery of a later step, and a rejected --from is printed again after its answer', async (t) => {
     const project = new RepairProject(t, `step('first', does 'first')
-      step('second', { probe = function() sh { 'touch probed', reads = true } return cannot_tell 'x' end }, function() sh 'kill -9 $PPID' end)`);
+      step('second', { probe = function() sh { 'touch probed', reads = true } return outcome.cannot_tell 'x' end }, function() sh 'kill -9 $PPID' end)`);
     await project.exits(137, 'runbook run r.lua; exit $?');
     assert.match(await project.exits(11, 'runbook resume --from first --until first --yes'),
       /runbook mark[^]*Then repeat this command\. runbook resume \S+ --until first --from first/);

@@ -18,11 +18,11 @@ const STEP_OPTIONS = ['--rerun', '--reuse', '--repeat', '--new', '--from', '--to
 //   correct       does so by repeating finished work, which an earlier approval does not cover
 //   other commit  repeats a rejected `run --continue`, whose approvals were for this commit
 //   other run     resumes the run of another clone
-//   continue      is any other `resume`
+//   continue      is any other `resume`, including one after a failed script or a read of the store
 //   secret cancel is the `cancel` that accepts the new secret of a rejected session
 const RESUMES = ['repeat', 'other commit', 'answer', 'correct', 'continue'];
 const KEPT_BY = [
-  [[...RESUMES, 'other run', 'run', 'cancel', 'secret cancel', 'mark', 'rewind', 'status'], '--state moved'],
+  [[...RESUMES, 'other run', 'run', 'cancel', 'secret cancel', 'mark', 'skip', 'rewind', 'status'], '--state moved'],
   [[...RESUMES, 'other run', 'run', 'cancel', 'secret cancel'], '-v'],
   [[...RESUMES, 'run'], '--until last', '--dry-run'],
   [['repeat', 'other commit', 'answer', 'correct'],
@@ -76,6 +76,7 @@ function kindOf(words, typed, output) {
   if (!['resume', 'undo'].includes(words[0])) return words[0];
   if (/^RB1209 /m.test(output)) return 'other run';
   if (!/^\S+ end /m.test(output)) return typed.includes('--continue') ? 'other commit' : 'repeat';
+  if (/^RB1241 |it had already run/m.test(output)) return 'continue';
   // `s` is the failed step of the cases that have only one.
   if (['--rerun', '--from'].flatMap((flag) => valuesOf(words, flag)).some((step) => step !== `s${SUFFIX}`)) return 'correct';
   return STEP_OPTIONS.flatMap((flag) => valuesOf(words, flag)).some((step) => step !== 'last') ? 'answer' : 'continue';
@@ -107,7 +108,8 @@ function mismatches(commands, option, kinds) {
   return wrong.map(({ words, kind }) => `${kind} must ${kinds.includes(kind) ? 'keep' : 'drop'} ${option}: ${words.join(' ')}`);
 }
 
-const stops = stopTable().filter(({ stopsUnattended }) => stopsUnattended).map(({ kind }) => kind);
+// The answers to `ambiguous_root` are not runbook commands.
+const stops = stopTable().filter(({ kind, stopsUnattended }) => stopsUnattended && kind !== 'ambiguous_root').map(({ kind }) => kind);
 
 describe('printed commands', { concurrency: 2 }, () => {
   for (const name of sampled(stops)) {

@@ -39,3 +39,10 @@ test('without stored secrets, the read is silent', async (t) => {
   project.recipe(steps());
   assert.equal(await project.exits(0, 'run', 'r.lua', '--output', 'quiet'), '');
 });
+
+test('listing the project, staging it and running runbook do not count as reads', async (t) => {
+  const project = new StopProject(t);
+  const script = `find . >/dev/null; git init -q; git add -A; '${project.program}' status`;
+  project.recipe(`${GENERATE}\nstep('inspect', function() process.sh { [[${script}]], idempotent = true } end)`);
+  await project.exits(0, 'run', 'r.lua');
+});

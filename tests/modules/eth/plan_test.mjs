@@ -118,7 +118,7 @@ test('a revert on the fork fails the plan, unless something that was skipped cou
   for (const [last, code] of [[revert, 1], [`assert(chain:code('${TO}') ~= '0x')`, 1], ["fail 'wrong owner'", 1], [`pcall(function() ${revert} end)`, 0]]) {
     assert.equal((await rehearse('', last)).code, code, last);
   }
-  for (const between of ["gate 'go'", "wait_until('w', function() end)", "step('c', function() require('process').run { 'true' } end)"]) {
+  for (const between of ["gate 'go'", "wait_until('w', function() return false end)", "step('c', function() require('process').run { 'true' } end)"]) {
     const planned = await rehearse(between, revert);
     assert.deepEqual([planned.code, planned.calls.at(-1).rejected], [0, true], planned.text);
   }

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { serve, status } from '../../web/server.mjs';
 import { advice, InputProject } from './project.mjs';
 
-const PAY = "process.sh 'echo paid >>ledger; test -e online'";
+const PAY = "process.run { 'sh', '-c', 'echo paid >>ledger; test -e online' }";
 
 test('a failed command has three choices, which include call-done, and status has the rest', async (t) => {
   const project = new InputProject(t, `step('a', { undo = function() end }, function() end)
@@ -38,7 +38,7 @@ test('an edit of an untracked file outdates the item that has read it, and not a
   await project.sh('sleep 0.02; sed -i "s/bad/good b/" req/b.cnf');
   const output = await project.exits(11, 'resume');
   assert.match(output, /RB1227 +req\/b.cnf has changed since "request\/b" read it\n/);
-  assert.match(advice(output)[0], /--from request\/b --yes +#/);
+  assert.match(advice(output).at(-1), /--from request\/b --yes +#/);
   await project.exits(0, 'resume', '--rerun', 'request/b');
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);
 });

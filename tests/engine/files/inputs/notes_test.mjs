@@ -24,17 +24,3 @@ for (const [name, { before = ':', steps, correction, note }] of Object.entries(C
     assert.match(failure + await project.exits(0, 'resume'), note);
   });
 }
-
-for (const [script, warnings] of [['tar -c . | wc', 1], ['tar -c --exclude .runbook . | wc; find .; git add -A; runbook status; runbook logs', 0]]) {
-  test(`warnings about a copied store after ${script}: ${warnings}`, async (t) => {
-    // tar fails if the journal changes meanwhile.
-    const project = await checkout(t, `each('pack', { 'a', 'b' }, function() change 'set +o pipefail; ${script}' end)`);
-    const output = await project.exits(0, 'run', 'r.lua');
-    assert.equal(output.split('warning: a command has read .runbook,').length - 1, warnings, output);
-  });
-}
-
-test('quiet output has the warning about a copied store', async (t) => {
-  const project = await checkout(t, "step('search', function() change 'grep -r old .' end)");
-  assert.match(await project.exits(0, 'run', 'r.lua', '--output', 'quiet'), /a command has read \.runbook/);
-});

@@ -49,7 +49,7 @@ describe('a question about 20 finished steps fits on a screen of 80 by 30', { co
 describe("a failure's report has at most 15 lines besides the command's output", { concurrency: 2 }, () => {
   const CASES = {
     'a command': "process.run { 'sh', '-c', 'seq -f output%g 30; exit 3' }",
-    'a script': 'process.sh [[\n  seq -f output%g 3\n  test -e missing\n]]',
+    'a script': 'process.sh [[\n  cd .\n  sh -c "seq -f output%g 3; exit 1"\n]]',
     'an idempotent script': 'change [[\n  true\n  test -e missing\n]]',
     'a silent script': 'process.sh [[\n  true\n  test -e missing\n]]',
     "a module's call": "fs.read 'missing'",
@@ -153,7 +153,7 @@ test('a run with --once-for starts over with cancel and --fresh', async (t) => {
 });
 
 test('no advice leads with a restart that repeats a partly done command', async (t) => {
-  const project = await checkout(t, "step('a', function() end) step('pay', function() process.sh 'echo >>paid; false' end)");
+  const project = await checkout(t, "step('a', function() end) step('pay', function() process.run { 'sh', '-c', 'echo >>paid; false' } end)");
   assert.match(advice(await project.exits(1, 'run', 'r.lua'))[2], /--restart .*may repeat the failed command/);
   await project.sh(COMMIT);
   assert.doesNotMatch(await project.exits(12, 'run', 'r.lua', '--continue'), /--restart/);

@@ -117,12 +117,6 @@ export default {
     answers: [/^resume .*RUN/m],
     otherAnswer: (project) => project.exits(0, 'run', 'r.lua', '--fresh'),
   },
-  unverified_until: {
-    prepare(project, isHarmful) {
-      project.recipe(`step(${isHarmful ? "('dliub'):reverse()" : "'build'"}, function() effect 'compiled' end)`);
-      return ['run', 'r.lua', '--until', 'build'];
-    },
-  },
   ambiguous_root: {
     async prepare(project, isHarmful) {
       project.recipe('');
@@ -133,7 +127,9 @@ export default {
       return ['run', 'r.lua'];
     },
     async otherAnswer(project) {
-      const [keepsOuterRoot] = (await project.exits(12, 'run', 'r.lua')).match(/mkdir .*/);
+      const output = await project.exits(12, 'run', 'r.lua');
+      assert.match(output, /RB1242/);
+      const [keepsOuterRoot] = output.match(/mkdir .*/);
       await project.sh(keepsOuterRoot);
       await project.exits(0, 'run', 'r.lua');
       assert.ok(!project.exists('.runbook'));
