@@ -79,7 +79,7 @@ const std::vector<Cause> kCauses = {
     {"RB1017", "require('eth').random_key { path = 'key' }", "rm key", "touch key"},
     {"RB1201", "step('a/b', function() end)"},
     {"RB1202", "step('x', function() end) step('x', function() end)"},
-    {"RB1203", "", kEdit, "", "require('process').run { 'true' }  -- wrong\n"},
+    {"RB1203", "", kEdit, "", "require('process').run { 'true' }  -- wrong -- runbook: ignore\n"},
     {"RB1204", "table.sort({ 2, 1 }, function(x, y) work 'x' return x < y end)"},
     {"RB1205",
      "step('slow', { timeout = '200ms' }, function()\n"
