@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cstddef>
 #include <functional>
 #include <iterator>
 #include <sstream>
@@ -158,12 +157,12 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
 }
 
 void MadeSecrets::keep_and_log(LiveCall& call, const std::string& primitive, Json& result) {
-  const std::size_t known_secrets = file_.values().size();
-  keep_produced(call.options(), result);
-  if (file_.values().size() > known_secrets &&
+  // The record comes first: a crash right after it must not leave a secret that no step has used.
+  if (call.options().contains("keep") &&
       (!call.intents().empty() || primitive == "crypto.random")) {
     session_.journal.append(kGeneratedSecret.event(true));
   }
+  keep_produced(call.options(), result);
   if (!call.keeps() || !result.is_object() || call.options().value("quiet", false)) {
     return;
   }
