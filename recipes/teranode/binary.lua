@@ -109,7 +109,6 @@ local config = step('see that what it needs is there', function()
       dependencies.check(one, one.is_store and p.nodes > 1 and p.network .. index or nil)
     end
   end
-  resolved.overrides = final_check.read_overrides(p.overrides)
   return resolved
 end)
 local place = program.get(p.folder, p.from)
@@ -140,6 +139,6 @@ end
 starting.all(nodes, order.stages(config.services), p.patience)
 local is_unchanged = stamps and stamps == step('check for changes', read_stamps)
 starting.wait_for_blocks(nodes, p.patience, is_unchanged)
-final_check.nodes(nodes, p.patience, config.overrides)
+final_check.nodes(nodes, p.patience)
 
 output(node.addresses(nodes[1]))

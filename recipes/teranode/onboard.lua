@@ -55,7 +55,7 @@ if p.images then
   containers.load_images(p.images)
 end
 local one = containers.write(its)[1]
-containers.up(its, { one })
+containers.up(its, { one }, true)
 
 local first = dashboard.make_block(one, 'make a block of yours')
 log(('Your block %d appears in the dashboard: %s'):format(first.height, dashboard.page(one, first)))

@@ -110,7 +110,7 @@ crib.test('templates that make no job are refused before it acts; what was corre
   at.nodes['http://node3'].down = nil
   at:edit('own/oracle.toml', '"Keystone"', '"Mine"')
   break_replays(at, 'node5')
-  at:resume(run, {}, 1)
+  at:resume_after_edit(run, 'own/oracle.toml', 1)
   at.calls = {}
   test.equal(done(at:resume(run)), '5 3 0 9') -- that of the new job of node5 again
   test.equal({ at:job_names(2), at:job_names(3) }, { 'Mine', 'Mine' })

@@ -25,10 +25,10 @@ crib.test('a workflow is taken from a file, if it is one; what was corrected is 
   local run = at:run(DEPLOY, { workflow = 'mine.toml' }, 1)
   at.files['mine.toml'] = MINE
   at.nodes['http://node3'].down = true
-  at:resume(run, {}, 1)
+  at:resume_after_edit(run, 'mine.toml', 1)
   at.nodes['http://node3'].down = nil
   at:edit('mine.toml', 'first', 'second')
-  at:resume(run)
+  at:resume_after_edit(run, 'mine.toml')
   for position = 2, 5 do
     test.equal({ at:job_names(position), at:jobs(position).mine.workflow }, { 'mine', 'second' })
   end

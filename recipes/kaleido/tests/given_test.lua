@@ -179,12 +179,23 @@ test('what is corrected after a failure is read again', function()
   test.equal(seen['qdata_5/constellation/tm.conf'], 'url = "http://172.13.0.10:9000/"\n')
 end)
 
-test('what is corrected after it was applied is applied again', function()
+--- Replaces more.yaml, and resumes. The resume must ask, and gets the printed answer with --reuse.
+local function resume_with(run, manifests)
+  fs.write(run.folder .. '/project/more.yaml', manifests)
+  run = run:resume()
+  test.equal({ run.exit, run.error.message:match '^%S+ has changed' }, { 11, 'project/more.yaml has changed' })
+  local steps = {}
+  for _, name in run.error.hint:gmatch "%-%-reuse ('?)([^'\n]-)%1 " do
+    table.insert(steps, name)
+  end
+  return run:resume { reuse = steps }
+end
+
+test('corrected manifests stop the resume, and are applied even after --reuse', function()
   local more = WEB:gsub('racecourse', 'more')
   local run = bring_up(nil, (more:gsub('test/more', 'wrong')))
   test.equal(run.status, 'failed')
-  fs.write(run.folder .. '/project/more.yaml', more)
-  test.equal(run:resume().status, 'ok')
+  test.equal(resume_with(run, more).status, 'ok')
 end)
 
 test('manifests that return to an earlier version are applied again', function()
@@ -193,10 +204,10 @@ test('manifests that return to an earlier version are applied again', function()
     return broken .. '\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: notes}\ndata: {a: ' .. value .. '}\n'
   end
   local run = bring_up(nil, manifests 'first')
-  for _, value in ipairs { 'second', 'first', 'first' } do
-    fs.write(run.folder .. '/project/more.yaml', manifests(value))
-    run = run:resume()
+  for _, value in ipairs { 'second', 'first' } do
+    run = resume_with(run, manifests(value))
   end
+  run = run:resume()
   local applied = {}
   for _, call in ipairs(run.calls) do
     if call.name == 'kubectl.apply' and call.step:find 'apply them' then

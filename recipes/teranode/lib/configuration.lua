@@ -69,7 +69,7 @@ end
 local function find_file(p)
   if p.overrides and not fs.exists(p.overrides) then
     reject('the overrides file does not exist: ' .. p.overrides)
-  elseif not p.overrides and fs.exists(DEFAULT_FILE) then
+  elseif not p.overrides and fs.glob(DEFAULT_FILE)[1] then -- unlike fs.exists, a resume notices a new file
     return DEFAULT_FILE
   elseif not p.overrides then
     for _, name in ipairs(fs.list '.') do

@@ -269,7 +269,8 @@ end
 --- Starts the containers in the order of the compose file, and checks that the nodes process blocks.
 --- @param p table project, place, patience
 --- @param nodes teranode.Node[]
-function containers.up(p, nodes)
+--- @param starts_again? boolean a later step of the recipe applies local.env again
+function containers.up(p, nodes, starts_again)
   local project = compose.project { p.project, folder = p.place, timeout = p.patience }
   local before = step('see what runs already', function()
     return start_times(project)
@@ -281,6 +282,9 @@ function containers.up(p, nodes)
   end)
   -- In one step, so that a resume applies corrected settings.
   local after = step('start the containers', { on_replay = 'repeat' }, function()
+    for _, one in ipairs(starts_again and {} or nodes) do
+      fs.sha256(one.folder .. '/local.env') -- runbook does not see Compose read it, and must ask after an edit
+    end
     remove_incomplete(project)
     project:up { orphans = true }
     containers.wait_until_healthy(nodes, p.patience, 'wait for the services')

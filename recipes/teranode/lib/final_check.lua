@@ -3,8 +3,6 @@
 
 local _, handles = ...
 
-local crypto = require 'crypto'
-local fs = require 'fs'
 local node = require 'node'
 
 local final_check = {}
@@ -32,7 +30,7 @@ local function unready_service(one)
   end
 end
 
---- A resume restarts only the processes of unfinished steps with a corrected local.env.
+--- After --reuse, or if the program was replaced, a resume restarts only the processes of unfinished steps.
 local function warn_of_old_settings(one)
   local way, names = require('ways')[one.way], {}
   for name, state in pairs(way.look(one)) do
@@ -47,25 +45,11 @@ local function warn_of_old_settings(one)
   end
 end
 
---- Identifies the content of the overrides file. runbook itself only notes an edit while a service of the run is
---- running. Call it inside a step.
---- @param path? string the overrides parameter
---- @return { path: string, sha256: string|false }
-function final_check.read_overrides(path)
-  path = path or 'teranode.yaml'
-  return { path = path, sha256 = fs.exists(path) and crypto.sha256(fs.read(path)) }
-end
-
 --- Checks that every service of local nodes is still ready.
 --- @param nodes teranode.Node[]
 --- @param patience string
---- @param overrides? table the result of read_overrides when the run chose its settings
-function final_check.nodes(nodes, patience, overrides)
+function final_check.nodes(nodes, patience)
   step('verify the nodes', function()
-    if overrides and overrides.sha256 ~= final_check.read_overrides(overrides.path).sha256 then
-      handles.warn('changed overrides', overrides.path .. ' has changed since this run chose its settings. To apply '
-        .. 'the change, run this recipe again')
-    end
     for _, one in ipairs(nodes) do
       if one.way ~= 'containers' then
         warn_of_old_settings(one)

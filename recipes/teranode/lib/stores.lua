@@ -19,7 +19,7 @@ end
 
 local function uses_own_store(directory, name, kind)
   local address = read_setting(directory .. '/settings.env', name)
-  if not address or read_setting(directory .. '/local.env', name) then -- local.env takes precedence anyway
+  if not address then
     return false
   end
   for _, pattern in ipairs(DEFAULTS[kind]) do
@@ -27,7 +27,8 @@ local function uses_own_store(directory, name, kind)
       return false
     end
   end
-  return true
+  -- local.env takes precedence anyway. Read it last: once setup has read it, an edit outdates every later step.
+  return not read_setting(directory .. '/local.env', name)
 end
 
 local function read_secret(file, name)

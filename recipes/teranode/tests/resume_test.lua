@@ -18,9 +18,9 @@ local function assert_failed(run, problem)
 end
 
 --- Runs a recipe for local nodes. It fails after its health checks, and the cause is then removed.
-local function fail_after_start(recipe, mock)
+local function fail_after_start(recipe, mock, lacks_overrides)
   local options, respond = teranode.options(mock, { patience = '2s' }), mock['jsonrpc.call']
-  options.files['teranode.yaml'] = 'settings: { logLevel: INFO }'
+  options.files['teranode.yaml'] = not lacks_overrides and 'settings: { logLevel: INFO }' or nil
   if recipe == 'binary' then
     options.params.from = 'program'
     for _, name in ipairs { 'teranode.run', 'teranode-cli', 'settings.conf' } do
@@ -132,6 +132,21 @@ test('a corrected overrides file stops a resume', function()
   test.equal({ run.exit, run.conflicts[1].kind }, { 11, 'changed_input' })
 end)
 
+test('a new overrides file stops a resume', function()
+  local run = fail_after_start('binary', machine(), true)
+  fs.write(run.folder .. '/teranode.yaml', 'settings: { logLevel: DEBUG }')
+  run = run:resume()
+  test.equal(run.exit, 11)
+  assert_contains(run.error.message, 'teranode.yaml')
+end)
+
+test('a local.env that is corrected after the containers have started stops a resume', function()
+  local run = fail_after_start('single_node', teranode.docker())
+  fs.write(run.folder .. '/teranode/single-regtest/local.env', "logLevel='DEBUG'\n")
+  run = run:resume()
+  test.equal({ run.exit, run.error.path }, { 11, 'start the containers' })
+end)
+
 test('a process that was started before a correction of local.env gets a warning', function()
   local run = fail_after_start('binary', machine())
   fs.write(run.folder .. '/teranode/regtest/local.env', "logLevel='DEBUG'\n")
@@ -140,7 +155,7 @@ test('a process that was started before a correction of local.env gets a warning
   assert_contains(table.concat(run.log), 'warning: the settings or the program of regtest have changed')
 end)
 
-test('onboard applies a corrected local.env without a stop', function()
+test('onboard asks about a corrected local.env, and the containers get it', function()
   local docker = teranode.docker()
   local options, up = teranode.options(docker), docker['compose.up']
   options.answers = { ['go on with too little'] = true, ['what shall your next block say'] = { text = '/ada/' } }
@@ -149,5 +164,8 @@ test('onboard applies a corrected local.env without a stop', function()
   test.equal(run.error.path, 'start the containers with the new setting')
   local path = run.folder .. '/teranode/single-regtest/local.env'
   fs.write(path, fs.read(path) .. "corrected='true'\n")
-  test.equal({ run:resume().status, docker.state().settings:match 'corrected' }, { 'ok', 'corrected' })
+  run = run:resume()
+  test.equal({ run.exit, run.error.path }, { 11, 'write it into local.env' })
+  run = run:resume { reuse = 'write it into local.env' }
+  test.equal({ run.status, docker.state().settings:match 'corrected' }, { 'ok', 'corrected' })
 end)

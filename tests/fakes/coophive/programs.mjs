@@ -56,7 +56,7 @@ export class Programs {
 
   /// Starts a command line, which is split at spaces.
   start(words, variables = {}, cwd = this.folder) {
-    const started = start(words.split(' '), { cwd, env: { ...this.environment, ...variables } });
+    const started = start(Array.isArray(words) ? words : words.split(' '), { cwd, env: { ...this.environment, ...variables } });
     this.running.push(started);
     return started;
   }

@@ -44,7 +44,7 @@ export class Machine extends Programs {
   }
 
   start(words) {
-    return super.start(`${this.inside} ${words}`);
+    return super.start([...this.inside.split(' '), ...(Array.isArray(words) ? words : words.split(' '))]);
   }
 
   /// Geth's image cannot be pulled here, so it is built from the program.

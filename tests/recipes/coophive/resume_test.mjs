@@ -25,11 +25,13 @@ test('resumes in the checkout', async (t) => {
     assert.match(await machine.does('install', '', 1), /add the keys to the file, then runbook resume/);
     appendFileSync(join(checkout, '.env'), `export ADMIN_PRIVATE_KEY=0x${'1'.repeat(64)}\n`);
     assert.match(await machine.ends('runbook resume', 1), /hex digits: FAUCET_PRIVATE_KEY/);
-    appendFileSync(join(checkout, 'go.mod'), '// corrected\n');
-    assert.match(await machine.ends('runbook resume', 11), /go\.mod has changed[^]*--rerun 'build coophive'/);
     await machine.ends('runbook cancel @last');
     writeFileSync(join(checkout, '.env'), '');
-    await machine.does('install');
+    await machine.ends([...machine.recipe('install').split(' '), '--until', 'build coophive']);
+    appendFileSync(join(checkout, 'go.mod'), '// corrected\n');
+    const question = await machine.ends('runbook resume', 11);
+    assert.match(question, /go\.mod has changed[^]*--from 'build coophive' --yes/);
+    await machine.ends(['runbook', 'resume', '--from', 'build coophive', '--yes']);
   });
 
   await t.test('boot continues after DOCKER_HOST and a contract are corrected', async () => {

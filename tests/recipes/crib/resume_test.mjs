@@ -1,6 +1,6 @@
 // Resumes 01, 02 and 04 on anvil and fake Chainlink nodes. RUNBOOK_KILLS sets the number of kills per recipe.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
@@ -64,6 +64,19 @@ test('a configuration that is corrected after setConfig stops the resume, and th
   await project.run(0, 'resume', '--from', 'set the OCR3 configuration', '--yes');
   assert.match((await project.run(0, ...CONTRACTS)).output, /nothing to do/);
   assert.equal(await project.transactionCount(), 9, '2 contracts, 3 configurations and 4 payments');
+}));
+
+test('a corrected template stops the resume, and the answer that repeats the steps gives it to every node', () => inProject(async (project) => {
+  cpSync(join(top, 'recipes/crib/templates/seed'), join(project.cwd, 'own'), { recursive: true });
+  await project.run(0, ...CONTRACTS);
+  await project.withoutNode(2, () => project.run(1, ...JOBS, '-p', 'templates=own'));
+  project.write('own/oracle.toml', readFileSync(join(project.cwd, 'own/oracle.toml'), 'utf8').replace('"Keystone"', '"Mine"'));
+  const [, step] = /--from '(.*)' --yes/.exec((await project.run(11, 'resume')).output);
+  await project.run(0, 'resume', '--from', step, '--yes');
+  for (const index of [1, 2, 3, 4]) {
+    const { jobs } = await project.nodeState(index);
+    assert.deepEqual(jobs.map((job) => JSON.stringify(job).includes('Mine')), [true], `node ${index}`);
+  }
 }));
 
 test('04 fails if its jobs were created again, and the command in its hint deletes them', () => inProject(async (project) => {

@@ -63,7 +63,7 @@ test('five nodes share a block', async (t) => {
   assert.equal(project.kubectl('delete', 'statefulset', 'node-3').status, 0);
   const resumed = runbook('resume');
   assert.equal(resumed.status, 11, resumed.stderr);
-  assert.match(resumed.stderr, /node-3[^]*--rerun 'apply the manifests'/);
+  assert.match(resumed.stderr, /node-3[^]*--(rerun|from) 'apply the manifests'/);
   assert.equal(runbook('cancel', '@last').status, 0);
   const restored = await project.bringUp();
   assert.equal(restored.code, 0, restored.said);

@@ -28,6 +28,8 @@ function running(machine) {
   return found;
 }
 
+const resumeFrom = (machine, step) => machine.ends(machine.start(['runbook', 'resume', '--from', step, '--yes']));
+
 sampledTest('thirty-three services: one is killed, one is never healthy, the engine is killed', async (t) => {
   const { settings } = await startDependencies(t);
   const machine = new Machine(t);
@@ -47,7 +49,9 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
   const before = running(machine);
 
   writeFileSync(local, '');
-  assert.doesNotMatch(await machine.ends(machine.start('runbook resume')), /add plain =|db-wal has changed/);
+  const question = await machine.ends(machine.start('runbook resume'), 11);
+  assert.match(question, /RB1227 +teranode\/regtest2\/local\.env has changed[^;\n]*\n[^]*--from 'start blockchain' --yes/);
+  assert.doesNotMatch(await resumeFrom(machine, 'start blockchain'), /add plain =|have changed since the start/);
   const after = running(machine);
   const names = [1, 2, 3].flatMap((number) => flags.map((flag) => `regtest${number} ${flag}`));
   assert.deepEqual(Object.keys(after).sort(), names.sort());
@@ -115,7 +119,7 @@ sampledTest('stopping a stopped node does not affect another node on its ports',
   assert.match(await machine.ends(machine.recipe('status', '-p node=regtest')), /RUNNING/);
 });
 
-sampledTest('a resume applies a corrected local.env, and warns of a corrected teranode.yaml', async (t) => {
+sampledTest('a resume asks about a corrected local.env and teranode.yaml, and its answer applies both', async (t) => {
   const machine = new Machine(t);
   const [overrides, local] = ['teranode.yaml', 'teranode/regtest/local.env'].map((name) => join(machine.folder, name));
   mkdirSync(join(local, '..'), { recursive: true });
@@ -127,9 +131,10 @@ sampledTest('a resume applies a corrected local.env, and warns of a corrected te
 
   writeFileSync(local, '');
   writeFileSync(overrides, 'settings: { logLevel: DEBUG }\n');
-  assert.match(await machine.ends(machine.start('runbook resume -p patience=5m')), /warning.*teranode\.yaml has changed/);
-  assert.doesNotMatch(await machine.ends(machine.recipe('binary', `-p from=program -p ports=${machine.ports}`)), /warning/);
-  assert.match(readFileSync(join(local, '../settings.env'), 'utf8'), /logLevel='DEBUG'/);
+  assert.match(await machine.ends(machine.start('runbook resume -p patience=5m'), 11), /--from 'check dependencies' --yes/);
+  assert.doesNotMatch(await resumeFrom(machine, 'check dependencies'), /have changed since the start/);
+  const [pid] = running(machine)['regtest blockchain'];
+  assert.match(readFileSync(`/proc/${pid}/environ`, 'utf8'), /logLevel=DEBUG/);
 });
 
 sampledTest('one node starts through a kill, and is removed after a crash', (t) => oneNode(new Machine(t)));

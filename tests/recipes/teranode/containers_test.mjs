@@ -9,7 +9,7 @@ import { top } from '../../support/paths.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { Host, image } from './host.mjs';
-import { checkLogs } from './scenarios.mjs';
+import { checkLogs, writeLocalSettings } from './scenarios.mjs';
 
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
 const few = '-p services=["blockchain","blockassembly","rpc"]';
@@ -160,6 +160,15 @@ test('Teranode in containers', async (t) => {
   }
   await says('of three nodes the first makes a block, the others have it, and all keep it', agree);
   await says('what is removed is gone, and nobody removes it unasked', cleans);
+});
+
+test('a resume applies a corrected local.env after a failed start, without a question', async (t) => {
+  const host = await Host.begin(t);
+  writeLocalSettings(host, 'single-regtest', "standin_never_healthy='rpc'\n");
+  await host.runs('single_node', `${few} -p patience=10s`, 1);
+  writeLocalSettings(host, 'single-regtest', '');
+  await host.does('runbook resume -p patience=3m');
+  assert.equal((await host.ask('single-regtest', 9292, 'getmininginfo')).blocks, 1);
 });
 
 test('a container that compose did not connect to all its networks is created again', async (t) => {

@@ -318,6 +318,18 @@ function Project:resume(run, params, exit)
   return keep(self, run:resume(options_of(self, all)), exit)
 end
 
+--- Resumes a run after an edit of `file`. It must ask, and gets the printed answer with --reuse.
+function Project:resume_after_edit(run, file, exit)
+  local problem = self:resume(run, {}, 11).error
+  assert(problem.message:find(file .. ' has changed', 1, true), problem.message)
+  local options = options_of(self, run.options.params)
+  options.reuse = {}
+  for _, name in problem.hint:gmatch "%-%-reuse ('?)([^'\n]-)%1 " do
+    table.insert(options.reuse, name)
+  end
+  return keep(self, run:resume(options), exit)
+end
+
 local started, running = 0, {}
 
 --- Starts a server for one test.
