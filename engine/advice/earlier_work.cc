@@ -80,6 +80,8 @@ bool may_be_caused_by_nil(const Error& error) {
     case Code::option_missing:
     case Code::option_invalid:
       return true;
+    case Code::tool_output:
+      return error.detail.contains("undecoded");
     case Code::lua_error:
     case Code::recipe_failed:
     case Code::process_failed:

@@ -12,6 +12,7 @@
 #include "engine/advice/outdated_work.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
+#include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/journal/history.h"
 #include "engine/journal/records/edited_values.h"
@@ -106,6 +107,25 @@ void add_rewind_to_kept_step(Suggestions& steps, const RunState& state, const st
     const std::string meaning =
         fmt::format(R"(if "{}" needs the new output of "{}")", first, repeated->path);
     steps.insert(std::next(steps.begin()), rewind_suggestion(state, run, first, meaning));
+  }
+}
+
+void add_rerun_of_kept_reaction(Suggestions& steps, const RunState& state, const std::string& run) {
+  if (state.phase != RunPhase::failed || state.cancel || undo_has_begun(state) || steps.empty()) {
+    return;
+  }
+  const Json detail = Error::from_json(state.error).detail;
+  if (!detail.contains("kept_reaction")) {
+    return;
+  }
+  auto paths = detail.at("kept_reaction").at("steps").get<std::vector<std::string>>();
+  std::erase_if(paths, [&state](const std::string& path) {
+    const StepState* step = state.find_step(path);
+    return step == nullptr || step->state == State::pending;
+  });
+  if (!paths.empty()) {
+    steps.insert(std::next(steps.begin()),
+                 rerun_suggestion(state, run, paths, "if the failure must be handled again"));
   }
 }
 

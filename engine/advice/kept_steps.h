@@ -26,5 +26,8 @@ KeptAfterRerun steps_kept_after_rerun(const RunState& state);
 
 /// After a failure, offers --from for those steps as the second command.
 void add_rewind_to_kept_step(Suggestions& steps, const RunState& state, const std::string& run);
+/// If the failure has only replayed the recipe's reaction, offers to repeat that as the second
+/// command.
+void add_rerun_of_kept_reaction(Suggestions& steps, const RunState& state, const std::string& run);
 
 }  // namespace runbook

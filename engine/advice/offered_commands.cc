@@ -211,6 +211,7 @@ Suggestions offered_steps(const RunState& state, const std::string& run, Suggest
   }
   steps = with_change_applied_first(state, std::move(steps));
   add_rewind_to_kept_step(steps, state, run);
+  add_rerun_of_kept_reaction(steps, state, run);
   add_rerun_of_read(steps, state, run);
   add_repeated_questions(steps, state, run);
   if (!add_parameter_corrections(steps, state, run)) {

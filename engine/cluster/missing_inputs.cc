@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "engine/base/error.h"
@@ -28,25 +29,34 @@ bool has_path(const FileArchive& files, const fs::path& path) {
          (below != files.end() && below->first.starts_with(directory));
 }
 
-void warn_of_path_parameters(const ClusterContext& context, const SubmittedInputs& inputs) {
-  const auto is_missing = [&](const fs::path& path) {
-    std::error_code unreadable;
-    return !has_path(inputs.files, path.lexically_normal()) &&
-           fs::exists(context.project.root / path, unreadable);
-  };
+/// Returns "PATH (parameter NAME)" for each path that exists here, and that the job would lack.
+std::vector<std::string> missing_parameter_paths(const ClusterContext& context,
+                                                 const ClusterSettings& cluster,
+                                                 const SubmittedInputs& inputs) {
+  std::vector<std::string> missing;
   const Json relative =
       inputs.paths.contains("relative") ? inputs.paths.at("relative") : Json::object();
   for (const auto& [name, value] : relative.items()) {
-    for (const Json& path : value) {
-      if (path.is_string() && is_missing(path.get<std::string>())) {
-        context.warn(
-            "missing_job_input",
-            fmt::format("the job does not get {} (parameter {}); to send it, use a relative path "
-                        "that Git tracks or include: lists",
-                        path.get<std::string>(), name));
+    for (const Json& given : value) {
+      const fs::path path =
+          fs::path(given.is_string() ? given.get<std::string>() : ".").lexically_normal();
+      std::error_code unreadable;
+      if (has_path(inputs.files, path) || is_excluded(cluster, path) ||
+          !fs::exists(context.project.root / path, unreadable)) {
+        continue;
+      }
+      std::string text = fmt::format("{} (parameter {})", one_line(path.string()), name);
+      if (path.is_relative() && !inputs.is_update) {
+        missing.push_back(std::move(text));
+      } else {  // the job may mount it, or an earlier job may have written it
+        context.warn("missing_job_input",
+                     fmt::format("the job does not get {}; to send it, use a relative path that "
+                                 "Git tracks or include: lists",
+                                 text));
       }
     }
   }
+  return missing;
 }
 
 void warn_of_dangling_links(const ClusterContext& context, const FileArchive& files) {
@@ -149,7 +159,13 @@ bool is_excluded(const ClusterSettings& cluster, const fs::path& name) {
 
 void check_missing_inputs(const ClusterContext& context, const ClusterSettings& cluster,
                           const SubmittedInputs& inputs) {
-  warn_of_path_parameters(context, inputs);
+  if (const auto paths = missing_parameter_paths(context, cluster, inputs); !paths.empty()) {
+    refuse(Code::cluster_files, fmt::format("the job would not have {}", fmt::join(paths, ", ")),
+           fmt::format("to send a file of the project, encrypted, list it under "
+                       "clusters.{0}.include in runbook.yaml\n"
+                       "if the run only writes it, list it under clusters.{0}.exclude",
+                       cluster.name));
+  }
   warn_of_dangling_links(context, inputs.files);
   if (inputs.loads_terraform) {
     warn_of_terraform_variables(context, cluster);

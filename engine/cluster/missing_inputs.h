@@ -20,8 +20,8 @@ struct SubmittedInputs {
   bool is_update = false;  ///< the run is already on a cluster
 };
 
-/// Prints warnings. Throws Error(cluster_files) if Terraform would lack variables, configuration or
-/// state.
+/// Prints warnings. Throws Error(cluster_files) if the job would lack the file of a parameter, or
+/// Terraform its variables, configuration or state.
 void check_missing_inputs(const ClusterContext& context, const ClusterSettings& cluster,
                           const SubmittedInputs& inputs);
 

@@ -37,7 +37,7 @@ class FileHasher {
  public:
   FileState read(const std::filesystem::path& path) {
     const std::string_view type = add(path);
-    return {.type = std::string(type), .digest = hash_.hex(), .is_partial = is_partial_};
+    return {.type = std::string(type), .digest = hash_.hex()};
   }
 
  private:
@@ -77,7 +77,6 @@ class FileHasher {
     add_field(failed ? "unreadable" : std::to_string(names.size()));
     for (const std::string& name : names) {
       if (++entries_ > kMostEntries) {
-        is_partial_ = true;
         return;
       }
       add_field(name);
@@ -89,7 +88,6 @@ class FileHasher {
     const std::int64_t size = status.st_size;
     add_field(fmt::format("{} {}", size, (status.st_mode & S_IXUSR) != 0));
     if (bytes_ >= kMostBytes) {
-      is_partial_ = true;
       return;
     }
     const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
@@ -97,7 +95,6 @@ class FileHasher {
       add_range(file.get(), 0, size);
       return;
     }
-    is_partial_ = true;
     add_range(file.get(), 0, kMebibyte);
     add_range(file.get(), size - kMebibyte, size);
   }
@@ -122,7 +119,6 @@ class FileHasher {
   Sha256Stream hash_;
   int entries_ = 0;
   std::int64_t bytes_ = 0;
-  bool is_partial_ = false;
 };
 
 }  // namespace

@@ -22,7 +22,6 @@ struct FileState {
   /// `.git` and `.runbook`. Of a file over 16 MiB it covers the size and the first and last MiB. Of
   /// a directory it covers the first 2,000 entries, and only their sizes after 32 MiB were read.
   std::string digest;
-  bool is_partial = false;  ///< one of these limits was reached
 
   bool operator==(const FileState&) const = default;
 };

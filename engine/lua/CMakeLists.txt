@@ -24,5 +24,5 @@ runbook_library(runbook_lua HOT
     globals/question_globals.cc globals/run_globals.cc globals/note_options.cc globals/setup.cc
     globals/secret_sources.cc globals/handle_globals.cc globals/handle_numbers.cc globals/situation.cc globals/targets.cc
     globals/value_globals.cc globals/rollout_globals.cc globals/child_globals.cc calls/child_recipe.cc calls/lua_previews.cc
-    calls/partial_load.cc globals/handle_sites.cc globals/misspelled_options.cc globals/on_fail.cc calls/read_back.cc
+    calls/partial_load.cc globals/handle_sites.cc globals/known_options.cc globals/on_fail.cc calls/read_back.cc
   LINK runbook_sandbox runbook_step)

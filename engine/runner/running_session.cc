@@ -24,6 +24,7 @@
 #include "engine/session/endings.h"
 #include "engine/session/location/closing.h"
 #include "engine/session/loop_options.h"
+#include "engine/session/rerun_outputs.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
@@ -148,6 +149,7 @@ Task<void> RunningSession::drive_recipe() {
   }
   warn_of_work_with_old_value(*run_, options_);
   former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
+  watch_rerun_outputs(parts_.session);
   if (options_.retry_failed) {
     record_retries(parts_.journal);
   }

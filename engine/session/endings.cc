@@ -14,6 +14,7 @@
 #include "engine/session/run_services.h"
 #include "engine/step/examination.h"
 #include "engine/step/open_call_decisions.h"
+#include "engine/step/replay/kept_reactions.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/steps.h"
 
@@ -149,6 +150,7 @@ Task<void> run_endings(EngineParts& parts, lua::Globals& globals, RunReport& rep
   } else if (report.phase == RunPhase::failed) {
     if (report.error) {
       note_unhandled_mark(*report.error, parts.journal.state(), parts.session.view);
+      note_kept_reaction(parts.session, *report.error);
     }
     co_await run_on_fail(parts, globals, report);
   }

@@ -36,6 +36,7 @@
 #include "engine/session/start_command.h"
 #include "engine/session/title_record.h"
 #include "engine/step/loops/item_limit.h"
+#include "engine/step/replay/rollback_watch.h"
 
 namespace runbook {
 namespace {
@@ -263,6 +264,7 @@ std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<st
       former.push_back({step, known->value});
     }
     std::vector<std::string> forgotten = forgotten_by_rerun(state, step);
+    record_interrupted_rollbacks(parts.session, forgotten);
     for (const CallState* call :
          calls_among(repeated_by_rewind(state, step, forgotten), EffectSource::open_call)) {
       if (call->resource.empty()) {

@@ -15,6 +15,8 @@ namespace runbook {
 struct TracedSpec {
   const ReplayTraits* traits = nullptr;  ///< null: the call is not traced
   bool reverts_nothing = false;
+  /// Only the result tells whether the call has changed anything, in `changed` or `outcome`.
+  bool reports_change = false;
   std::string site{};  ///< "file:line"
   /// Describes the call for the operator. The options have placeholders in place of secrets.
   std::function<std::string(const Json& options)> describe{};

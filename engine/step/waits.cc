@@ -126,18 +126,6 @@ Task<std::optional<Json>> check_condition(Scope& scope, const WaitSpec& wait, co
   co_return found;
 }
 
-void warn_of_enclosing_calls(const Session& session, const Attempt& wait) {
-  for (const Attempt* outer = wait.parent; outer != nullptr && outer->number != 0;
-       outer = outer->parent) {
-    if (outer->has_new_values) {
-      session.warn("repeated_wait_body",
-                   fmt::format("each check of {} runs {} again, and repeats its reads and "
-                               "idempotent calls. Move its calls into a nested step",
-                               wait.path, outer->path));
-    }
-  }
-}
-
 /// Records the wait unless it is unchanged. Returns its deadline, or 0 if it has none.
 Timestamp record_suspension(Session& session, const Scope& scope, const WaitSpec& wait) {
   const StepState& step = *session.state().find_step(scope.path);
@@ -145,9 +133,6 @@ Timestamp record_suspension(Session& session, const Scope& scope, const WaitSpec
   records::Suspension record =
       known.value_or(records::Suspension{.since = step.started_time, .opened = step.started});
   record.shown = session.journal.protect(recordable(session.vault, wait.shown));
-  if (!known) {
-    warn_of_enclosing_calls(session, *scope.attempt);
-  }
   if (!known || known->shown != record.shown) {
     session.journal.append(records::kSuspension.event(record), scope.path, scope.attempt->number);
   }

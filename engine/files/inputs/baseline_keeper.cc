@@ -6,12 +6,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/fs/change_stamp.h"
 #include "engine/base/log.h"
+#include "engine/base/path.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/files/inputs/baseline_estimate.h"
 #include "engine/files/inputs/file_comparison.h"
@@ -52,6 +54,53 @@ SourceVersions files_of_commit(const std::filesystem::path& root, const Checkout
   const std::shared_ptr<const SourceVersions> files =
       is_other ? list_commit(root, commit) : nullptr;
   return files ? *files : checkout.committed();
+}
+
+/// Returns the steps that have run again in this session after their records were discarded.
+InputHistory::Steps repeated_in_session(const RunState& state) {
+  InputHistory::Steps repeated;
+  for (const auto& former : state.former_records) {
+    const StepState* step = state.find_step(former.first);
+    if (step != nullptr && step->state != State::pending && step->session == state.sessions) {
+      repeated.push_back(step);
+    }
+  }
+  return repeated;
+}
+
+/// Returns whether a rewind to `repeated` would have discarded `step`, which --rerun has kept.
+bool is_kept_after(const RunState& state, const StepState& step, const StepState& repeated) {
+  for (std::string_view path = repeated.path; !path.empty(); path = parent_path(path)) {
+    const StepState* item = state.find_step(path);
+    if (item != nullptr && item->kind == Kind::item && is_under(step.path, parent_path(path)) &&
+        !is_under(step.path, path)) {
+      return false;
+    }
+  }
+  return step.index > repeated.index;
+}
+
+/// Returns whether a repeated step may have changed the file, and a later, kept step has made
+/// something from its former content.
+bool outdates_kept_step(const RunState& state, const InputHistory& history,
+                        const InputHistory::Steps& repeated, const std::string& name,
+                        const FileId& file) {
+  const Timestamp changed = file.change_time / kNanosecondsPerMillisecond;
+  const auto is_outdated = [&](const StepState* step) {
+    const bool has_output =
+        history.may_have_effect(*step) || (!step->value.empty() && step->value.text() != "null");
+    return has_output && step->session < state.sessions &&
+           std::ranges::any_of(repeated, [&](const StepState* again) {
+             const bool has_ended = again->finished > again->started;
+             return (!has_ended || changed <= again->finished_time) &&
+                    is_kept_after(state, *step, *again);
+           });
+  };
+  return !repeated.empty() &&
+         std::ranges::any_of(history.steps_with_files(), [&](const auto& group) {
+           return (group.first->reads.has_read(name) || group.first->inputs.contains(name)) &&
+                  std::ranges::any_of(group.second, is_outdated);
+         });
 }
 
 }  // namespace
@@ -163,10 +212,13 @@ BaselineKeeper::Notes BaselineKeeper::take() {
         files_of_commit(project_.root, checkout, start.value_or(GitState()).commit);
     Baseline present = take_baseline(used, checkout, vault_, journal_.run(), baseline_);
     FileComparison comparison(journal_, vault_, history, used, checkout);
-    comparison.compare_session(baseline_, present, committed, [this](const FileId& file) {
-      return effects.contains(file.change_time) ||
-             (!file.is_tracked && commands.contains(file.change_time));
-    });
+    const InputHistory::Steps repeated = repeated_in_session(state);
+    const auto is_own = [&](const std::string& name, const FileId& file) {
+      return (effects.contains(file.change_time) ||
+              (!file.is_tracked && commands.contains(file.change_time))) &&
+             !outdates_kept_step(state, history, repeated, name, file);
+    };
+    comparison.compare_session(baseline_, present, committed, is_own);
     for (auto& [name, file] : present.files) {
       if (file.replaced.empty() && records::kFileState.exists(state, name)) {
         file.replaced = version_in(committed, name);

@@ -121,13 +121,13 @@ void FileComparison::compare_file(const std::string& name, const FileId* old, co
   }
 }
 
-void FileComparison::compare_session(const Baseline& previous, const Baseline& present,
-                                     const SourceVersions& committed,
-                                     const std::function<bool(const FileId&)>& is_own) {
+void FileComparison::compare_session(
+    const Baseline& previous, const Baseline& present, const SourceVersions& committed,
+    const std::function<bool(const std::string&, const FileId&)>& is_own) {
   for (const auto& [name, now] : present.files) {
     const FileId* old = previous.find(name);
     if (now.change_time <= previous.time || now.content.empty() || now.content == "directory" ||
-        (old != nullptr && !has_changed(*old, now)) || is_own(now) ||
+        (old != nullptr && !has_changed(*old, now)) || is_own(name, now) ||
         is_exempt(name, old, &now, previous.sequence)) {
       continue;
     }

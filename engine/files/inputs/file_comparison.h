@@ -33,7 +33,7 @@ class FileComparison {
   /// Records the files that have changed since `previous` at a time that `is_own` rejects.
   void compare_session(const Baseline& previous, const Baseline& present,
                        const SourceVersions& committed,
-                       const std::function<bool(const FileId&)>& is_own);
+                       const std::function<bool(const std::string&, const FileId&)>& is_own);
   /// For another checkout: compares the files that Git tracks, and those in `record`. `committed`
   /// is null if the earlier commit cannot be listed.
   void compare_checkouts(const BaselineRecord& record, const EarlierCheckout& earlier,

@@ -27,7 +27,7 @@ struct NoticeKind {
 /// defaults, and refers to `name`.
 NoticeKind notice_kind(std::string_view name);
 /// Returns the row of a kind in the journal. One without a row is from handles.warn() in a recipe
-/// or a project's module, whose author wants it in every output.
+/// or a project's module, whose author wants it in every output, or from an earlier version.
 NoticeKind recorded_notice_kind(std::string_view name);
 
 }  // namespace runbook

@@ -9,6 +9,8 @@ namespace runbook::records {
 
 /// The outcomes that reported a change, by object.
 inline constexpr ScopedRecord<StringMap> kOutcomes{"changed", "outcomes "};
+/// True while an idempotent call is running whose result will tell whether it changed anything.
+inline constexpr ScopedRecord<bool> kUnreported{"changed", "unreported "};
 
 struct Deployment {
   std::string call{};

@@ -163,7 +163,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   retry_decoding(host_, asked->options, result);
   throw_unusable(result);
   if (!asked->is_answered && session_.dry_run == nullptr) {
-    probes_.decode(scope, asked->options, result);
+    probes_.decode(asked->options, result);
   }
   check_stdout_file(session_, host_, asked->options, result);
   inspect_result(session_, host_, primitive, asked->options, result);
@@ -320,7 +320,10 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   if (!call.keeps()) {
     report_replaced_fields(session_, asked->scope.path, result, asked->options);
   }
-  protect_credentials(session_, asked->primitive, result);  // before the result is journaled
+  // This precedes the journal, which must get the result of a once call in any case.
+  if (protect_credentials(session_, asked->primitive, result) && call.intents().empty()) {
+    require_key_for_credentials(session_, asked->scope, asked->primitive);
+  }
   co_return function.tagged ? std::move(result) : escape_keys(std::move(result));
 }
 

@@ -146,10 +146,9 @@ Task<void> FileRecorder::record(Session& session, Host& host, std::filesystem::p
   }
   const std::optional<std::string> file = name_in_project(session, host, path);
   if (!file) {
-    if (writer.is_key && !lies_below(path, host.run_folder)) {
-      session.warn("unsaved_key",
-                   unsaved_warning("the generated key " + path.string(),
-                                   "it is outside the project, or its name contains a secret"));
+    if (writer.is_key && session.vault.is_masked_in(path.string())) {
+      session.warn("unsaved_key", unsaved_warning("the generated key " + path.string(),
+                                                  "its name contains a secret"));
     }
     co_return;
   }

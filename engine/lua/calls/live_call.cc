@@ -2,6 +2,9 @@
 
 #include <fmt/core.h>
 
+#include <cctype>
+#include <cstddef>
+
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/inputs/read_watch.h"
@@ -34,26 +37,24 @@ void refuse_secret(const SecretVault& vault, const std::string& key, const Json&
          "save the secret's location (a path or a name) instead");
 }
 
-/// Warns, once per session, about a state key that checkouts at other paths would not find.
-class CheckoutKeyWarning {
- public:
-  void check(const Session& session, const std::string& root, const std::string& key) {
-    if (has_warned_ || session.journal.shared_store() == nullptr) {
-      return;
-    }
-    if (replace_directories(key, {{root, "."}}) != key) {
-      has_warned_ = true;
-      session.warn(
-          "path_in_state_key",
-          fmt::format("the state key \"{}\" contains the path of this checkout, so runs in "
-                      "other checkouts will not find it. Use a relative path in the key",
-                      one_line(key)));
-    }
+/// Checkouts at different paths would not find each other's values, and would repeat the work.
+void reject_checkout_key(const std::string& root, const std::string& key) {
+  if (replace_directories(key, {{root, "."}}) == key) {
+    return;
   }
-
- private:
-  bool has_warned_ = false;
-};
+  // In a checkout at /app, "services/app" is an ordinary key.
+  const std::size_t start = key.find(root);
+  if (root.rfind('/') == 0 && start > 0 &&
+      std::isalnum(static_cast<unsigned char>(key[start - 1])) != 0) {
+    return;
+  }
+  refuse(
+      Code::option_invalid,
+      fmt::format("the state key \"{}\" has no value, and contains the path of this checkout, so "
+                  "it cannot find a value that another checkout has saved",
+                  one_line(key)),
+      "use a relative path in the key; runbook state list shows the saved keys");
+}
 
 /// State that an older runbook wrote may refer to secrets: never to those of this run.
 void refuse_reference(const SecretVault& vault, const std::string& key, const Json& value) {
@@ -299,6 +300,10 @@ Task<std::optional<Json>> LiveCall::state_get(std::string key) {
     }
   };
   co_await session_.journal.on_store(std::move(read));
+  if (!entry && session_.journal.shared_store() != nullptr &&
+      (scope_ == nullptr || !is_ending(scope_->path))) {
+    reject_checkout_key(host().root.string(), key);
+  }
   if (!entry || is_removed(*entry)) {
     co_return std::nullopt;
   }
@@ -329,7 +334,6 @@ Task<std::vector<StateEntry>> LiveCall::state_list(std::string prefix) {
 
 void LiveCall::state_put(std::string key, Json value) {
   refuse_secret(session_.vault, key, value);
-  host().of_session<CheckoutKeyWarning>().check(session_, host().root.string(), key);
   event::StatePut put{.key = std::move(key), .value = std::move(value)};
   session_.journal.append(std::move(put), scope_ == nullptr ? std::string() : scope_->attempt->path,
                           scope_ == nullptr ? 0 : scope_->attempt->number);

@@ -54,15 +54,18 @@ Task<void> ModuleProbes::watch(Scope& scope, CallSpec& spec, Json known) {
   };
 }
 
-// The call has succeeded, and its caller may not need the value, so invalid output is no error.
-void ModuleProbes::decode(const Scope& scope, const Json& options, Json& result) {
+// As after a live command, output that cannot be decoded fails the step, but not the call.
+void ModuleProbes::decode(const Json& options, Json& result) const {
   try {
     if (Json value = missing_decoded_value(options, result); !value.is_null()) {
       result["value"] = escape_keys(std::move(value));
     }
   } catch (const Error& error) {
-    session_.warn("undecoded result", "the result has no value: " + error.message,
-                  scope.attempt->path);
+    if (!session_.settings.replay_only) {
+      throw Error(Code::tool_output, "the result of the command has no value: " + error.message,
+                  "supply the result with runbook mark", {{"undecoded", true}})
+          .with_effect(EffectDone::done);
+    }
   }
 }
 

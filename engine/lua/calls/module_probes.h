@@ -32,8 +32,9 @@ class ModuleProbes {
   /// that recipe's modules. Returns an unset Ref for a step of the run's own recipe. May be empty.
   std::function<Ref(const std::string& step)> probe_of_child;
 
-  /// Applies the option `decode` to a recovered result, which is in stored form.
-  void decode(const Scope& scope, const Json& options, Json& result);
+  /// Applies the option `decode` to a recovered result, which is in stored form. Throws
+  /// Error(tool_output) if it has no such value.
+  void decode(const Json& options, Json& result) const;
 
  private:
   Task<Json> ask(Scope& scope, std::string name, Json call, bool is_real);

@@ -72,11 +72,20 @@ Task<Scheduler::Push> finish_body(Attempt& attempt, BodyEnd end) {
   co_return push;
 }
 
+bool reports_change(const Function& function) {
+  return function.will_change == nullptr && !function.in_lua &&
+         std::ranges::any_of(function.returns.fields, [&function](const Field& field) {
+           return field.name == "changed" ||
+                  (field.name == "outcome" && function.replay.has_outcomes);
+         });
+}
+
 }  // namespace
 
 TracedSpec TracedCalls::spec_of(const Primitive& primitive, std::string site, bool is_polling) {
   return {.traits = &primitive.function->replay,
           .reverts_nothing = primitive.function->reverts_nothing || is_polling,
+          .reports_change = reports_change(*primitive.function),
           .site = std::move(site),
           .describe = [this, &primitive](const Json& options) {
             LiveCall call(session_, nullptr, host_, options, nullptr, {}, {});

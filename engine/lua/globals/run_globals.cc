@@ -9,7 +9,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/local_path.h"
 #include "engine/lua/globals/child_globals.h"
-#include "engine/lua/globals/misspelled_options.h"
+#include "engine/lua/globals/known_options.h"
 #include "engine/lua/globals/note_options.h"
 #include "engine/lua/globals/on_fail.h"
 #include "engine/lua/globals/setup.h"
@@ -172,7 +172,7 @@ int global_output(Globals& globals, lua_State* L) {
 int global_attach(Globals& globals, lua_State* L) {
   const std::string name = text_argument(L, 1, "attach: the file");
   const Json options = to_json(L, 2, "attach");
-  warn_of_misspelled_options(globals.session, L, 2, "attach", {"caption"});
+  reject_unknown_options(globals.session, L, 2, "attach", {"caption"});
   const Json caption = options.is_object() ? options.value("caption", Json("")) : Json("");
   if (!caption.is_string()) {
     refuse(Code::option_invalid, "attach: caption must be a string");
@@ -267,7 +267,10 @@ int global_fail(Globals& globals, lua_State* L) {
       options["message"] = lua_tostring(L, -1);
     }
     lua_pop(L, 1);
-    warn_of_misspelled_options(globals.session, L, 1, "fail", {"hint", "final", "transient"});
+    if (options.contains("message")) {  // otherwise it may be a caught error, with any fields
+      reject_unknown_options(globals.session, L, 1, "fail",
+                             {"message", "hint", "code", "exit", "final", "transient"});
+    }
     for (const char* name : {"message", "hint", "code", "exit", "final", "transient"}) {
       lua_getfield(L, 1, name);
       if (!lua_isnil(L, -1)) {

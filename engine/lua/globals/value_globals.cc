@@ -19,6 +19,7 @@
 #include "engine/base/tick_key.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
+#include "engine/lua/globals/known_options.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/step/recorded_values.h"
@@ -231,29 +232,17 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
   return placeholder;
 }
 
-void warn_of_unknown_secret_options(Session& session, const std::string& name,
-                                    const Json& options) {
-  for (const auto& option : options.items()) {
-    if (options.is_object() && option.key() != "env" && option.key() != "file") {
-      session.warn("ignored_option",
-                   fmt::format("secret \"{}\" ignores the option {}. It takes only env and file; "
-                               "param.secret has more options",
-                               name, option.key()));
-    }
-  }
-}
-
 // secret(name, { env = | file = })
 int global_secret(Globals& globals, lua_State* L) {
   const std::optional<std::string> name = optional_text(L, 1, "secret: the name");
   if (!name) {
     refuse(Code::option_missing, "secret needs a name");
   }
+  reject_unknown_options(globals.session, L, 2, "secret", {"env", "file"});
   std::string placeholder;
   std::optional<Error> refusal;
   try {
     const Json options = to_json(L, 2, "secret");
-    warn_of_unknown_secret_options(globals.session, *name, options);
     placeholder = declare_secret(globals, globals.scheduler.scope(),
                                  name_in_run(globals.caller, *name), options);
   } catch (const SessionStop& stop) {

@@ -184,8 +184,6 @@ void OutputCheck::compare_named_file(const std::string& file, const LeftFile& wr
          .here = file_record(here, recorded->contains("hash") ? nullptr : &vault),
          .is_absent = here.type == "absent",
          .was_absent = string_field(*recorded, "type") == "absent"});
-  } else if (here.is_partial) {
-    partial_.push_back(file);
   }
 }
 
@@ -239,12 +237,6 @@ void OutputCheck::report(std::vector<Notice>& notices, std::vector<Notice>& warn
     notices.push_back(is_accepted_
                           ? Notice::note("accepting " + files)
                           : Notice::warning("unverified_files", "cancelling with " + files));
-  }
-  if (!partial_.empty()) {
-    notices.push_back(Notice::warning(
-        "unverified_files",
-        fmt::format("these paths are too large to compare in full with those in {}: {}",
-                    found_.origin, file_list(partial_, ", "))));
   }
 }
 

@@ -52,7 +52,6 @@ class OutputCheck {
   std::vector<MissingWork> unrestorable_;  ///< other than the edits in `edits_`
   std::map<std::string, LeftFile> named_;  ///< the files to compare with their hashes
   OutputDifferences found_;
-  std::vector<std::string> partial_;  ///< too large to compare in full
 };
 
 }  // namespace runbook

@@ -72,7 +72,6 @@ struct FanOut {
   Task<void> run_all();
   Task<void> run_batches();
   Task<void> run_check(const Batch& batch, const std::vector<std::string>& names);
-  Task<void> warn_of_first_batch(const std::vector<std::string>& names);
   Task<void> run_queue();
   Task<void> work();
   Task<void> run_item(std::size_t index, const std::string& path);
@@ -118,29 +117,6 @@ Task<void> FanOut::run_batches() {
     if (rollout.check_body && !record_ends) {
       co_await run_check(*batch, names);
     }
-    if (batch->number == 1 && !batch->is_last && !session.settings.replay_only) {
-      co_await warn_of_first_batch(names);
-    }
-  }
-}
-
-/// Warns if the rollout continues although the first batch has just ended without a success.
-Task<void> FanOut::warn_of_first_batch(const std::vector<std::string>& names) {
-  bool has_new_failure = false;
-  for (const std::size_t index : queue) {
-    const StepState& item = *session.state().find_step(join_path(scope.path, names[index]));
-    if (item.state == State::ok) {
-      co_return;
-    }
-    has_new_failure |= item.state == State::failed && item.session == session.state().sessions;
-  }
-  if (has_new_failure) {
-    co_await session.journal.durable();  // the failures are printed first
-    session.warn(
-        "failed_first_batch",
-        fmt::format("no item in the first batch of {} succeeded, but max_failures lets the loop "
-                    "continue. To stop in this case, set canary = true",
-                    scope.path));
   }
 }
 

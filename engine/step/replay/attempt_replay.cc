@@ -11,6 +11,7 @@
 #include "engine/journal/stops/failed_command.h"
 #include "engine/step/examination.h"
 #include "engine/step/replay/concurrent_writes.h"
+#include "engine/step/replay/kept_reactions.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay/rollback_watch.h"
 
@@ -232,6 +233,7 @@ void AttemptReplay::review_failure(Error& error) {
   }
   if (!whole.attempts.empty()) {
     RollbackWatch::of(session).note_failed_attempt(attempt, whole);
+    note_kept_reaction(session.state(), attempt, whole, error);
   }
   if (!conflicts.is_decided_by_recipe() && takes_details(error)) {
     list_repeated_changes(whole, error);

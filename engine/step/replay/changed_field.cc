@@ -74,9 +74,7 @@ std::vector<Json*> objects_with_outcome(Json& result) {
   return objects;
 }
 
-}  // namespace
-
-std::string next_change_key(AttemptReplay& replay, MadeCall& call) {
+std::string change_name(AttemptReplay& replay, MadeCall& call) {
   replay.tracer.locate(call);
   const SessionSettings& settings = replay.session.settings;
   const std::string subject =
@@ -84,8 +82,49 @@ std::string next_change_key(AttemptReplay& replay, MadeCall& call) {
                               {settings.trace_folder.string(), settings.root.string()});
   // A hash of arguments is too short to confirm a guess. The count separates calls that collide.
   const std::size_t digits = call.target.empty() ? 3 : 16;
-  const std::string name = call.primitive + " " + to_hex(sha256(subject)).substr(0, digits);
+  return call.primitive + " " + to_hex(sha256(subject)).substr(0, digits);
+}
+
+}  // namespace
+
+std::string next_change_key(AttemptReplay& replay, MadeCall& call) {
+  const std::string name = change_name(replay, call);
   return fmt::format("{} {}", name, replay.change_counts[name]++);
+}
+
+UnreportedChange::UnreportedChange(AttemptReplay& replay, MadeCall& call) {
+  const Attempt& attempt = replay.attempt;
+  const std::string name = change_name(replay, call);
+  key_ = fmt::format("{} {}", name, replay.change_counts[name]);
+  was_interrupted_ =
+      records::kUnreported.find(replay.session.state(), attempt.path, key_).value_or(false);
+  if (!was_interrupted_) {
+    replay.session.journal.append(records::kUnreported.event(true, key_), attempt.path,
+                                  attempt.number);
+  }
+}
+
+bool UnreportedChange::apply(Json& result) const {
+  if (!was_interrupted_) {
+    return false;
+  }
+  if (const char* field = changed_field_of(result)) {
+    result[field] = true;
+  }
+  for (Json* object : objects_with_outcome(result)) {
+    Json& outcome = object->at("outcome");
+    if (outcome == "unchanged" || outcome == "not labeled") {
+      outcome = outcome == "unchanged" ? "configured" : "labeled";
+    }
+  }
+  return true;
+}
+
+void UnreportedChange::end(AttemptReplay& replay, bool has_succeeded) const {
+  if (has_succeeded || !was_interrupted_) {
+    replay.session.journal.append(records::kUnreported.event(false, key_), replay.attempt.path,
+                                  replay.attempt.number);
+  }
 }
 
 void record_change(AttemptReplay& replay, const std::string& key,

@@ -45,6 +45,7 @@ ReplayedCall::ReplayedCall(Session& session, Attempt& attempt, CallSpec& spec)
     : replay_(AttemptReplay::of(session, attempt)),
       in_lua_(!spec.run),
       can_preview_(spec.traced.changes_nothing),
+      reports_change_(spec.traced.reports_change),
       will_change_(std::move(spec.traced.will_change)),
       nested_steps_(attempt.nested_steps) {
   call_.type = class_of(spec.effect);
@@ -316,6 +317,8 @@ bool ReplayedCall::begin_effect() {
   }
   if (will_change_ && will_change_()) {
     record_change(replay_, change_key_, earlier_);
+  } else if (reports_change_ && call_.type == CallClass::idempotent) {
+    unreported_.emplace(replay_, call_);
   }
   replay_.has_reader |= call_.type == CallClass::idempotent && call_.traits->key.empty() &&
                         (call_.traits->file.empty() || !call_.source.empty());

@@ -15,6 +15,7 @@
 #include "engine/step/calls.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/call_counters.h"
+#include "engine/step/replay/changed_field.h"
 
 namespace runbook {
 
@@ -78,8 +79,10 @@ class ReplayedCall {
   MadeCall call_;
   bool in_lua_ = false;
   bool can_preview_ = false;
+  bool reports_change_ = false;
   std::function<bool()> will_change_;
   std::string change_key_;  ///< see changed_field.h
+  std::optional<UnreportedChange> unreported_;
   const replay::EarlierCall* earlier_ = nullptr;
   const replay::EarlierCall* conflicting_ = nullptr;  ///< see needs_preview()
   std::vector<std::pair<AttemptReplay*, CallTracer::OpenEffect>> open_;

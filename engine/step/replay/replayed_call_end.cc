@@ -136,7 +136,11 @@ bool ReplayedCall::finish(Json& result, bool is_data) {
   bool is_replaced = false;
   if (call_.type == CallClass::idempotent) {
     replay_.has_change = true;
-    is_replaced = restore_changed_field(replay_, call_, change_key_, earlier_, result);
+    is_replaced = unreported_ && unreported_->apply(result);
+    is_replaced |= restore_changed_field(replay_, call_, change_key_, earlier_, result);
+    if (unreported_) {
+      unreported_->end(replay_, true);
+    }
   }
   if (call_.traits->is_temporary) {
     call_.target = result.get<std::string>();
@@ -180,6 +184,9 @@ std::optional<Json> ReplayedCall::fail(const Error& error) {
   if (call_.type == CallClass::idempotent && error.detail.contains("applied")) {
     Json applied = replay_.session.vault.conceal(error.detail.at("applied"));
     restore_outcomes(replay_, call_, nullptr, applied);  // records them for the next attempt
+  }
+  if (unreported_) {
+    unreported_->end(replay_, false);
   }
   set_end(CallStatus::failed, std::optional<Json>(std::in_place, error.to_json()));
   if (const TracedCall* earlier = compare_read()) {

@@ -8,8 +8,10 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/step/replay/attempt_replay.h"
 #include "engine/step/replay/deployments.h"
+#include "engine/step/replay/stored_trace.h"
 #include "engine/step/replay/trace_history.h"
 
 namespace runbook {
@@ -299,19 +301,38 @@ void RollbackWatch::resolve_remaining() {
 }
 
 std::optional<Rollback> RollbackWatch::interrupted_rollback(const Attempt& attempt) const {
+  return interrupted_rollback(attempt.path, attempt.replay->trace);
+}
+
+std::optional<Rollback> RollbackWatch::interrupted_rollback(const std::string& step,
+                                                            const replay::Trace& trace) const {
   const RunState& state = session_.state();
-  const replay::Trace& trace = attempt.replay->trace;
   for (const replay::TracedCall* call : failures_before_interruption(trace)) {
-    if (is_ending(attempt.path) || has_rollback_since(state, attempt.path, call->end.sequence)) {
+    if (is_ending(step) || has_rollback_since(state, step, call->end.sequence)) {
       break;
     }
-    const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, *call);
-    const auto found = possible_rollback(attempt.path, call->end.sequence, reaction.effects);
+    const Reaction reaction = reaction_to(state, changes_, step, trace, *call);
+    auto found = possible_rollback(step, call->end.sequence, reaction.effects);
     if (!found.empty()) {
+      found.front().failure = call->end.sequence;
       return found.front();
     }
   }
   return std::nullopt;
+}
+
+void RollbackWatch::note_discarded_trace(const std::string& step) {
+  Attempt attempt;
+  attempt.path = step;
+  replay::Trace trace;
+  try {
+    trace = StoredTrace(session_, attempt).load();
+  } catch (const Error& unreadable) {  // --rerun is the answer to an unreadable trace
+    session_.warn("trace_error", unreadable.message);
+  }
+  if (const std::optional<Rollback> rollback = interrupted_rollback(step, trace)) {
+    add_inside_step({*rollback}, attempt, rollback->failure);
+  }
 }
 
 void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
@@ -330,6 +351,16 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
   record(Status::asked);
   const bool rewinds = rollback.needs_rewind || rollback.restart != attempt.path;
   conflicts.ask_about_rollback(question_about(rollback, rewinds));
+}
+
+void record_interrupted_rollbacks(Session& session, const std::vector<std::string>& discarded) {
+  const RunState& state = session.state();
+  RollbackWatch watch(session);  // the session's own must not see the records that are discarded
+  for (const std::string& path : discarded) {
+    if (records::kTrace.exists(state, path) && !is_only_replayed(state, path)) {
+      watch.note_discarded_trace(path);
+    }
+  }
 }
 
 void take_rollback_answers(Session& session) {

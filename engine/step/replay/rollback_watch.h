@@ -47,8 +47,12 @@ class RollbackWatch {
   void resolve_remaining();
   /// Returns a possible rollback by an interrupted attempt that is not recorded yet.
   std::optional<Rollback> interrupted_rollback(const Attempt& attempt) const;
+  /// Records such a rollback for the step's trace, which --rerun is about to discard.
+  void note_discarded_trace(const std::string& step);
 
  private:
+  std::optional<Rollback> interrupted_rollback(const std::string& step,
+                                               const replay::Trace& trace) const;
   std::vector<Rollback> possible_rollback(const std::string& failed, Sequence failure,
                                           const std::vector<std::string>& effects) const;
   void add_inside_step(std::vector<Rollback> found, const Attempt& attempt, Sequence failure);
@@ -63,6 +67,8 @@ class RollbackWatch {
   bool was_rethrown_ = false;  ///< the recipe caught the run's error before it escaped
 };
 
+/// Calls note_discarded_trace() for the unfinished ones among the steps that --rerun discards.
+void record_interrupted_rollbacks(Session& session, const std::vector<std::string>& discarded);
 /// Calls take_answers() if the session has any, before the recipe starts.
 void take_rollback_answers(Session& session);
 

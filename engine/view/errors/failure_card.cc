@@ -118,6 +118,12 @@ void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
     card.block("note",
                "this attempt used only recorded results, so a resume fails in the same way");
   }
+  if (detail.contains("kept_reaction")) {
+    card.block("note",
+               "the reaction to this failure has not run, because it had finished after an "
+               "earlier one: " +
+                   string_field(detail["kept_reaction"], "work"));
+  }
   if (detail.contains("script") && !is_partly_done) {
     card.block("note", "a resume runs this script again from its first line");
   }

@@ -1,7 +1,11 @@
 // The primitives address_of, public_key, derive_key, keystore_read, random_key and keystore_write.
 // A new key is made in memory and kept in one file; the journal has only its address.
 #include <openssl/crypto.h>
+#include <sys/stat.h>
 
+#include <filesystem>
+
+#include "engine/base/fs/file.h"
 #include "modules/declaration.h"
 #include "modules/eth/keys/derivation.h"
 #include "modules/eth/keys/key_file.h"
@@ -40,9 +44,37 @@ Task<Json> keystore_read(Call& call) {
   co_return key.hex();
 }
 
+/// Returns the file system of the path, or of its nearest ancestor that exists.
+dev_t device_of(std::filesystem::path path) {
+  struct stat status {};
+  while (::stat(path.c_str(), &status) != 0 && path.has_relative_path()) {
+    path = path.parent_path();
+  }
+  return status.st_dev;
+}
+
+/// A job saves only the files in its project. Another file system is a volume that the cluster's
+/// `patch` mounts.
+void reject_unsaved_key(const Host& host, const std::filesystem::path& path) {
+  const std::filesystem::path file = (host.root / path).lexically_normal();
+  if (host.workspace == JobWorkspace::none || lies_below(file, host.root) ||
+      lies_below(file, host.run_folder)) {
+    return;
+  }
+  const dev_t device = device_of(file);
+  if (device == device_of("/") || device == device_of("/tmp") || device == device_of(host.root)) {
+    refuse(Code::workspace_ephemeral,
+           "the only copy of the new key would be lost with the job, because its path is outside "
+           "the project: " +
+               file.string(),
+           "use a path in the project, where the key is saved with the run");
+  }
+}
+
 Task<Intent> prepare_random_key(Call& call) {
   const std::string path = call.text("path");
   refuse_existing_key_file(path);
+  reject_unsaved_key(call.host(), path);
   co_return Intent{.data = {{"text", "writes " + path}}, .resource = {}};
 }
 
@@ -80,6 +112,8 @@ Task<Intent> prepare_keystore(Call& call) {
   if (call.has("key")) {
     expect_secret(call, "key");
     intent.data["address"] = checksum_address(key_option(call).address());
+  } else {
+    reject_unsaved_key(call.host(), path);
   }
   co_return intent;
 }
@@ -179,7 +213,7 @@ Function random_key_declared() {
                        "file to create, which must not exist; missing directories are created"}},
           .returns = table_with({{"address", "string", "address of the key"},
                                  {"path", "string", "path of the file"}}),
-          .errors = {Code::key_file_exists, Code::file_unwritable},
+          .errors = {Code::key_file_exists, Code::file_unwritable, Code::workspace_ephemeral},
           .is_local = true,
           .run = random_key,
           .prepare = prepare_random_key,
@@ -203,7 +237,7 @@ Function keystore_write_declared() {
           .returns = table_with({{"address", "string", "address of the key"},
                                  {"path", "string", "path of the file"}}),
           .errors = {Code::key_invalid, Code::key_file_exists, Code::file_unwritable,
-                     Code::option_invalid},
+                     Code::option_invalid, Code::workspace_ephemeral},
           .is_local = true,
           .run = keystore_write,
           .prepare = prepare_keystore,

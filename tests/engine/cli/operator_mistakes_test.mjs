@@ -165,12 +165,12 @@ test('a variable with a secret name may hold the path of a file, but a secret ma
   assert.match(await exits(project, 1, 'runbook run r.lua --fresh'), /"path" is an absolute path, but comes from the secret key/);
 });
 
-test('a misspelled option of fail gets a warning, and a caught error does not', async (t) => {
+test('a misspelled option of fail is an error, and a field of a caught error is not', async (t) => {
   const project = new Project(t);
   project.write('r.lua', "fail { 'rolled back', finall = true } -- runbook: ignore");
-  assert.match(await exits(project, 1, 'runbook run r.lua'), /fail ignores the option "finall"; did you mean final\?/);
+  assert.match(await exits(project, 3, 'runbook run r.lua'), /RB0307[^]*fail has no option "finall".*final/);
   project.write('r.lua', "step('a', function() fail(select(2, pcall(require('fs').read, 'missing'))) end)");
-  assert.doesNotMatch(await exits(project, 1, 'runbook run r.lua --fresh'), /ignores/);
+  assert.doesNotMatch(await exits(project, 1, 'runbook run r.lua --fresh'), /no option/);
 });
 
 test('a rewind that overwrites a backup says so, and is not confirmed in advance', async (t) => {

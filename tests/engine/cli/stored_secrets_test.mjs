@@ -13,6 +13,6 @@ test('a secret that was printed before its declaration with a computed variable 
 });
 
 test('secret() rejects an option that only parameters have', async (t) => {
-  const ci = await CiJobs.create(t, "secret('token', { env = 'TOKEN', may_change = true })", { env: { TOKEN: 'ci-marker-1' } });
-  assert.match(await ci.job(3, 'run', 'r.lua'), /secret has no option "may_change"/);
+  const ci = await CiJobs.create(t, "secret('token', { env = 'TOKEN', [('MAY_CHANGE'):lower()] = true })", { env: { TOKEN: 'ci-marker-1' } });
+  assert.match(await ci.job(3, 'run', 'r.lua'), /RB0307.*secret has no option "may_change"/);
 });

@@ -71,6 +71,17 @@ describe('project files on a cluster', () => {
     await expectExit(team.job(stdout.trim(), 1)(), 0);
   });
 
+  test('the ignored file of a parameter is rejected until include or exclude names it', async (t) => {
+    const team = cluster.team(t);
+    const parameters = ['input', 'report', 'new'].map((name) => `${name} = param.path { default = '${name}.csv' }`);
+    const alice = await team.checkout(`local p = recipe { params = { ${parameters} } } log(p.input .. p.report .. p.new)`,
+      { files: ignored(['input.csv', 'report.csv']) });
+    assert.match(unwrapped(await expectExit(alice.runbook(...SUBMIT), 2, /RB3702/)), /not have input\.csv \(parameter input\), report\.csv \(parameter report\) /);
+    assert.deepEqual(team.names('jobs'), []);
+    configure(alice, { include: ['input.csv'], exclude: ['report.csv'] });
+    assert.doesNotMatch((await expectExit(alice.runbook(...SUBMIT), 0)).output, /warning/);
+  });
+
   test('local state is rejected in a named workspace, at a configured path, and next to any kind of configuration', async (t) => {
     const states = ['a/terraform.tfstate.d/staging/terraform.tfstate', 'b/spaces/x/terraform.tfstate', 'c/own.json', 'd/terraform.tfstate', 'state/b'];
     const alice = await cluster.team(t).checkout(TERRAFORM, { files: {
@@ -285,12 +296,18 @@ describe('project files on a cluster', () => {
     });
   }
 
-  test('a key stays protected when it is copied in a later job, and a key that is not saved is named', async (t) => {
+  test('a job generates no key outside the project', async (t) => {
+    const { team, job } = await submitted(t, "step('key', function() require('eth').random_key { path = '../outside.key' } end)");
+    assert.match(unwrapped(await job(2, /RB3705/)), /only copy of the new key would be lost.*outside\.key/);
+    assert.equal(await team.node.sh('find . -name outside.key'), '');
+  });
+
+  test('a key stays protected when it is copied in a later job', async (t) => {
     const { alice, run, job, resume } = await submitted(t, `${KEY}
-      step('more', function() require('eth').random_key { path = 'temporary.key' } require('eth').random_key { path = '../outside.key' } end)
+      step('more', function() require('eth').random_key { path = 'temporary.key' } end)
       gate 'go'
       step('move', function() fs.copy('keys/treasury.key', 'moved.key') fs.remove 'keys/treasury.key' fs.remove 'temporary.key' end)`);
-    assert.match(unwrapped(await job(10)), /outside\.key is not saved/);
+    await job(10);
     await resume('--approve', 'go');
     await job(0, /temporary\.key was moved or removed/);
     assert.deepEqual((await json(alice, 'files', run)).files, [{ path: 'moved.key', bytes: 67, key: true, downloaded: false }]);

@@ -165,7 +165,7 @@ describe('files', { concurrency: 2 }, () => {
     await p.clone('a', 'b');
     assert.match(await p.exits(12, 'b', ...GO), /image is missing[^]*token is missing[^]*version is missing/);
     await p.sh('cp -a a/image a/token a/version b/');
-    assert.match(await p.exits(0, 'b', ...GO), /too large to compare in full.*: image/);
+    await p.exits(0, 'b', ...GO);
   });
 });
 

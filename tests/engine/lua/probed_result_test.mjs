@@ -25,7 +25,6 @@ function create(t, script, fields, use) {
 for (const [name, fields, expected] of [
   ['stdout is decoded', `stdout = '{"$id":1}'`, /^id: 1$/m],
   ["the probe's own value is kept", `stdout = 'text', value = { ['$id'] = 2 }`, /^id: 2$/m],
-  ['invalid output is reported', "stdout = 'text'", /warning: order: the result has no value/],
 ]) {
   test(name, async (t) => {
     const project = create(t, 'echo x >>made; exit 1', fields, "value and value['$id']");
@@ -34,18 +33,22 @@ for (const [name, fields, expected] of [
   });
 }
 
-test('truncated output is not decoded, and reading it fails the step', async (t) => {
-  const project = create(t, 'echo x >>made; exit 1', "stdout = '12', truncated = true", "value and value['$id']");
-  assert.match(await project.exits(1, 'run', 'r.lua'), /RB0617 the recipe reads stdout that was truncated/);
-});
+for (const [name, fields, problem] of [['invalid', "stdout = 'text'", /the recovered output/], ['truncated', "stdout = '12', truncated = true", /truncated/]]) {
+  test(`${name} output fails the step, and the command is not repeated`, async (t) => {
+    const project = create(t, 'echo x >>made; exit 1', fields, "value and value['$id']");
+    assert.match(await project.exits(1, 'run', 'r.lua'), problem);
+    assert.match(await project.exits(1, 'resume'), /the result of the command has no value/);
+    assert.equal(project.read('made'), 'x\n');
+  });
+}
 
-for (const [result, warns] of [['{"id":1}', true], ['[1]', true], ['{"value":{"id":1}}', false], ['{}', false]]) {
-  test(`a call that is marked with ${result} gives ${warns ? 'a' : 'no'} warning`, async (t) => {
+for (const [result, code] of [['{"id":1}', 1], ['[1]', 1], ['{"value":{"id":1}}', 0], ['{}', 0]]) {
+  test(`a call that is marked with ${result} ${code ? 'fails' : 'finishes'} its step`, async (t) => {
     const project = new Project(t);
     project.write('r.lua', "step('order', function() return require('process').sh { 'kill -9 $$', decode = 'json' }.value end)");
     await project.exits(11, 'run', 'r.lua');
     await project.exits(0, 'mark', '@last', 'order', 'call-done', '--result', result, '--reason', 'checked');
-    assert.equal(/warning: order: the result has no value/.test(await project.exits(0, 'resume')), warns);
+    assert.equal(/the result of the command has no value/.test(await project.exits(code, 'resume')), code === 1);
   });
 }
 

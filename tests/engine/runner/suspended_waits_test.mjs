@@ -176,9 +176,8 @@ sampledTest('a wait that an edit has removed does not hold a failure forever', a
   await project.exits(0, 'resume');
 });
 
-sampledTest('an enclosing step gets a warning, uses no retry, and cannot catch the suspension', async (t) => {
-  const { project, output } = await suspended(t, "step('s', { retry = 2, on_replay = 'reuse' }, function() effect 'once' pcall(await, 'a') effect 'after' end)");
-  assert.match(output, /warning: each check of s\/a runs s again/);
+sampledTest('an enclosing step uses no retry, and cannot catch the suspension', async (t) => {
+  const { project } = await suspended(t, "step('s', { retry = 2, on_replay = 'reuse' }, function() effect 'once' pcall(await, 'a') effect 'after' end)");
   await project.exits(10, 'resume');
   assert.deepEqual(project.lines('effects'), ['once']);
   project.write('a', '');

@@ -1,4 +1,4 @@
-// Neither a skip nor a failure of the rollback itself hides a possible rollback.
+// Neither a skip, nor a failure or interruption of the rollback itself, hides a possible rollback.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -50,6 +50,35 @@ test('a rollback command that fails may have taken effect', async (t) => {
     assert.match(await project.exits(11, 'resume', '--repeat', 'check'), /may have rolled back step "deploy"/);
   }
 });
+
+const KILLED = `process.sh 'echo v1 >>effects; kill -9 $PPID'`;
+
+test('--rerun of a step that was killed in a rollback asks, and both printed resumes answer it', async (t) => {
+  for (const [flag, expected] of [['--reuse', ['v2', 'v1']], ['--from', ['v2', 'v1', 'v2']]]) {
+    const project = new StopProject(t);
+    project.recipe(`${DEPLOY}\nstep('check', function() if not pcall(verify) then ${KILLED} fail 'unhealthy' end end)`);
+    await project.exits(null, 'run', 'r.lua');
+    project.write('online', '');
+    const output = await project.exits(11, 'resume', '--rerun', 'check');
+    assert.match(output, /may have rolled back\s+step\s+"deploy"/);
+    const [, command] = output.match(new RegExp(`runbook (resume \\S+ ${flag} .*)`));
+    await project.exits(0, ...command.split(' '));
+    assert.deepEqual(project.lines('effects'), expected);
+  }
+});
+
+for (const [name, body, flags] of [
+  ['without a failure', `fs.exists 'log' if not fs.exists 'online' then ${KILLED} end`, []],
+  ['together with the change', `if not pcall(verify) then ${KILLED} end`, ['--rerun', 'deploy']],
+]) {
+  test(`--rerun of a killed step asks nothing ${name}`, async (t) => {
+    const project = new StopProject(t);
+    project.recipe(`${DEPLOY}\nstep('check', function() ${body} end)`);
+    await project.exits(null, 'run', 'r.lua');
+    project.write('online', '');
+    await project.exits(0, 'resume', '--rerun', 'check', ...flags);
+  });
+}
 
 test('the failed attempts of a retry loop are no rollback', async (t) => {
   const project = new StopProject(t);

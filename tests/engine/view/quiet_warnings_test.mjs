@@ -1,6 +1,6 @@
 // Which warnings appear in quiet output, which cron sends by mail.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { test } from 'node:test';
 
 import { checkout } from '../files/inputs/checkout.mjs';
 
@@ -17,29 +17,6 @@ async function widenedCheckout(t, edit) {
   return project;
 }
 
-const CORRECT_RUNS = {
-  'a marked call has no decoded value': {
-    kind: 'undecoded result',
-    text: /warning: order: the result has no value/,
-    async prepare(t) {
-      const project = await checkout(t, "step('order', function() require('process').sh { 'kill -9 $$', decode = 'json' } end)", {});
-      await project.exits(11, 'run', 'r.lua');
-      await project.exits(0, 'mark', '@last', 'order', 'call-done', '--result', '{"code":0}', '--reason', 'checked');
-      return project;
-    },
-  },
-};
-
-describe('a warning that a correct run can get', { concurrency: 2 }, () => {
-  for (const [name, { kind, text, prepare }] of Object.entries(CORRECT_RUNS)) {
-    test(`is in quiet output and in status: ${name}`, async (t) => {
-      const project = await prepare(t);
-      assert.match(await quietly(project, 'resume'), text);
-      assert.deepEqual(await kindsOf(project), [kind]);
-    });
-  }
-});
-
 for (const [name, edit, text] of [
   ['a completed sparse checkout', ':', /RB1227 +site\/b is new/],
   ['an edit beside a completed sparse checkout', 'echo new >site/a/page', /RB1227 +site\/a\/page has changed/],
@@ -49,9 +26,10 @@ for (const [name, edit, text] of [
   });
 }
 
-test("a kind of the project's own is in quiet output", async (t) => {
+test("a kind of the project's own is in quiet output and in status", async (t) => {
   const project = await checkout(t, "step('look', require('stock').check)", {
     'lib/stock.lua': "local _, handles = ...\nreturn { check = function() handles.warn('low stock', 'only 3 are left') end }",
   });
   assert.equal(await quietly(project, 'run', 'r.lua'), 'warning: look: only 3 are left\n');
+  assert.deepEqual(await kindsOf(project), ['low stock']);
 });

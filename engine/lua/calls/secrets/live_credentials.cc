@@ -8,6 +8,7 @@
 #include "engine/base/secrets/protected_values.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/records/recorded_values.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook::lua {
 namespace {
@@ -36,10 +37,17 @@ bool has_received_mask(const Session& session, Host& host) {
 
 }  // namespace
 
-void protect_credentials(Session& session, const Primitive& primitive, const Json& result) {
+bool protect_credentials(Session& session, const Primitive& primitive, const Json& result) {
   ProtectedValues* values = session.journal.protected_values();
-  if (values != nullptr && primitive.function->returns_configuration) {
-    values->find_in(result);
+  return values != nullptr && primitive.function->returns_configuration && values->find_in(result);
+}
+
+void require_key_for_credentials(const Session& session, const Scope& scope,
+                                 const Primitive& primitive) {
+  if (session.dry_run == nullptr && !session.settings.replay_only && !session.state().cancel &&
+      !is_ending(scope.path)) {
+    require_state_key(session.journal.shared_store(),
+                      fmt::format("a credential in the result of {}", primitive.name));
   }
 }
 

@@ -9,8 +9,13 @@
 
 namespace runbook::lua {
 
-/// Registers the credentials in the result if the primitive `returns_configuration`.
-void protect_credentials(Session& session, const Primitive& primitive, const Json& result);
+/// Registers the credentials in the result if the primitive `returns_configuration`. Returns
+/// whether it has any.
+bool protect_credentials(Session& session, const Primitive& primitive, const Json& result);
+/// Throws Error(state_key_missing) if a shared store could only record such credentials in plain
+/// text. The handlers that end a run are exempt, because its key may be lost.
+void require_key_for_credentials(const Session& session, const Scope& scope,
+                                 const Primitive& primitive);
 
 /// Calls protect_credentials() for a result that the recipe receives, and notes whether it has a
 /// mask from anywhere but a committed file.

@@ -50,7 +50,7 @@ MadeSecrets::~MadeSecrets() {
   }
 }
 
-// Reading a live object does not require the team key, and a resume needs the value.
+// Without the team key, only a once call or a handler gets this far, and a resume needs the value.
 bool MadeSecrets::store_protected(const std::string& name, const std::string& value) {
   const SharedStore* shared = session_.journal.shared_store();
   if (shared != nullptr && shared->keys().empty()) {

@@ -87,7 +87,8 @@ const THROUGH_FILE = `step('build', function() fs.write('out', p.tag) end)
   step('upload', function() change 'cp out live' end)`;
 
 test('after a rerun, each kept step has a warning until it is repeated', async (t) => {
-  const project = await failed(t, THROUGH_FILE);
+  // A change of a file that is compared would stop the rerun.
+  const project = await failed(t, THROUGH_FILE.replaceAll(/\bout\b/g, 'node_modules/out'), { 'node_modules/README': '' });
   const rerun = await project.exits(0, 'resume', '-p', 'tag=v2', '--may-change', 'tag', '--rerun', 'build');
   const output = await project.follow(0, /warning: upload: .*old value of tag.*(runbook .*)/.exec(rerun)[1]);
   assert.match(output, /warning: order: /);

@@ -19,7 +19,11 @@ step('build', function() fs.write('out', PORT) end)
 step('upload', function() process.sh 'cp out live' end)`;
 const EDIT = 'sed -i s/8080/8081/ r.lua';
 
-const waiting = async (t, kind) => (await checkout(t, release(kind))).failAndCorrect({ conf: 'new' }, 10);
+/** Passes the output through a file that is not compared, so that a rerun does not stop at its change. */
+const unseen = (steps) => steps.replaceAll(/\bout\b/g, 'node_modules/out');
+const FILES = { conf: 'old', 'node_modules/README': '' };
+
+const waiting = async (t, steps = release()) => (await checkout(t, steps, FILES)).failAndCorrect({ conf: 'new' }, 10);
 
 test('the command that applies the change refreshes what the gate shows', async (t) => {
   const project = await waiting(t);
@@ -30,7 +34,7 @@ test('the command that applies the change refreshes what the gate shows', async 
 
 for (const kind of ['reads', 'idempotent']) {
   test(`a gate warns of output from before a rerun: ${kind}`, async (t) => {
-    const project = await waiting(t, kind);
+    const project = await waiting(t, unseen(release(kind)));
     const output = await project.exits(10, 'resume', '--rerun', 'build');
     assert.match(output, STALE);
     assert.match(await project.exits(0, 'status'), STALE);
@@ -42,7 +46,7 @@ for (const kind of ['reads', 'idempotent']) {
 }
 
 test("a gate's prompt and --approve also warn", async (t) => {
-  const project = await waiting(t);
+  const project = await waiting(t, unseen(release()));
   const terminal = new TerminalRun(project, ['resume', '--rerun', 'build']);
   await terminal.answer(STALE, 'x');
   await terminal.exits(10);
@@ -57,7 +61,7 @@ test('a retried item does not outdate the other items', async (t) => {
 });
 
 test('the command for the steps that a rerun has kept works after the run has succeeded', async (t) => {
-  const project = await corrected(t, UPLOAD, EDIT);
+  const project = await corrected(t, unseen(UPLOAD), EDIT, FILES);
   const [, command] = /"upload" finished before "build" ran again.*(runbook .*)/.exec(await project.exits(0, 'resume', '--rerun', 'build'));
   assert.match(command, /--rerun upload +# repeats "upload"/);
   await project.follow(0, command);

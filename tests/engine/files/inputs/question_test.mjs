@@ -151,19 +151,20 @@ test('one key applies the change, and the question stays on the screen', async (
   assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\npaid new\n']);
 });
 
-describe('the steps after a rerun stay in doubt', { concurrency: 2 }, () => {
+describe('the steps after a rerun stay in doubt if their input is not compared', { concurrency: 2 }, () => {
+  const UNSEEN = `${BUILD} ${PACK}`.replaceAll(' out', ' .git/out');
   const KEPT = /"pack" finished before "build" ran again.*(runbook .*)/;
   const HEALTH = "step('health', function() verify() process.sh { 'grep new live', reads = true } end)";
 
   test('the last lines name them', async (t) => {
-    const project = await corrected(t, `${BUILD} ${PACK}`);
+    const project = await corrected(t, `${UNSEEN}`);
     const output = await project.exits(0, 'resume', '--rerun', 'build');
     assert.doesNotMatch(await project.follow(0, KEPT.exec(output.slice(output.indexOf('check')))[1]), KEPT);
     assert.equal(project.read('live'), 'new');
   });
 
   test('a later failure offers --from', async (t) => {
-    const project = await corrected(t, `${BUILD} ${PACK} ${HEALTH}`);
+    const project = await corrected(t, `${UNSEEN} ${HEALTH}`);
     await project.exits(1, 'resume', '--rerun', 'build');
     const [, second] = advice(await project.exits(1, 'resume'));
     assert.equal(flags(second), '--from pack --yes');
@@ -171,7 +172,7 @@ describe('the steps after a rerun stay in doubt', { concurrency: 2 }, () => {
   });
 
   test('--reuse keeps them by name', async (t) => {
-    const project = await corrected(t, `${BUILD} ${PACK}`);
+    const project = await corrected(t, `${UNSEEN}`);
     assert.doesNotMatch(await project.exits(0, 'resume', '--rerun', 'build', '--reuse', 'pack'), KEPT);
   });
 });

@@ -2,25 +2,32 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { CREDENTIALS, DATA, RECIPE, installKubectl } from '../../../conformance/live_config.mjs';
+import { CLUSTER, CREDENTIALS, DATA, RECIPE, installKubectl } from '../../../conformance/live_config.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
 import { sharedProject } from './administered_project.mjs';
 
-test('another checkout resumes with the values, with or without the team key', async (t) => {
+test('a read of credentials needs the team key, and another checkout resumes with the values', async (t) => {
   const db = await startPostgres(t);
-  for (const name of ['encrypted', 'keyless']) {
-    const [alice, bob] = ['alice', 'bob'].map((role) => sharedProject(t, db, name, role));
-    for (const project of [alice, bob]) {
-      if (name === 'keyless') delete project.env.RUNBOOK_STATE_KEY;
-      installKubectl(project);
-      project.write('r.lua', RECIPE);
-      project.write('ok', '');
-    }
-    const { code, output } = await alice.runbook('run', 'r.lua');
-    assert.equal(code, 10, output);
-    assert.equal(output.includes('in plain text'), name === 'keyless', output);
-    await bob.exits(0, 'resume', output.match(/run=(\S+)/)[1], '--approve', 'go');
-    assert.deepEqual(JSON.parse(bob.read('used')), DATA);
-    assert.equal(CREDENTIALS.test(await db.dump()), name === 'keyless');
+  const [alice, bob] = ['alice', 'bob'].map((role) => sharedProject(t, db, 'shop', role));
+  for (const project of [alice, bob]) {
+    installKubectl(project);
+    project.write('r.lua', RECIPE);
+    project.write('ok', '');
   }
+  delete alice.env.RUNBOOK_STATE_KEY;
+  const { code, output } = await alice.runbook('run', 'r.lua');
+  assert.notEqual(code, 0, output);
+  assert.match(output, /a credential in the result of kubectl.get must be encrypted/);
+  alice.env.RUNBOOK_STATE_KEY = bob.env.RUNBOOK_STATE_KEY;
+  await alice.exits(10, 'resume');
+  await bob.exits(0, 'resume', output.match(/run=(\S+)/)[1], '--approve', 'go');
+  assert.deepEqual(JSON.parse(bob.read('used')), DATA);
+  assert.doesNotMatch(await db.dump(), CREDENTIALS);
+
+  const carol = sharedProject(t, db, 'keyless');
+  delete carol.env.RUNBOOK_STATE_KEY;
+  installKubectl(carol);
+  carol.write('live.json', JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'app' }, data: { color: 'blue' } }));
+  carol.write('r.lua', `${CLUSTER} step('read', function() return k:get 'configmap/app' end)`);
+  await carol.exits(0, 'run', 'r.lua');
 });

@@ -1,0 +1,43 @@
+// A step that --rerun repeats rewrites a file that a later, finished step has read.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { StopProject } from './cases.mjs';
+
+const change = (name, script) => `step('${name}', function() process.sh { '${script}', idempotent = true } end)`;
+const BUILD = change('build', 'echo "$VERSION" >artifact');
+const IMAGE = change('image', 'cp artifact image');
+const DEPLOY = change('deploy', 'test -e online && cp image live');
+
+/** Fails at `deploy` with version 1, and selects the version of the next build. */
+async function failed(t, steps, version) {
+  const project = new StopProject(t);
+  project.env.VERSION = '1';
+  await project.fails(steps.join('\n'));
+  project.env.VERSION = version;
+  return project;
+}
+
+test('the run stops before the old image is deployed, and both printed resumes continue it', async (t) => {
+  for (const [flag, expected] of [['--from image', '2\n'], ['--reuse image', '1\n']]) {
+    const project = await failed(t, [BUILD, IMAGE, DEPLOY], '2');
+    assert.match(await project.exits(11, 'resume', '--rerun', 'build'), /artifact has changed since "image" read it/);
+    const output = await project.exits(11, 'resume');
+    assert.equal(project.exists('live'), false);
+    const [, command] = output.match(new RegExp(`runbook (resume \\S+ ${flag}.*)`));
+    await project.exits(0, ...command.split(' '));
+    assert.equal(project.read('live'), expected);
+  }
+});
+
+for (const [name, steps, version, flags] of [
+  ['the content is the same', [BUILD, IMAGE, DEPLOY], '1', []],
+  ['the reader is repeated too', [BUILD, IMAGE, DEPLOY], '2', ['--rerun', 'image']],
+  ['--reuse names the reader', [BUILD, IMAGE, DEPLOY], '2', ['--reuse', 'image']],
+  ['the kept step has not read the file', [BUILD, change('image', 'touch image'), DEPLOY], '2', []],
+  ['only an earlier step has read the file', [change('old', 'touch artifact; cp artifact old'), BUILD, change('image', 'touch image'), DEPLOY], '2', []],
+]) {
+  test(`nothing is asked if ${name}`, async (t) => {
+    await (await failed(t, steps, version)).exits(0, 'resume', '--rerun', 'build', ...flags);
+  });
+}
