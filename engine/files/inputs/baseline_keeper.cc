@@ -19,6 +19,7 @@
 #include "engine/files/inputs/file_comparison.h"
 #include "engine/io/process/children_record.h"
 #include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 
@@ -103,6 +104,17 @@ bool outdates_kept_step(const RunState& state, const InputHistory& history,
          });
 }
 
+/// On a job's volume, only the run and --update change files. So after a kill, a file that no
+/// update has replaced is as the run left it.
+EarlierCheckout with_updated_files_only(EarlierCheckout job, const RunState& state) {
+  for (const auto& [name, version] : *job.archived) {
+    if (version == version_in(*job.files, name) && !records::kFileChange.exists(state, name)) {
+      job.omitted.insert(name);
+    }
+  }
+  return job;
+}
+
 }  // namespace
 
 BaselineKeeper::BaselineKeeper(Journal& journal, const SecretVault& vault,
@@ -180,7 +192,10 @@ BaselineKeeper::Notes BaselineKeeper::compare_files(const InputHistory& history,
           "this checkout lacks commit {:.12}, so all its tracked files count as changed",
           before.commit));
     }
-    comparison.compare_checkouts(record, before, committed.get(), is_current);
+    const bool is_same_volume = !has_moved && !is_current && before.archived && before.files;
+    comparison.compare_checkouts(record,
+                                 is_same_volume ? with_updated_files_only(before, state) : before,
+                                 committed.get(), is_current);
   } else {
     const SourceVersions committed = files_of_commit(project_.root, checkout, before.commit);
     const SessionRemains remains{idle_times(state, commands_ended_), older, committed};

@@ -183,6 +183,26 @@ describe('project files on a cluster', () => {
     assert.deepEqual(team.node.lines('seen'), ['onetwo', 'onetwo']);
   });
 
+  for (const workspace of ['ephemeral', 'volume']) {
+    const REWRITE = `effect('use', 'cat conf other')
+      step('build', function() require('process').sh { 'echo own >conf; test -e ~/killed || { touch ~/killed; kill -9 $PPID; }', idempotent = true } end)`;
+    const options = { files: { conf: 'old', other: 'old' }, workspace };
+
+    test(`${workspace}: a kill during a build that rewrites an input asks nothing`, async (t) => {
+      const { job } = await submitted(t, REWRITE, options);
+      await job(50, /killed by signal 9/);
+      await job(0);
+    });
+
+    test(`${workspace}: a correction after that kill asks`, async (t) => {
+      const { alice, job, resume } = await submitted(t, REWRITE, options);
+      await job(50, /killed by signal 9/);
+      alice.write('other', 'new');
+      await resume('--update');
+      await job(11, /other has changed since "use" read it/);
+    });
+  }
+
   test("an update of an edited file, and a resume in a checkout, stop because they lack the command's edit", async (t) => {
     const { alice, run, job, resume } = await submitted(t, "effect('edit', 'echo step | tee a b') gate 'go' effect('look', 'grep mine a && grep step b') gate 'end'",
       { files: { a: 'git', b: 'git' } });
