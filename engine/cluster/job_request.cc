@@ -99,7 +99,8 @@ JobRequest JobRequest::from_json(const Json& request) {
           .settings = request.value("settings", std::map<std::string, std::string>()),
           .git = request.value("git", Json()),
           .checkout = request.value("checkout", Json()),
-          .until = string_field(request, "until")};
+          .until = string_field(request, "until"),
+          .values = string_field(request, "values")};
 }
 
 Json JobRequest::to_json() const {
@@ -117,6 +118,9 @@ Json JobRequest::to_json() const {
   }
   if (!until.empty()) {
     request["until"] = until;
+  }
+  if (!values.empty()) {
+    request["values"] = values;
   }
   if (!git.is_null()) {
     request["git"] = git;
@@ -174,6 +178,7 @@ void apply_request(RunOptions& options, const RunState& state, const StateKeys& 
   options.is_attended = request.is_attended;
   options.consented_sessions = request.consented_sessions;
   apply_flags(options, decrypt_flags(keys, request.flags), scratch);
+  options.submitted_values = decrypt_flags(keys, request.values);
   std::erase_if(options.rerun, [&submission](const std::string& step) {
     return std::ranges::find(submission.reruns, step) != submission.reruns.end();
   });

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/advice_text.h"
@@ -22,9 +23,11 @@
 #include "engine/recipe/profile.h"
 #include "engine/session/admission.h"
 #include "engine/session/allowed_changes.h"
+#include "engine/session/inputs.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/recorded_files.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_reporter.h"
 #include "engine/session/session_record.h"
@@ -239,6 +242,9 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
       .url_secrets = run.inputs->url_secrets,
       .commands = commands_beside_rival(typed_invocation(options, header.parameters)
                                             .with({option_with_value("--on", cluster.name)}))};
+  if (!options.parameter_files.empty()) {
+    draft.parameter_files = parameter_files_event(options);
+  }
   if (run.file.header) {
     draft.lock = predicted_lock(context, local, run, observer);
   }
@@ -268,6 +274,33 @@ Json typed_parameters(const ClusterContext& context, const ClusterSettings& clus
     }
   }
   return checked.values;
+}
+
+Json resolved_parameters(const ClusterContext& context, const ClusterSettings& cluster,
+                         const RunOptions& options, const RunState& state) {
+  Header header =
+      read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
+  std::erase_if(header.parameters, [&options](const Parameter& parameter) {
+    return parameter.type == ParameterType::secret ||
+           (options.profile != nullptr && options.profile->secrets.contains(parameter.name));
+  });
+  std::vector<std::string> set_by_cluster;
+  for (Parameter& parameter : header.parameters) {
+    if (is_set_by_cluster(cluster, parameter)) {
+      set_by_cluster.push_back(parameter.name);
+      remove_implicit_sources(parameter);
+      parameter.env.clear();
+    }
+  }
+  Redactor redactor;
+  Json values = values_for_job(header, options, state, SecretVault(options.run, redactor),
+                               {option_with_value("--on", cluster.name), {"--update"}});
+  for (const std::string& name : set_by_cluster) {
+    if (values.contains(name) && values.at(name).at("value").is_null()) {
+      values.erase(name);
+    }
+  }
+  return values;
 }
 
 }  // namespace runbook

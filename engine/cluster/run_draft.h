@@ -3,11 +3,13 @@
 // the job, because the cluster supplies them.
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "engine/base/json.h"
 #include "engine/cluster/cluster_context.h"
 #include "engine/journal/events/event.h"
+#include "engine/journal/run_state.h"
 #include "engine/recipe/cluster_settings.h"
 #include "engine/session/admission.h"
 #include "engine/session/run_options.h"
@@ -24,6 +26,7 @@ struct RunDraft {
   Json paths = Json::object();                     ///< Inputs::paths
   std::map<std::string, std::string> url_secrets;  ///< Inputs::url_secrets
   NewRunCommands commands;                         ///< to suggest if another run blocks this one
+  std::optional<event::ValueRecorded> parameter_files{};
 };
 
 /// Throws the errors of reading a recipe, and Error(parameters_invalid), also if a secret is given
@@ -35,5 +38,9 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
 /// Error(parameters_changed), and Error(parameters_invalid), also if one of them is a secret.
 Json typed_parameters(const ClusterContext& context, const ClusterSettings& cluster,
                       const RunOptions& options, bool updates_files);
+
+/// Returns values_for_job() for a resume that records the files again.
+Json resolved_parameters(const ClusterContext& context, const ClusterSettings& cluster,
+                         const RunOptions& options, const RunState& state);
 
 }  // namespace runbook

@@ -25,6 +25,7 @@
 #include "engine/session/context/git_state.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/opened_run.h"
+#include "engine/session/parameter_sources.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_rewind.h"
 #include "engine/session/session_record.h"
@@ -231,6 +232,11 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   std::vector<Payload> events;
   if (kind == Resubmission::update || !runs_on_cluster(state)) {
     events = record_files_again(context, launcher.settings(), options, state, request);
+    if (resolves_parameters_again(options)) {
+      request.values =
+          encrypt_flags(*context.store.shared(),
+                        resolved_parameters(context, launcher.settings(), options, state));
+    }
   }
   const Submission next =
       new_submission(launcher, run, previous ? previous->number + 1 : 1, std::move(request));
@@ -310,6 +316,9 @@ void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
     write_secret_file(directory / "secrets.json", draft.url_secrets);
     Redactor redactor;
     events.emplace_back(lua::kept_fingerprints_event({row.id, redactor}, draft.url_secrets));
+  }
+  if (draft.parameter_files) {
+    events.emplace_back(*draft.parameter_files);
   }
   events.emplace_back(submission_event(first, false));
   append_run_events(context, row.id, events);

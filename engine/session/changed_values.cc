@@ -20,9 +20,9 @@ namespace runbook {
 namespace {
 
 /// Returns the values that a new run needs besides this command's -p and -P. The others are null.
-Json restart_values(Json recorded, const Inputs& inputs) {
+Json restart_values(Json recorded, const Inputs& inputs, bool is_job) {
   for (const auto& entry : recorded.items()) {
-    if (is_typed_source(string_field(inputs.sources, entry.key().c_str()))) {
+    if (!is_job && is_typed_source(string_field(inputs.sources, entry.key().c_str()))) {
       entry.value() = nullptr;
     } else {
       entry.value() = inputs.values.value(entry.key(), Json());
@@ -105,16 +105,16 @@ std::string parameter_change_text(const Parameter& parameter, const Json& before
 
 }  // namespace
 
-CommandLine keeping_command(const RunOptions& options, std::set<std::string> names) {
+CommandLine keeping_command(const RunOptions& options, std::set<std::string> names,
+                            const CommandLine::Options& placement) {
   names.insert(options.keep.begin(), options.keep.end());
   CommandLine::Options own;
-  for (const std::string& name : options.may_change) {
-    own.push_back(option_with_value("--may-change", name));
-  }
   for (const std::string& name : names) {
     own.push_back(option_with_value("--keep", name));
   }
-  return plain_resume(invocation_of(options, options.run), std::move(own));
+  // A --rerun was meant to apply the new value.
+  const Invocation rejected = invocation_of(options, options.run).with(placement);
+  return repeated_command(rejected.without("--rerun").without("--keep"), std::move(own));
 }
 
 void reject_changed_secrets(const Header& header, const RunOptions& options,
@@ -166,11 +166,15 @@ void reject_changed_values(const Header& header, const RunOptions& options,
     detail["is_untyped"] = true;
   }
   RunOptions again = options;
-  again.parameter_files = inputs.files;
+  const bool is_job = !recorded.cluster.empty();  // its files are temporary
+  again.parameter_files = is_job ? std::vector<GivenFile>() : inputs.files;
   again.limit = options.limit.empty() ? recorded.limit : options.limit;
   again.once_for = options.once_for.empty() ? recorded.once_for : options.once_for;
-  const Invocation start =
-      typed_invocation(again, header.parameters, restart_values(recorded.values, inputs));
+  Invocation start =
+      typed_invocation(again, header.parameters, restart_values(recorded.values, inputs, is_job));
+  if (is_job) {
+    start.options.push_back(option_with_value("--on", recorded.cluster));
+  }
   throw answered_error(
       Code::parameters_changed, fmt::format("{}", fmt::join(sentences, "; ")),
       {{"Keep the old value", {keeping_command(options, to_keep)}, Advice::Layout::below},

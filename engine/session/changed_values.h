@@ -10,7 +10,8 @@
 namespace runbook {
 
 /// Returns the resume that keeps the recorded values of these parameters, and has no -p or -P.
-CommandLine keeping_command(const RunOptions& options, std::set<std::string> names);
+CommandLine keeping_command(const RunOptions& options, std::set<std::string> names,
+                            const CommandLine::Options& placement = {});
 
 /// Throws Error(secret_changed) if a secret without may_change has another fingerprint.
 void reject_changed_secrets(const Header& header, const RunOptions& options,

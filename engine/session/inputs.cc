@@ -134,6 +134,20 @@ void replace_recorded_path(Json& record, const Inputs& inputs, const std::string
   }
 }
 
+/// Adds the answer that avoids an Error(parameters_invalid), if there is one.
+void offer_recorded_values(Error& error, const Header& header, const RunOptions& options,
+                           const RecordedParameters& recorded,
+                           const CommandLine::Options& placement) {
+  if (error.code != Code::parameters_invalid || !resolves_parameters_again(options)) {
+    return;
+  }
+  if (auto names = keepable_parameters(error, header.parameters, recorded, options);
+      !names.empty()) {
+    add_answer(error, {"or continue with the recorded values",
+                       {keeping_command(options, std::move(names), placement)}});
+  }
+}
+
 Inputs resolved_inputs(const Header& header, const RunOptions& options,
                        const RecordedParameters& recorded, SecretVault& vault) {
   std::vector<Parameter> declared = header.parameters;
@@ -143,17 +157,17 @@ Inputs resolved_inputs(const Header& header, const RunOptions& options,
   try {
     checked = check_parameters(declared, given, options.base());
   } catch (Error& error) {
-    if (error.code == Code::parameters_invalid && resolves_parameters_again(options)) {
-      if (auto names = keepable_parameters(error, header.parameters, recorded, options);
-          !names.empty()) {
-        add_answer(error, {"or continue with the recorded values",
-                           {keeping_command(options, std::move(names))}});
-      }
-    }
+    offer_recorded_values(error, header, options, recorded, {});
     throw;
   }
   take_as_first_read(checked, declared, given, recorded, options.base(), vault);
   Inputs inputs = conceal(checked, declared, vault);
+  for (const auto& [name, submitted] : options.submitted_values.items()) {
+    if (string_field(inputs.sources, name.c_str()) == "default" &&
+        kept_sources.value(name, Json()) == submitted.at("source")) {
+      inputs.sources[name] = submitted.at("source");
+    }
+  }
   inputs.kept_sources = std::move(kept_sources);
   inputs.recorded_files = recorded.files;
   std::ranges::transform(given.earlier_files, std::back_inserter(inputs.files), &EarlierFile::file);
@@ -215,12 +229,13 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
   const event::RunCreated& created = state.created;
   RecordedParameters recorded{
       .values = added_parameters(state),
-      .sources = created.sources,
+      .sources = recorded_sources(state, options),
       .fingerprints = created.secrets,
       .paths = paths.record,
-      .files = recorded_parameter_files(state, header, options),
+      .files = recorded_parameter_files(state, header, options, vault),
       .limit = created.item_limit.is_string() ? value_text(created.item_limit) : "",
       .once_for = created.once_for.is_string() ? value_text(created.once_for) : "",
+      .cluster = options.submission == 0 ? "" : state.submission.value().cluster,
       .awaits_first_session = awaits_first_session(state)};
   for (const auto& secret : recorded.fingerprints.items()) {
     secret.value() = lua::latest_fingerprint(state, secret.key());
@@ -233,7 +248,6 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
                       .parameters.value_or(SessionContext::Parameters());
   for (const auto& [name, parameter] : previous) {
     recorded.values[name] = parameter.value;
-    recorded.sources[name] = parameter.source;
   }
   for (const auto& [name, value] : paths.values.items()) {
     recorded.values[name] = value;
@@ -261,6 +275,48 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
     inputs.path_notices = std::move(paths.notices);
   }
   return inputs;
+}
+
+Json values_for_job(const Header& header, const RunOptions& options, const RunState& state,
+                    const SecretVault& vault, const CommandLine::Options& placement) {
+  RecordedParameters recorded{.sources = recorded_sources(state, options),
+                              .files = recorded_parameter_files(state, header, options, vault)};
+  for (const auto& entry : recorded.sources.items()) {
+    recorded.values[entry.key()] = nullptr;  // so a value that stays is left to the job
+    recorded.overriding.insert(entry.key());
+  }
+  const auto file_of = [&recorded](const Json& sources, const std::string& name) {
+    return file_of_source(recorded, string_field(sources, name.c_str()));
+  };
+  std::vector<Parameter> declared = header.parameters;
+  GivenParameters given = given_by(options);
+  const Json kept = prepare_resumed_parameters(declared, given, recorded, options);
+  for (Parameter& parameter : declared) {
+    parameter.required = parameter.required && parameter.unless.empty() &&
+                         file_of(recorded.sources, parameter.name) != nullptr;
+  }
+  CheckedParameters checked;
+  try {
+    checked = check_parameters(declared, given, options.base());
+  } catch (Error& error) {
+    offer_recorded_values(error, header, options, recorded, placement);
+    throw;
+  }
+  checked.values.update(checked.relative_paths);
+  const Json sources = checked.sources;
+  Json values = Json::object();
+  for (const Parameter& parameter : declared) {
+    const std::string& name = parameter.name;
+    const std::string source = sources.value(name, "default");
+    const RecordedFile* file = file_of(sources, name);
+    const bool has_left_file = !kept.contains(name) && !is_typed_source(source) &&
+                               file_of(recorded.sources, name) != nullptr;
+    if (file != nullptr || has_left_file || source.starts_with("env ")) {
+      values[name] = {{"value", checked.values.value(name, Json())},
+                      {"source", file == nullptr ? source : "file " + file->name}};
+    }
+  }
+  return values;
 }
 
 }  // namespace runbook

@@ -52,4 +52,10 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
 Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,
                       SecretVault& vault);
 
+/// Resolves the parameters that a job cannot, because it lacks this machine's variables and files.
+/// Returns `{NAME: {value, source}}`, with secret parts in clear. The job makes the comparison.
+/// Throws Error(parameters_invalid), whose answer gets the options in `placement`.
+Json values_for_job(const Header& header, const RunOptions& options, const RunState& state,
+                    const SecretVault& vault, const CommandLine::Options& placement);
+
 }  // namespace runbook

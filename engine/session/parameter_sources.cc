@@ -14,10 +14,8 @@ namespace {
 
 /// Returns null if the source is no recorded file, or the file is absent.
 const RecordedFile* present_file(const RecordedParameters& recorded, const std::string& source) {
-  const auto found = std::ranges::find_if(recorded.files, [&source](const RecordedFile& one) {
-    return source == "file " + one.name && one.file.is_repeatable();
-  });
-  return found == recorded.files.end() ? nullptr : &*found;
+  const RecordedFile* found = file_of_source(recorded, source);
+  return found != nullptr && found->file.is_repeatable() ? found : nullptr;
 }
 
 bool is_unreadable_in_profile(Profile& profile, const std::string& name) {
@@ -49,6 +47,9 @@ class ResumedParameters {
       return;
     }
     const bool is_kept = std::ranges::count(options_.keep, name) > 0;
+    if (!is_kept && use_submitted_value(parameter, source)) {
+      return;
+    }
     const bool is_recorded = recorded_.values.contains(name);
     // Without a value, any other parameter is new in the recipe, or is left to the cluster.
     if (!is_recorded && (!may_be_unset(parameter) || recorded_.awaits_first_session)) {
@@ -81,6 +82,22 @@ class ResumedParameters {
   Json kept_sources = Json::object();
 
  private:
+  /// In a job, uses the value that the submitter has resolved, unless -p or --keep has replaced it.
+  bool use_submitted_value(Parameter& parameter, const std::string& source) {
+    const std::string& name = parameter.name;
+    if (!options_.submitted_values.contains(name) || !resolves_parameters_again(options_) ||
+        (is_typed_source(source) && file_of_source(recorded_, source) == nullptr)) {
+      return false;
+    }
+    const Json& submitted = options_.submitted_values.at(name);
+    given_.overriding.insert(name);
+    given_.frozen.insert(name);
+    parameter.fallback = submitted.at("value");
+    parameter.required = false;
+    kept_sources[name] = submitted.at("source");
+    return true;
+  }
+
   /// Returns whether nothing can supply the value again from this source.
   bool is_absent(const std::string& source) const {
     return source == "prompt" ||
@@ -115,7 +132,7 @@ class ResumedParameters {
   }
 
   void resolve(Parameter& parameter, const std::string& source) {
-    // The submitter may have supplied the variable, and has compared the cluster's settings.
+    // The submitter resolves its own variables, and has compared the cluster's settings.
     if (options_.submission != 0 && !parameter.may_change) {
       parameter.env.clear();
     }
@@ -161,6 +178,13 @@ class ResumedParameters {
 
 bool resolves_parameters_again(const RunOptions& options) {
   return options.purpose == Purpose::run && !options.own_parameters;
+}
+
+const RecordedFile* file_of_source(const RecordedParameters& recorded, const std::string& source) {
+  const auto found = std::ranges::find_if(recorded.files, [&source](const RecordedFile& one) {
+    return source == "file " + one.file.name();
+  });
+  return found == recorded.files.end() ? nullptr : &*found;
 }
 
 bool may_be_unset(const Parameter& parameter) {

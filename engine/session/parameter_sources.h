@@ -26,12 +26,16 @@ struct RecordedParameters {
   std::vector<RecordedFile> files{};
   std::set<std::string> overriding{};  ///< overriding_parameters()
   std::string limit{}, once_for{};     ///< with which the run started
+  std::string cluster{};               ///< of this session's job
   bool awaits_first_session = false;   ///< the first cluster job completes the values
 };
 
 /// Returns whether a parameter without may_change follows its sources, so that a difference asks.
 /// A cancel, an undo and a run that precedes a new one use the recorded values.
 bool resolves_parameters_again(const RunOptions& options);
+
+/// Returns null if the source is not a recorded file.
+const RecordedFile* file_of_source(const RecordedParameters& recorded, const std::string& source);
 
 /// Returns whether a run can start without a value for the parameter.
 bool may_be_unset(const Parameter& parameter);

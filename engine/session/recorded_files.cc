@@ -9,11 +9,14 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/base/error.h"
 #include "engine/base/fs/change_stamp.h"
+#include "engine/base/log.h"
 #include "engine/base/path.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/parameter_records.h"
+#include "engine/journal/records/session_context.h"
 
 namespace runbook {
 namespace {
@@ -21,20 +24,45 @@ namespace {
 using records::FileList;
 using records::kParameterFiles;
 
+constexpr std::string_view kFileSource = "file ";
+
+/// Returns an empty string if the file cannot be read. It may contain secrets.
+std::string content_fingerprint(const GivenFile& file, const SecretVault& vault) {
+  try {
+    return file.is_repeatable() ? vault.fingerprint(file.bytes()) : "";
+  } catch (const Error& error) {  // a session that needs the file reports this
+    log_debug(error.message);
+    return {};
+  }
+}
+
+void add_file(FileList& files, const std::string& name, std::string own_edit) {
+  std::erase_if(files, [&name](const auto& file) { return file.first == name; });
+  files.emplace_back(name, std::move(own_edit));
+}
+
+void add_typed_files(FileList& files, const RunOptions& options) {
+  for (const GivenFile& file : options.parameter_files) {
+    // With own_parameters, the files are meant for a new run.
+    if (options.submission == 0 && !options.own_parameters && file.is_repeatable()) {
+      add_file(files, valid_text(file.name()), "");
+    }
+  }
+}
+
 std::int64_t last_change(const std::string& path) {
   struct stat status {};
   return ::stat(path.c_str(), &status) == 0 ? change_time(status) : 0;
 }
 
-/// Earlier versions, and the command that submits a job, record only the source of each value. That
+/// Earlier versions and schedules record only the source of each value. That
 /// does not show the order of several files, so their values stay.
 FileList file_in_sources(const RunState& state, const Header& header) {
-  constexpr std::string_view kPrefix = "file /";
   std::set<std::string> names;
   for (const Parameter& parameter : header.parameters) {
     const std::string& source = string_field(state.created.sources, parameter.name.c_str());
-    if (source.starts_with(kPrefix) && source != "file " + parameter.file) {
-      names.insert(source.substr(kPrefix.size() - 1));
+    if (source.starts_with("file /") && source != "file " + parameter.file) {
+      names.insert(source.substr(kFileSource.size()));
     }
   }
   return names.size() == 1 ? FileList{{*names.begin(), ""}} : FileList();
@@ -62,38 +90,55 @@ void replace_file_list(Journal& journal, const FileList& files) {
 }  // namespace
 
 std::vector<RecordedFile> recorded_parameter_files(const RunState& state, const Header& header,
-                                                   const RunOptions& options) {
+                                                   const RunOptions& options,
+                                                   const SecretVault& vault) {
   std::vector<RecordedFile> files;
   for (const auto& [name, edit] :
        kParameterFiles.find(state).value_or(file_in_sources(state, header))) {
-    const std::filesystem::path path = path_in_project(state, name, options.root);
-    files.push_back({name, path, edit == std::to_string(last_change(path))});
+    const GivenFile file = path_in_project(state, name, options.root);
+    files.push_back({name, file, edit, !edit.empty() && edit == content_fingerprint(file, vault)});
   }
   return files;
+}
+
+Json recorded_sources(const RunState& state, const RunOptions& options) {
+  Json sources = state.created.sources;
+  const SessionContext context = recorded_context(state).value_or(SessionContext());
+  for (const auto& [name, parameter] : context.parameters.value_or(SessionContext::Parameters())) {
+    sources[name] = parameter.source;
+  }
+  for (Json& entry : sources) {
+    if (const auto source = entry.get<std::string>(); source.starts_with("file /")) {
+      entry = std::string(kFileSource) +
+              path_in_project(state, source.substr(kFileSource.size()), options.root).string();
+    }
+  }
+  return sources;
+}
+
+event::ValueRecorded parameter_files_event(const RunOptions& options) {
+  FileList files;
+  add_typed_files(files, options);
+  return kParameterFiles.event(files);
 }
 
 void record_parameter_files(Journal& journal, const std::vector<RecordedFile>& earlier,
                             const RunOptions& options) {
   FileList files;
-  const auto add = [&files](const std::string& name, bool has_own_edit) {
-    std::erase_if(files, [&name](const auto& file) { return file.first == name; });
-    files.emplace_back(name, has_own_edit ? std::to_string(last_change(name)) : "");
-  };
   for (const RecordedFile& one : earlier) {
-    add(one.file.is_repeatable() ? valid_text(one.file.name()) : one.name, one.has_own_edit);
+    // Another directory gets the run's edit only later, so the fingerprint lasts until a
+    // correction is accepted.
+    const bool is_corrected = !one.has_own_edit && !options.may_change.empty();
+    add_file(files, one.file.is_repeatable() ? valid_text(one.file.name()) : one.name,
+             is_corrected ? "" : one.own_edit);
   }
-  for (const GivenFile& file : options.parameter_files) {
-    // With own_parameters, the files are meant for a new run.
-    if (options.submission == 0 && !options.own_parameters && file.is_repeatable()) {
-      add(valid_text(file.name()), false);
-    }
-  }
+  add_typed_files(files, options);
   if (!files.empty()) {
     replace_file_list(journal, files);
   }
 }
 
-void record_edited_parameter_files(Journal& journal) {
+void record_edited_parameter_files(Journal& journal, const SecretVault& vault) {
   constexpr Timestamp kFileClockLag = 10;
   const RunState& state = journal.state();
   FileList files = kParameterFiles.find(state).value_or(FileList());
@@ -110,7 +155,7 @@ void record_edited_parameter_files(Journal& journal) {
              history.may_have_effect(step);
     };
     if (std::ranges::any_of(state.steps, has_edited)) {
-      file.second = std::to_string(changed);
+      file.second = content_fingerprint(std::filesystem::path(file.first), vault);
     }
   }
   replace_file_list(journal, files);

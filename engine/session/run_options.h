@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "engine/base/job_workspace.h"
+#include "engine/base/json.h"
 #include "engine/journal/expected_steps.h"
 #include "engine/journal/stops/stop_table.h"
 #include "engine/recipe/given_file.h"
@@ -41,6 +42,7 @@ struct RunOptions {
 
   std::vector<std::string> parameters;     ///< -p name=value, as typed
   std::vector<GivenFile> parameter_files;  ///< -P
+  Json submitted_values = Json::object();  ///< in a cluster job: values_for_job()
   /// The values that a terminal has asked for, by parameter. Copies share them, so that a command
   /// with several sessions asks once.
   std::shared_ptr<std::map<std::string, std::string>> prompted =

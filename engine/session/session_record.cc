@@ -300,7 +300,7 @@ bool record_source(EngineParts& parts, const std::string& path, const std::strin
 void record_end(EngineParts& parts, const RunReport& ending) {
   record_kubeconfig_target(parts);  // the run itself may have changed it
   if (!is_for_good(ending.phase)) {
-    record_edited_parameter_files(parts.journal);
+    record_edited_parameter_files(parts.journal, parts.vault);
   }
   Json error;
   if (ending.error) {

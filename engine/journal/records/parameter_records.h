@@ -9,7 +9,7 @@
 
 namespace runbook::records {
 
-/// Each path, and its status change time in nanoseconds if that was the run's own edit.
+/// Each path, and the fingerprint of the content that a step has left in the file, if any.
 using FileList = std::vector<std::pair<std::string, std::string>>;
 
 inline constexpr RunRecord<FileList> kParameterFiles{"later sources", "parameter files"};
