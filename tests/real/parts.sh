@@ -273,6 +273,21 @@ prove_places() {
     RUNBOOK_TEST_PLACES=docker node --test "$file" && RUNBOOK_TEST_PLACES=nomad sh tests/real/nomad/cluster.sh node --test "$file" || return
   done
 }
+# resume_tests PLACE COMMAND…: gives the command the test files that tests/support/resume_place.mjs runs in that place.
+resume_tests() {
+  place=$1
+  shift
+  for file in files/inputs/baseline session/moved_head session/parameter_sources cli/gate_values cli/harmless_edits cli/missing_work; do
+    set -- "$@" "tests/engine/${file}_test.mjs"
+  done
+  RUNBOOK_TEST_RESUME=$place "$@"
+}
+prove_resume_checkouts() { resume_tests postgres node --test && resume_tests checkout node --test; }
+prove_resume_nomad() {
+  for where in $(printf '%s\n' nomad to_nomad from_nomad | sample); do
+    resume_tests "$where" sh tests/real/nomad/cluster.sh node --test --test-concurrency=1 || return
+  done
+}
 prove_nomad_setup() { on_nomad setup; }
 prove_nomad_schedules() { on_nomad schedules; }
 prove_nomad_campaign() { on_nomad campaign; }

@@ -1,5 +1,6 @@
 // A run that has failed at a check, and whose recipe is then edited.
 import { RecipeProject } from '../../support/recipe_project.mjs';
+import { inPlace } from '../../support/resume_place.mjs';
 
 const HEAD = `local sh = require('process').sh
 local function act(word) sh('echo ' .. word .. ' >>ledger') end
@@ -11,7 +12,7 @@ export const step = (name, word = name, options = '{}') => `step('${name}', ${op
 export const inside = (kind, name, ...steps) => `${kind}('${name}', function()\n${steps.join('\n')}\nend)`;
 export const loop = (name, items, options = '{}') => `each('${name}', { ${items.map((item) => `'${item}'`)} }, ${options}, function(item) act(item) end)`;
 
-export class EditedProject extends RecipeProject {
+export class EditedProject extends inPlace(RecipeProject, ['ready', 'ledger', 'off']) {
   /** Runs the steps, which must fail. `files` are written first. */
   static async failed(t, steps, { files = {}, env } = {}) {
     const project = new EditedProject(t, env);

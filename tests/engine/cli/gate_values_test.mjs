@@ -1,8 +1,9 @@
 // An approval covers the values that the gate showed.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { describe, test } from 'node:test';
+import { describe } from 'node:test';
 import { Project } from '../../support/project.mjs';
+import { EVERYWHERE, inPlace, test, testIn } from '../../support/resume_place.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
 const READ = "step('read', function() return tonumber(fs.read 'amount') end)";
@@ -10,11 +11,14 @@ const SETUP = "setup(function() return tonumber(process.sh { 'cat amount', reads
 const GATE = "gate('send', { show = { amount = amount } })";
 const RERUN = ['--rerun', 'read'];
 
+const PaymentProject = inPlace(Project, ['fixed', 'paid']);
+
 const edit = (project, from, to) => project.write('r.lua', project.read('r.lua').replace(from, to));
 
 /** A payment of 10 that was approved and has failed. Its cause is fixed, and the file `amount` now has 99. */
 async function approvedPayment(t, { amount = READ, gate = GATE, params = '' } = {}) {
-  const project = new Project(t, { TOKEN: 'first-token' });
+  const project = new PaymentProject(t, { TOKEN: 'first-token' });
+  project.write('.gitignore', 'amount\n');
   project.write('amount', '10');
   project.write('r.lua', `local fs, process = require 'fs', require 'process'
     local p = recipe { params = { ${params} } }
@@ -22,7 +26,7 @@ async function approvedPayment(t, { amount = READ, gate = GATE, params = '' } = 
     ${gate}
     step('reserve', { undo = function() fs.write('undone', '') end }, function() end)
     step('pay', function() process.sh('test -e fixed; echo ' .. amount .. ' >>paid') end)`);
-  assert.match(await project.exits(1, 'run', 'r.lua', '--approve', 'send'), /test -e fixed/);
+  assert.match(await project.exits(1, 'run', 'r.lua', '--approve', 'send'), /test -e \S*fixed/);
   project.write('fixed', '');
   project.write('amount', '99');
   return project;
@@ -35,16 +39,16 @@ const CHANGES = {
   '--rerun, with the value in its text': { gate: "gate('send', { text = '' .. amount })", flags: RERUN },
   '--rerun, as a manual step': { gate: GATE.replace('gate', 'manual'), flags: RERUN },
   'a marked result': { change: (project) => project.exits(0, 'mark', '@last', 'read', 'done', '--result', '99', '--reason', 'typo') },
-  '--may-change': { params: 'n = param.integer { default = 10 }', amount: 'p.n', flags: ['-p', 'n=99', '--may-change', 'n'] },
+  '--may-change': { params: 'n = param.integer { default = 10 }', amount: 'p.n', flags: ['-p', 'n=99', '--may-change', 'n'], places: EVERYWHERE },
   'a parameter that may change': { params: 'n = param.integer { default = 10, may_change = true }', amount: 'p.n', flags: ['-p', 'n=99'] },
   'a change of AWS_PROFILE': { amount: SETUP, change: (project) => (project.env.AWS_PROFILE = 'prod'), flags: ['--may-change', 'AWS_PROFILE'] },
-  'a change of a value from setup': { amount: "setup(function() return fs.exists 'fixed' and 99 or 10 end)" },
-  'an edit': { amount: '10', change: (project) => edit(project, '= 10', '= 99') },
+  'a change of a value from setup': { amount: "setup(function() return fs.exists 'fixed' and 99 or 10 end)", places: EVERYWHERE },
+  'an edit': { amount: '10', change: (project) => edit(project, '= 10', '= 99'), places: EVERYWHERE },
 };
 
 describe('the values of an approval', { concurrency: 2 }, () => {
-  for (const [name, { flags = [], change, ...recipe }] of Object.entries(CHANGES)) {
-    test(`a gate with another value asks again after ${name}`, async (t) => {
+  for (const [name, { flags = [], change, places = [], ...recipe }] of Object.entries(CHANGES)) {
+    testIn(places, `a gate with another value asks again after ${name}`, async (t) => {
       const project = await approvedPayment(t, recipe);
       await change?.(project);
       const history = /Earlier decisions:[^]*approved by[^]*: 10 -> 99/;
@@ -112,7 +116,7 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     await project.exits(0, .../runbook (resume \S+ --approve a --approve b)/.exec(report)[1].split(' '));
   });
 
-  test('a gate that shows the time, an environment variable or a result keeps its approval', async (t) => {
+  testIn(EVERYWHERE, 'a gate that shows the time, an environment variable or a result keeps its approval', async (t) => {
     const project = await approvedPayment(t, {
       amount: "step('read', function() return fs.exists 'fixed' and 99 or 10 end)",
       gate: "gate('send', { show = { amount, now(), env 'HOME' } })",

@@ -1,7 +1,9 @@
 // Edits and skips that leave no work missing, so that a resume asks nothing about it.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe } from 'node:test';
 
+import { runbook } from '../../support/paths.mjs';
+import { EVERYWHERE, SAME_DIRECTORY, testIn } from '../../support/resume_place.mjs';
 import { CHECK, EditedProject, inside, loop, step } from './edited_project.mjs';
 
 const [A, B, C, LAST] = [step('a'), step('b'), step('c'), step('last')];
@@ -78,7 +80,7 @@ const CASES = {
 
 describe('a resume asks nothing about missing work after', { concurrency: 2 }, () => {
   for (const [name, { before, after = fixed(before), files = {}, start, skip, flags, answer, ledger, isEdited = true, isSorted }] of Object.entries(CASES)) {
-    test(name, async (t) => {
+    testIn(EVERYWHERE, name, async (t) => {
       const project = new EditedProject(t);
       for (const [file, steps] of Object.entries({ ...files, 'r.lua': before })) project.recipe(steps, file);
       await project.run(1, start);
@@ -91,14 +93,24 @@ describe('a resume asks nothing about missing work after', { concurrency: 2 }, (
     });
   }
 
-  test('a fix in a called recipe', async (t) => {
+  testIn(EVERYWHERE, 'a fix in a called recipe', async (t) => {
     const project = await EditedProject.failed(t, [`run_recipe 'child.lua'`, LAST], { files: { 'child.lua': [A, CHECK, B] } });
     project.recipe([A, FIXED, B], 'child.lua');
     await project.resume(0);
     assert.equal(project.ledger(), 'a b last');
   });
 
-  test('a changed branch, once an earlier edit is accounted for', async (t) => {
+  testIn(SAME_DIRECTORY, 'an upgrade of an installed recipe that keeps its steps', async (t) => {
+    const project = new EditedProject(t);
+    const recipe = 'usr/share/runbook/recipes/shop/up.lua';
+    project.recipe([A, CHECK, LAST], recipe);
+    await project.exits(1, `mkdir usr/bin work; cp '${runbook}' usr/bin; cd work; ../usr/bin/runbook run recipes/shop/up.lua`);
+    project.recipe([step('a', 'changed'), FIXED, LAST], recipe);
+    await project.exits(0, 'cd work; ../usr/bin/runbook resume');
+    assert.equal(await project.sh('cat $(find . -name ledger)'), 'a\nlast');
+  });
+
+  testIn(EVERYWHERE, 'a changed branch, once an earlier edit is accounted for', async (t) => {
     const branch = `if not setup(function() return require('fs').exists 'off' end) then ${A} end`;
     const project = await EditedProject.failed(t, [branch, CHECK]);
     project.recipe([branch, FIXED, `gate 'go'`, LAST]);
@@ -107,7 +119,7 @@ describe('a resume asks nothing about missing work after', { concurrency: 2 }, (
   });
 
   for (const [command, ledger] of [['cancel @last', 'a tidy'], ['undo @last --yes', 'a undone tidy']]) {
-    test(`${command}, although the work is missing`, async (t) => {
+    testIn(EVERYWHERE, `${command}, although the work is missing`, async (t) => {
       const tidy = `finally(function() act 'tidy' end)`;
       const project = await EditedProject.failed(t, [tidy, step('a', 'a', `{ undo = function() act 'undone' end }`), CHECK]);
       project.recipe([tidy, CHECK]);

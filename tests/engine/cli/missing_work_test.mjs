@@ -1,7 +1,8 @@
 // Recorded work is accounted for before anything acts.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe } from 'node:test';
 
+import { EVERYWHERE, test, testIn } from '../../support/resume_place.mjs';
 import { CHECK, EditedProject, inside, loop, step } from './edited_project.mjs';
 
 const [A, B, LAST] = [step('a'), step('b'), step('last')];
@@ -36,7 +37,7 @@ describe('the first printed command keeps moved work', { concurrency: 2 }, () =>
     ['with only a value', [`local n = step('read', function() return sh { 'ls ready || echo old', reads = true }.text end)`, CHECK],
       [`local n = step('get', function() return sh { 'ls ready || echo old', reads = true }.text end)`, CHECK, `step('use', function() act(n) end)`], 'old'],
   ]) {
-    test(name, async (t) => {
+    testIn(EVERYWHERE, name, async (t) => {
       const project = await edited(t, before, after);
       await assertStops(project);
       assert.match(project.suggestions()[0], /--same/);
@@ -201,16 +202,18 @@ describe('an unused skip', { concurrency: 2 }, () => {
 
 describe('one printed command gets past', { concurrency: 2 }, () => {
   const TURNED_OFF = `if not setup(function() return require('fs').exists 'ready' end) then ${A} end`;
+  const READ_OFF = inside('step', 'p', `if not require('fs').exists 'ready' then ${A} end`, CHECK);
   for (const [name, before, after, skipped, answer = '--removed', ledger = 'a last'] of [
     ['deleted work', [A, CHECK], [CHECK, LAST]],
     ['deleted work at the end of the recipe', [A, CHECK], [CHECK], undefined, undefined, 'a'],
     ['a deleted loop', [loop('l', ['a']), CHECK], [CHECK, LAST]],
     ['a skip that matches nothing', [A, CHECK, LAST], [A, CHECK, LAST], 'nothing'],
-    ['an edit while a read has turned work off', [TURNED_OFF, CHECK], [TURNED_OFF, CHECK, LAST]],
+    ['an edit while setup has turned work off', [TURNED_OFF, CHECK], [TURNED_OFF, CHECK, LAST]],
+    ['an edit while a read has turned work off', [READ_OFF], [READ_OFF, LAST]],
     ['an equal call after its first step was edited', [`step('a', function() act 'a' check() end)`],
       [`step('a', function() end)`, step('b', 'a')], undefined, '--new', 'a a'],
   ]) {
-    test(name, async (t) => {
+    testIn(EVERYWHERE, name, async (t) => {
       const project = await edited(t, before, [...after, `gate 'go'`]);
       if (skipped) await project.skip(skipped);
       await project.resume(12, '--approve go');
@@ -220,7 +223,15 @@ describe('one printed command gets past', { concurrency: 2 }, () => {
     });
   }
 
-  test('a failed item that has left its list', async (t) => {
+  testIn(EVERYWHERE, 'an edit while a parameter has turned work off', async (t) => {
+    const optional = `local p = recipe { params = { on = param.boolean { default = true, may_change = true } } } if p.on then ${A} end`;
+    const project = await edited(t, [optional, CHECK], [optional, CHECK, LAST]);
+    assert.match(await project.resume(12, '-p on=false'), /RB1208/);
+    await project.follow(0, '--removed');
+    assert.equal(project.ledger(), 'a last');
+  });
+
+  testIn(EVERYWHERE, 'a failed item that has left its list', async (t) => {
     const project = await EditedProject.failed(t, [`local todo = setup(function() return require('fs').exists 'ready' and { 'b' } or { 'a', 'b' } end)
       each('l', todo, function(item) act(item) check() end)`]);
     assert.match(await project.resume(12), /RB1208.*"l\/a" \(did not finish\)/);

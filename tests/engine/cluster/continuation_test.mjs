@@ -8,6 +8,7 @@ const cluster = await startManualCluster({ after });
 const COMMIT = 'git -c user.name=a -c user.email=a@b commit -qam change';
 
 // keeps: the run continues with the original value. names: it prints the difference, and then uses the new value.
+// asks: the gate lists the changed file, and the run uses it only after another approval.
 // stops: it prints the difference, and executes nothing.
 const COLUMNS = ['shell', 'checkout', 'web', 'jobAfterAnswer', 'jobAfterResume'];
 const TABLE = {
@@ -16,8 +17,8 @@ const TABLE = {
   changeableParameter: ['names', 'names', 'stops', 'keeps', 'names'],
   variable:            ['stops', 'stops', 'stops', 'keeps', 'keeps'],
   recipe:              ['names', 'stops', 'stops', 'keeps', 'names'],
-  modifiedFile:        ['names', 'stops', 'stops', 'keeps', 'keeps'],
-  committedFile:       ['names', 'stops', 'stops', 'keeps', 'names'],
+  modifiedFile:        ['asks',  'stops', 'stops', 'keeps', 'keeps'],
+  committedFile:       ['asks',  'stops', 'stops', 'keeps', 'asks'],
   clusterSetting:      ['keeps', 'stops', 'stops', 'stops', 'names'],
   option:              ['keeps', 'keeps', 'keeps', 'keeps', 'keeps'],
 };
@@ -58,9 +59,9 @@ async function resume({ project, run }) {
   return (await project.runbook('resume', run, '--approve', 'go')).output;
 }
 
-async function submit({ team, project, run }, ...args) {
+async function submit({ team, project, run, job = 2 }, ...args) {
   const { output } = await expectExit(project.runbook(...args), 0);
-  return team.names('jobs').includes(`runbook-${run}-2`) ? output + (await team.job(run, 2)().ended).output : output;
+  return team.names('jobs').includes(`runbook-${run}-${job}`) ? output + (await team.job(run, job)().ended).output : output;
 }
 
 async function checkCell(t, way, change, expected) {
@@ -79,11 +80,16 @@ async function checkCell(t, way, change, expected) {
   const project = way.inPlace ? origin : await team.checkout(recipe, { ...setup, role: 'bob' });
   await project.sh(`git fetch -q ${origin.root}; git reset -q --hard FETCH_HEAD; ${change.script ?? ''}`);
   Object.assign(project.env, change.env);
-  const shown = await way.proceed({ team, project, run, change });
+  let shown = await way.proceed({ team, project, run, change });
+  if (expected === 'asks') {
+    assert.match(shown, /Changed since this gate last asked: app\.yaml/);
+    assert.deepEqual(team.effects(), []);
+    shown += await way.proceed({ team, project, run, change, job: 3 });
+  }
 
   const effects = team.effects().join('\n');
-  assert.match(effects, { keeps: /^deploy\nold old old recipe-old old setting-old(\nlast)?$/, names: /new/, stops: /^$/ }[expected], `${effects}\n${shown}`);
-  if (['names', 'stops'].includes(expected)) assert.match(shown.split(/running +deploy/)[0], change.message);
+  assert.match(effects, { keeps: /^deploy\nold old old recipe-old old setting-old(\nlast)?$/, names: /new/, asks: /new/, stops: /^$/ }[expected], `${effects}\n${shown}`);
+  if (expected !== 'keeps') assert.match(shown.split(/running +deploy/)[0], change.message);
   if (expected === 'names') assert.match(shown, /running +deploy/);
   if (change === CHANGES.nothing) assert.doesNotMatch(shown, /is now|has changed|uncommitted/);
 }

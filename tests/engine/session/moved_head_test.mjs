@@ -1,8 +1,9 @@
 // A resume asks if HEAD, the default kubeconfig or DATABASE_URL has changed under finished work.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe } from 'node:test';
 
 import { KUBECONFIG, Project } from '../../support/project.mjs';
+import { CHECKOUTS, EVERYWHERE, SAME_DIRECTORY, test, testIn } from '../../support/resume_place.mjs';
 import { checkout, COMMIT, corrected } from '../files/inputs/checkout.mjs';
 import { advice, InputProject } from '../files/inputs/project.mjs';
 
@@ -11,7 +12,7 @@ const FILES = { conf: 'old', build: 'git show HEAD:conf >out' };
 const BUILD = "step('build', function() change 'sh build' end)";
 const PLAIN = "step('build', function() change ':' end)";
 
-test('a committed fix asks about a script that has run Git, and the first command builds the new commit', async (t) => {
+testIn(CHECKOUTS, 'a committed fix asks about a script that has run Git, and the first command builds the new commit', async (t) => {
   const project = await corrected(t, BUILD, FIX, FILES);
   await project.exits(11, 'resume');
   const report = await project.exits(11, 'resume');
@@ -30,7 +31,7 @@ test('one command keeps all steps that have run Git, until HEAD moves again', as
   await project.exits(11, 'resume');
 });
 
-test('another branch stops a resume in the same directory, and the printed command returns', async (t) => {
+testIn(SAME_DIRECTORY, 'another branch stops a resume in the same directory, and the printed command returns', async (t) => {
   const project = await corrected(t, PLAIN, `git switch -qc feature; ${FIX}`);
   const report = await project.exits(12, 'resume');
   assert.match(report, /RB1235.* on the branch feature/);
@@ -46,17 +47,17 @@ test('--accept-changes moves the run to the other branch', async (t) => {
 
 describe('a resume does not ask', { concurrency: 2 }, () => {
   const CASES = {
-    'a fix on the same branch without Git commands': [PLAIN, FIX],
+    'a fix on the same branch without Git commands': [PLAIN, FIX, EVERYWHERE],
     'such a fix after concurrent commands': ["each('build', { 1, 2, 3 }, { jobs = 3 }, function(n) change('sleep 0.' .. n) end)", FIX],
     'Git in another repository': ["step('build', function() change 'git init -q out' change 'git -C out status' end)", FIX],
     'a failed Git command': ["step('build', function() change 'git log; test -e online' end)", FIX],
     "the run's own commit and tag": [`${BUILD} step('release', function() process.sh '${COMMIT}; git tag v1' end)`, ':'],
-    "the run's own branch": [`step('release', function() process.sh 'git switch -qc bump; ${COMMIT}' end)`, ':'],
+    "the run's own branch": [`step('release', function() process.sh 'git switch -qc bump; ${COMMIT}' end)`, ':', SAME_DIRECTORY],
     'a detached HEAD at the same commit': [BUILD, 'git switch -q --detach'],
     'a fix on a new branch before any work': ['', `git switch -qc feature; ${FIX}`],
   };
-  for (const [name, [steps, script]] of Object.entries(CASES)) {
-    test(name, async (t) => {
+  for (const [name, [steps, script, places = CHECKOUTS]] of Object.entries(CASES)) {
+    testIn(places, name, async (t) => {
       await (await corrected(t, steps, script, FILES)).exits(0, 'resume');
     });
   }

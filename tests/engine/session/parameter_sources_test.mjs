@@ -1,7 +1,8 @@
 // A resume resolves the parameters as the start did, and asks about a difference.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe } from 'node:test';
 
+import { CHECKOUTS, EVERYWHERE, test, testIn } from '../../support/resume_place.mjs';
 import { advice, InputProject } from '../files/inputs/project.mjs';
 
 const DEPLOY = "step('check', verify) step('deploy', function() fs.write('live', tostring(p.tag)) end)";
@@ -25,6 +26,7 @@ async function change(project, { script = ':', env = {} }) {
 // The start, the correction, the recorded value and the new one.
 const CORRECTIONS = {
   'a file': [FROM_FILE, { script: 'echo tag=v2 >p.env' }],
+  'an ignored file': [{ ...FROM_FILE, files: { ...FROM_FILE.files, '.gitignore': 'p.env' } }, { script: 'echo tag=v2 >p.env' }],
   'the later of two files': [{ files: { 'a.env': 'tag=v0', 'b.json': '{"tag": "v1"}' }, flags: ['-P', 'a.env', '-P', 'b.json'] }, { script: 'sed -i s/v1/v2/ b.json' }],
   'a line that has left its file': [{ ...FROM_FILE, params: "tag = param.string { default = 'v2' }" }, { script: ': >p.env' }],
   'an optional value that has left its file': [{ ...FROM_FILE, params: 'tag = param.string { required = false }' }, { script: ': >p.env' }, 'v1', 'nil'],
@@ -32,13 +34,13 @@ const CORRECTIONS = {
   'a variable': [{ params: "tag = param.string { env = 'TAG' }", env: { TAG: 'v1' } }, { env: { TAG: 'v2' } }],
   'a forgotten variable': [{ params: "tag = param.string { env = 'TAG', default = 'v1' }" }, { env: { TAG: 'v2' } }],
   'a forgotten optional variable': [{ params: "tag = param.string { env = 'TAG', required = false }" }, { env: { TAG: 'v2' } }, 'nil'],
-  'a default': [{ params: "tag = param.string { default = 'v1' }" }, { script: 'sed -i s/v1/v2/ r.lua' }],
+  'a default': [{ params: "tag = param.string { default = 'v1' }" }, { script: 'sed -i /params/s/v1/v2/ r.lua' }],
 };
 
 describe('a correction stops the resume, and each answer holds', { concurrency: 2 }, () => {
   for (const [name, [start, correction, before = 'v1', after = 'v2']] of Object.entries(CORRECTIONS)) {
     for (const [flag, live] of [['--may-change', after], ['--keep', before]]) {
-      test(`${name}: ${flag}`, async (t) => {
+      testIn(EVERYWHERE, `${name}: ${flag}`, async (t) => {
         const project = await failed(t, start);
         await change(project, correction);
         const report = await project.exits(12, 'resume');
@@ -56,6 +58,9 @@ const VARIABLE = "tag = param.string { env = 'TAG', default = 'v0' }";
 const HARMLESS = {
   'nothing has changed': [FROM_FILE, {}],
   'the file has a new comment and an unknown name': [{ files: { 'p.yaml': 'tag: v1' }, flags: ['-P', 'p.yaml'] }, { script: "printf '\n# why\nother: 1' >>p.yaml" }],
+  'the later of two files overrides a change': [
+    { files: { 'a.env': 'tag=v0', 'b.env': 'tag=v1' }, flags: ['-P', 'a.env', '-P', 'b.env'] }, { script: 'echo tag=v2 >a.env' },
+  ],
   'the file is absent': [{ ...FROM_FILE, params: VARIABLE, env: { TAG: 'v2' } }, { script: 'rm p.env' }],
   'the variable is absent': [{ params: VARIABLE, env: { TAG: 'v1' } }, { env: { TAG: undefined } }],
   'the file overrides a changed variable': [{ ...FROM_FILE, params: VARIABLE }, { env: { TAG: 'v2' } }],
@@ -66,9 +71,10 @@ const HARMLESS = {
 
 describe('a resume continues with the recorded value', { concurrency: 2 }, () => {
   for (const [name, [start, edit]] of Object.entries(HARMLESS)) {
-    test(name, async (t) => {
+    testIn(EVERYWHERE, name, async (t) => {
       const project = await failed(t, start);
       await change(project, edit);
+      await project.exits(1, 'resume');
       project.write('online', '');
       await project.exits(0, 'resume');
       assert.equal(project.read('live'), 'v1');
@@ -76,7 +82,7 @@ describe('a resume continues with the recorded value', { concurrency: 2 }, () =>
   }
 });
 
-test('a second correction asks again, and names the steps that used the first', async (t) => {
+testIn(EVERYWHERE, 'a second correction asks again, and names the steps that used the first', async (t) => {
   const project = await failed(t, { ...FROM_FILE, steps: "step('build', function() fs.write('live', p.tag) end) step('check', verify)" });
   for (const tag of ['v2', 'v3']) {
     project.write('p.env', `tag=${tag}`);
@@ -87,17 +93,36 @@ test('a second correction asks again, and names the steps that used the first', 
   }
 });
 
-test('the command that starts over has the recorded file', async (t) => {
+testIn(EVERYWHERE, 'a value from -p replaces a corrected file', async (t) => {
+  const project = await failed(t, FROM_FILE);
+  project.write('p.env', 'tag=v2');
+  const report = await project.exits(12, 'resume');
+  await project.follow(1, advice(report).find((line) => line.includes('--may-change tag')).replace(/ +#.*/, ' -p tag=v3'));
+  project.write('online', '');
+  await project.follow(0, /runbook resume [\w-]+/.exec(report)[0]);
+  assert.equal(project.read('live'), 'v3');
+});
+
+test('the command that keeps a value has the other options of the rejected one', async (t) => {
+  const project = await failed(t, { ...FROM_FILE, steps: `${DEPLOY} gate 'go'` });
+  project.writeAll({ 'p.env': 'tag=v2', online: '' });
+  const report = await project.exits(12, 'resume', '--approve', 'go');
+  await project.follow(0, advice(report).find((line) => line.includes('--keep tag')));
+});
+
+testIn(EVERYWHERE, 'the command that starts over has the recorded file', async (t) => {
   const project = await failed(t, FROM_FILE);
   project.writeAll({ 'p.env': 'tag=v2', online: '' });
-  await project.follow(0, advice(await project.exits(12, 'resume')).at(-1));
+  const report = await project.exits(12, 'resume');
+  const commands = report.slice(report.indexOf('Start over')).match(/(?<=^ +)runbook .*/gm);
+  await project.follow(0, commands.join(' && '));
   assert.equal(project.read('live'), 'v2');
 });
 
-test('--keep gets past an invalid file', async (t) => {
+testIn(EVERYWHERE, '--keep gets past an invalid file', async (t) => {
   const project = await failed(t, { files: { 'p.json': '{"tag": "v1"}' }, flags: ['-P', 'p.json'] });
   project.writeAll({ 'p.json': '{"tag": ', online: '' });
-  await project.follow(0, /runbook resume \S+ --keep tag/.exec(await project.exits(2, 'resume'))[0]);
+  await project.follow(0, /runbook resume .*--keep tag.*/.exec(await project.exits(2, 'resume'))[0]);
   assert.equal(project.read('live'), 'v1');
 });
 
@@ -107,7 +132,7 @@ test('--keep rejects an unknown name, and a parameter that -p sets', async (t) =
   assert.match(await project.exits(2, 'resume', '--keep', 'tag', '-p', 'tag=v2'), /both name the parameter tag/);
 });
 
-test('--keep restores a URL whose password has changed, and neither password is printed', async (t) => {
+testIn(EVERYWHERE, '--keep restores a URL whose password has changed, and neither password is printed', async (t) => {
   const project = await failed(t, {
     params: "tag = param.url { env = 'URL' }",
     env: { URL: 'postgres://app:hunter21@db/shop' },
@@ -162,7 +187,7 @@ test('a changed secret() asks if a finished step with side effects has used it',
   }
 });
 
-test('cancel and undo use the recorded values', async (t) => {
+testIn(EVERYWHERE, 'cancel and undo use the recorded values', async (t) => {
   const project = await failed(t, {
     ...FROM_FILE,
     steps: `local function note() process.sh('echo ' .. p.tag .. ' >>live') end
@@ -182,14 +207,14 @@ test('a copy of the project reads its own file, and its paths are no difference'
 
 const LEDGER = "step('check', verify) step('pay', function() process.sh('echo ' .. p.tag .. env('BUILD', '') .. ' >>paid') end)";
 
-test('run --continue finishes the earlier run with its values before it starts the next date', async (t) => {
+testIn(EVERYWHERE, 'run --continue finishes the earlier run with its values before it starts the next date', async (t) => {
   const project = await failed(t, { ...FROM_FILE, steps: LEDGER });
   project.writeAll({ 'p.env': 'tag=v2', online: '' });
   await project.exits(0, 'run', 'r.lua', '--continue', '-P', 'p.env');
   assert.deepEqual(project.lines('paid'), ['v1', 'v2']);
 });
 
-test('run --continue keeps the value of env(), and starts no second run for a changed variable', async (t) => {
+testIn(CHECKOUTS, 'run --continue keeps the value of env(), and starts no second run for a changed variable', async (t) => {
   const project = await failed(t, { params: VARIABLE, env: { TAG: 'v1', BUILD: '-1' }, steps: `env('BUILD', '') ${LEDGER}` });
   await change(project, { env: { BUILD: '-2' } });
   await project.exits(1, 'run', 'r.lua', '--continue');

@@ -113,6 +113,14 @@ test('a new step pays an equal amount after --new', async (t) => {
   assert.equal(await project.paid(), 14);
 });
 
+test('equal payments in unchanged steps ask nothing after an edit', async (t) => {
+  const both = `${PAY}\nstep('again', function() pay(alice, 7) end)`;
+  const project = await OpenPayment.create(t, both);
+  project.recipe(`${both}\nstep('last', function() end)`);
+  await project.mined(0, 'resume');
+  assert.equal(await project.paid(), 14);
+});
+
 const LATER = `step('later', function() pay(bob, 1) end)`;
 const IN_GROUP = `group('pay', function() step('alice', function() pay(alice, 7) end) end)`;
 

@@ -1,7 +1,8 @@
 // A file that finished work has used must be as the run left it, whatever its name and whether Git tracks it.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe } from 'node:test';
 
+import { CHECKOUTS, EVERYWHERE, PLACE, SAME_DIRECTORY, test, testIn } from '../../../support/resume_place.mjs';
 import { checkout, COMMIT } from './checkout.mjs';
 import { advice } from './project.mjs';
 
@@ -12,6 +13,7 @@ const IGNORE_DATA = 'echo data >>.git/info/exclude; mkdir data';
 const service = (script) => `step('start', function() require('service').start { 'sh', '-c', '${script}; echo up; exec sleep 600', name = 's', ready = { log = 'up' } } end)
   finally(function() require('service').stop { name = 's' } end)`;
 const KILL = step('check', 'test -e online || { sleep 0.03; kill -9 $PPID; }');
+const REWRITE = (files) => step('build', `test -e online || { sleep 0.03; echo own | tee ${files} >site/b; kill -9 $PPID; }`);
 const WAIT_FOR_REAPER = 'while test -s .runbook/runs/*/children.lock; do sleep 0.02; done';
 const OUTSIDE = '"$PWD.outside"';
 
@@ -33,6 +35,17 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
   const WRITE = "step('write', function() fs.write('conf', 'own') end)";
   const NEW_FILE = { steps: use('ls site'), change: 'touch site/b', finding: /site\/b is new since "use" listed/ };
   const CASES = {
+    'a tracked file': { places: EVERYWHERE },
+    'a committed fix': { change: `echo new >conf; ${COMMIT} -a`, places: EVERYWHERE },
+    'a new tracked file': { ...NEW_FILE, change: 'touch site/b; git add site', places: EVERYWHERE },
+    'a file that setup has read': { steps: `setup(function() return fs.read 'conf' end) ${use(':')}`, finding: /conf has changed/, places: EVERYWHERE },
+    'a backup of live data': {
+      before: `${IGNORE_DATA}; touch data/a`, steps: use('cp -r data out'), change: 'echo new >data/a', finding: /data\/a has changed/,
+    },
+    'a rebuild with a timestamp': { steps: `${step('build', 'date +%N >out')} ${use('cat out')}`, change: 'date +%N >out', finding: /out has changed/ },
+    'a power loss during a build that rewrites its inputs': {
+      last: REWRITE('.env conf'), code: 137, change: 'rm .runbook/runs/*/children.lock',
+    },
     'an ignored file': ENV,
     'a deleted ignored file': { ...ENV, change: 'rm .env' },
     'a file that the run has appended to': { ...ENV, steps: use('cat .env; echo address >>.env') },
@@ -43,7 +56,7 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     },
     'a file beside a running service': { steps: `${use('cat conf')} ${service(':')}` },
     'a file that an open manual step does not name': { last: "manual('edit', { text = 'Confirm the change in conf.d/conf and reconf' })", code: 10, flags: ' --approve edit' },
-    'a deleted input of a module': { steps: "step('use', function() fs.read 'conf' end)", change: 'rm conf', finding: /conf has changed since "use" used it/ },
+    'a deleted input of a module': { steps: "step('use', function() fs.read 'conf' end)", change: 'rm conf', finding: /conf has changed since "use" used it/, places: CHECKOUTS },
     'an outside file that a module has read': {
       before: `echo old >${OUTSIDE}`, steps: "step('use', function() fs.read(env 'OUTSIDE') end)", change: `echo new >${OUTSIDE}`, finding: /\.outside has changed/,
     },
@@ -70,8 +83,10 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     },
     'a file that a finished command of the failed step has read': {
       steps: '', last: "step('load', function() process.sh 'cat conf >>out' verify() end)", finding: /conf has changed since the finished process\.sh used it/,
+      places: EVERYWHERE,
     },
     'a correction after a kill': killed(ENV),
+    'a tracked file after a kill': killed({ places: CHECKOUTS }),
     'a new file after a kill': killed(NEW_FILE),
     'a deleted file after a kill': killed({ change: 'rm conf' }),
     'a reverted edit after a kill': killed({ steps: WRITE, change: 'git checkout -q conf', finding: /conf was deleted or reverted/ }),
@@ -92,7 +107,7 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     },
   };
   for (const [name, situation] of Object.entries(CASES)) {
-    test(name, async (t) => {
+    testIn(situation.places ?? SAME_DIRECTORY, name, async (t) => {
       const project = await changed(t, situation);
       const report = await project.exits(11, 'resume');
       assert.match(report, situation.finding ?? /conf has changed since "use" read it/);
@@ -104,40 +119,64 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
 describe('a resume says nothing', { concurrency: 2 }, () => {
   const BUILD = `${step('build', 'cat conf >out')} ${use('cat out')}`;
   const TOKEN = { before: 'echo first-token >.env', steps: use('cat .env'), change: 'echo second-token >.env' };
+  // A job that follows a local session lacks its ignored outputs, and the times that reveal the edits of a killed command.
+  const NO_MOVE_TO_JOB = EVERYWHERE.filter((place) => place !== 'to_nomad');
   const LISTED = { steps: use('ls site; cat site/*') };
   const CASES = {
     'nothing has changed': { steps: use('cat conf; ls -R'), change: ':' },
-    "the run's own edits, commits and tags": { steps: `${use('cat conf')} ${step('release', `echo own >conf; ${COMMIT} -a; git tag v1; echo more >>conf`)}`, change: ':' },
-    'an identical rebuild': { steps: BUILD, change: 'rm out; cat conf >out' },
-    'an output that no finished step has read': { steps: "step('write', function() fs.write('out', 'a') fs.write('conf', 'a') end)", change: 'echo b | tee out >conf' },
+    "the run's own edits": { steps: `${use('cat conf site/*')} ${step('bump', 'echo own >conf')} step('write', function() fs.write('site/a', 'own') end)`, change: ':' },
+    'a command that commits a file and then edits it again': {
+      steps: `${use('cat conf')} ${step('release', `echo own >conf; ${COMMIT} -a; echo more >>conf`)}`, change: ':', places: SAME_DIRECTORY,
+    },
+    "the run's own edits, commits and tags": {
+      steps: `${use('cat conf')} ${step('release', `echo own >conf; ${COMMIT} -a; git tag v1`)} ${step('next', 'echo more >>conf')}`, change: ':', places: CHECKOUTS,
+    },
+    'an identical rebuild': { steps: BUILD, change: 'rm -f out; cat conf >out', places: NO_MOVE_TO_JOB },
+    'an output that no finished step has read': {
+      steps: "step('write', function() fs.write('out', 'a') fs.write('conf', 'a') end)", change: 'echo b | tee out >conf', places: SAME_DIRECTORY,
+    },
     'a script that only the failed call has read': {
       before: `echo false >site/a; ${COMMIT} -a`, steps: '', last: "step('load', function() process.sh 'cat conf' process.sh 'sh site/a' end)", change: 'echo true >site/a',
     },
     'a cache that a test run has written': {
       ...LISTED, change: 'cd site; mkdir __pycache__ node_modules .terraform .pytest_cache; touch __pycache__/a node_modules/a .terraform/a .pytest_cache/CACHEDIR.TAG',
+      places: SAME_DIRECTORY,
     },
-    'a changed file in a cache': { before: 'mkdir -p out/v; touch out/CACHEDIR.TAG out/v/a', steps: use('cat out/v/a'), change: 'echo new >out/v/a' },
+    'a changed file in a cache': { before: 'mkdir -p out/v; touch out/CACHEDIR.TAG out/v/a', steps: use('cat out/v/a'), change: 'echo new >out/v/a', places: CHECKOUTS },
     'a new ignored file': { ...LISTED, change: 'touch site/b.log' },
-    'an untracked file that was only listed': { before: 'touch site/b site/c', steps: use('ls site'), change: 'echo new >site/b; rm site/c' },
-    "the run's log": { steps: use('cat cron.log'), run: '>>cron.log 2>&1', change: 'echo failed >>cron.log' },
-    'the log of the resume': { steps: use('ls; cat cron.txt'), before: 'touch cron.txt', change: ':', resume: 'exec >>cron.txt 3>new.txt; echo start;' },
-    "a service's open database": { steps: `${service('exec 3<>chain.log')} ${use('cat chain.log')}`, change: 'echo new >chain.log' },
-    'a rotated token file': { ...TOKEN, header: "params = { token = param.secret { file = '.env', may_change = true } }" },
-    'a file that an open manual step names': { last: "manual('edit', { text = 'Set the port in ./conf.' })", code: 10, resume: 'runbook approve @last edit;' },
+    'an untracked file that was only listed': { before: 'touch site/b site/c', steps: use('ls site'), change: 'echo new >site/b; rm site/c', places: SAME_DIRECTORY },
+    "the run's log": { steps: use('cat cron.log'), run: '>>cron.log 2>&1', change: 'echo failed >>cron.log', places: CHECKOUTS },
+    "the run's log through tee": {
+      steps: use('cat tee.log'), before: 'touch tee.log', run: '2>&1 | tee -a tee.log', code: 0, change: 'echo failed >>tee.log', flags: '2>&1 | tee -a tee.log; grep -q " ok " tee.log',
+      places: SAME_DIRECTORY,
+    },
+    "a service's log": { steps: `${service('exec 3>>s.log')} ${use('cat s.log')}`, change: 'echo request >>s.log', places: SAME_DIRECTORY },
+    'the log of the resume': { steps: use('ls; cat cron.txt'), before: 'touch cron.txt', change: ':', resume: 'exec >>cron.txt 3>new.txt; echo start;', places: SAME_DIRECTORY },
+    "a service's open database": { steps: `${service('exec 3<>chain.log')} ${use('cat chain.log')}`, change: 'echo new >chain.log', places: SAME_DIRECTORY },
+    'a rotated token file': { ...TOKEN, header: "params = { token = param.secret { file = '.env', may_change = true } }", places: CHECKOUTS },
+    'a file that an open manual step names': { last: "manual('edit', { text = 'Set the port in ./conf.' })", code: 10, resume: 'runbook approve @last edit;', places: CHECKOUTS },
+    'such a file, if the resume confirms the step': { last: "manual('edit', { text = 'Set the port in ./conf.' })", code: 10, flags: '--approve edit' },
     "live data of a step with on_replay = 'reuse'": {
       before: `${IGNORE_DATA}; touch data/.keep data/a; git add -f data/.keep`, change: 'echo new | tee data/a >data/b',
-      steps: "step('back up', { on_replay = 'reuse' }, function() fs.copy('data', 'out') change 'cat data/*' end)",
+      steps: "step('back up', { on_replay = 'reuse' }, function() fs.copy('data', 'out') change 'cat data/*' end)", places: SAME_DIRECTORY,
     },
     'a kill during a build that rewrites its inputs': {
-      ...ENV, steps: use('cat .env conf; ls site'), last: step('build', 'test -e online || { sleep 0.03; echo own | tee .env conf >site/b; kill -9 $PPID; }'), code: 137, change: ':',
+      ...ENV, steps: use('cat .env conf; ls site'), last: REWRITE('.env conf'), code: 137, change: ':', places: CHECKOUTS,
     },
-    'no baseline, and no edit': { ...ENV, change: 'rm .runbook/runs/*/baseline' },
-    'an untracked file that a test has rewritten': { ...ENV, last: "step('check', function() process.sh { 'sleep 0.03; echo own >.env; test -e online', reads = true } end)", change: ':' },
+    // Nomad retries a killed job, which then reaches the check.
+    'a single kill during a build that rewrites a tracked file': {
+      last: `${step('build', 'test -e live || { touch live; sleep 0.03; echo own >conf; kill -9 $PPID; }')} step('check', verify)`,
+      code: ['nomad', 'from_nomad'].includes(PLACE) ? 1 : 137, change: ':', places: NO_MOVE_TO_JOB,
+    },
+    'no baseline, and no edit': { ...ENV, change: 'rm .runbook/runs/*/baseline', places: SAME_DIRECTORY },
+    'an untracked file that a test has rewritten': {
+      ...ENV, last: "step('check', function() process.sh { 'sleep 0.03; echo own >.env; test -e online', reads = true } end)", change: ':', places: CHECKOUTS,
+    },
   };
   for (const [name, situation] of Object.entries(CASES)) {
-    test(name, async (t) => {
+    testIn(situation.places ?? EVERYWHERE, name, async (t) => {
       const project = await changed(t, situation);
-      assert.doesNotMatch(await project.follow(0, `${situation.resume ?? ''} runbook resume @last`), /(has changed|is new) since|warning/);
+      assert.doesNotMatch(await project.follow(0, `${situation.resume ?? ''} runbook resume @last ${situation.flags ?? ''}`), /(has changed|is new) since|warning/);
     });
   }
 });
@@ -169,12 +208,19 @@ describe('a gate covers every tracked file', { concurrency: 2 }, () => {
   const CLONE = 'git clone -q . bin/clone; mv .runbook online bin/clone; cd bin/clone';
 
   for (const [name, change] of [['an edit', 'echo new >conf'], ['a commit', `echo new >conf; ${COMMIT} -a`], ['a new file', 'touch site/conf; git add site']]) {
-    test(`${name} after the approval needs another one`, async (t) => {
+    testIn(EVERYWHERE, `${name} after the approval needs another one`, async (t) => {
       const project = await changed(t, { ...APPROVED, change });
       const report = await project.exits(11, 'resume');
       assert.match(report, /conf has changed since the approval of "go"/);
       await project.follow(10, advice(report)[0]);
       await project.exits(0, 'resume', '--approve', 'go');
+    });
+  }
+
+  for (const [name, change] of [['an unrelated commit', `touch notes; git add notes; ${COMMIT}`], ['a fix of a script', 'echo true >site/a']]) {
+    testIn(EVERYWHERE, `one printed command keeps the approval after ${name}`, async (t) => {
+      const project = await changed(t, { ...APPROVED, change });
+      await project.follow(0, reuseIn(await project.exits(11, 'resume')));
     });
   }
 
@@ -188,8 +234,8 @@ describe('a gate covers every tracked file', { concurrency: 2 }, () => {
     assert.match(await project.follow(11, 'echo damaged >.git/index; runbook resume'), /conf has changed since the approval/);
   });
 
-  for (const approve of ['runbook resume --approve go', 'runbook approve @last go; runbook resume']) {
-    test(`a waiting gate lists the changed files before this counts: ${approve}`, async (t) => {
+  for (const [approve, places] of [['runbook resume --approve go', EVERYWHERE], ['runbook approve @last go; runbook resume', CHECKOUTS]]) {
+    testIn(places, `a waiting gate lists the changed files before this counts: ${approve}`, async (t) => {
       const project = await changed(t, WAITING);
       assert.match(await project.follow(10, approve), /Changed since this gate last asked: conf/);
       await project.exits(0, 'resume', '--approve', 'go');
@@ -202,7 +248,7 @@ describe('a gate covers every tracked file', { concurrency: 2 }, () => {
     ['a file that was only touched', 'touch conf'],
     ['a fresh clone at the same commit', ':', CLONE],
   ]) {
-    test(`${name} is no change`, async (t) => {
+    testIn(place === CLONE ? [] : EVERYWHERE, `${name} is no change`, async (t) => {
       await (await changed(t, { ...APPROVED, change })).follow(0, `${place}; runbook resume`);
       await (await changed(t, { ...WAITING, change })).follow(0, `${place}; runbook resume --approve go`);
     });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 
 import { advice as printed } from '../../../support/advice.mjs';
 import { Project, runbook } from '../../../support/project.mjs';
+import { inPlace } from '../../../support/resume_place.mjs';
 
 // `verify()` fails until the file `online` exists.
 const PRELUDE = `local fs, process = require 'fs', require 'process'
@@ -19,7 +20,7 @@ export function applying(output) {
   return advice(output).find((line) => line.includes('applies the change'));
 }
 
-export class InputProject extends Project {
+export class InputProject extends inPlace(Project, ['online', 'live', 'paid']) {
   constructor(t, steps, files = { conf: 'old' }, header = '') {
     super(t);
     this.install('runbook', `exec '${runbook}' "$@"`);

@@ -92,6 +92,13 @@ for (const name of ['null_setup', 'null_field']) {
   });
 }
 
+test('a step whose input is unchanged is kept without a question, also after an edit that keeps the steps', async (t) => {
+  const project = await restore(t, 'repeat_waiver');
+  await commit(project, `echo "act 'last'" >>r.lua`);
+  await project.exits(0, 'resume', '--accept-changes');
+  await assertEnd(project, 'ok', ['check', 'wrong', 'last']);
+});
+
 test("a step that has finished under on_replay = 'repeat' is outdated by a corrected input", async (t) => {
   const project = await restore(t, 'repeat_waiver');
   await commit(project, 'echo right >app.conf');
