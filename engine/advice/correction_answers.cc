@@ -73,7 +73,11 @@ Suggestions replacements_of(const RunState& state, const Suggestion& rerun) {
     answers = applying_answers(state, state, resume);
   } else {  // the work is a finished call of an unfinished step
     const auto step = std::ranges::find(rerun.options, "--rerun", &Suggestion::Option::flag);
-    answers = {answer_from_step(state, resume, step->step)};
+    // A rewind would also repeat a step that was inserted before it, and has run since.
+    const auto is_next = [&step](const auto& inserted) { return inserted.second == step->step; };
+    answers = {std::ranges::any_of(records::kInsertedBefore.all(state), is_next)
+                   ? described_answer(state, resume.with("--rerun", step->step))
+                   : answer_from_step(state, resume, step->step)};
   }
   answers = with_stops_answered(state, rerun.run, std::move(answers));
   std::erase_if(answers, [](const Suggestion& answer) { return !answer.applies_change; });

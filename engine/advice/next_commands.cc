@@ -144,6 +144,18 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
             continuation(state, run, "if the output has no copy of the secrets: continues")
                 .with("--reuse", error.path)};
   }
+  if (error.code == Code::payment_against_decision) {
+    Suggestions steps{with_names(
+        continuation(state, run, "accepts this outcome, and continues without another payment"),
+        "--reuse", names_in(error, "steps"))};
+    if (const auto unpaid = names_in(error, "unpaid"); !unpaid.empty()) {
+      steps.push_back(
+          rerun_suggestion(state, run, unpaid, "if it is still due: makes the payment",
+                           [](const CallState& call) { return call.said_done == true; }));
+      steps.front().is_choice = steps.back().is_choice = true;
+    }
+    return steps;
+  }
   if (error.code == Code::service_gone) {
     const std::vector<std::string> starters = names_in(error, "started_by");
     return {rerun_suggestion(

@@ -84,9 +84,6 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
     if (options.retry_failed) {
       record_retries(parts.journal);
     }
-    for (Sentence& warning : kept_approval_warnings(state, parts.run_id)) {
-      plan.notes.push_back(Notice::note(std::move(warning)));
-    }
     take_rollback_answers(parts.session);
     note_changed_inputs(parts.session, plan);
     lua::Ref recipe = run.loader.load_recipe();

@@ -8,8 +8,6 @@
 #include <map>
 #include <utility>
 
-#include "engine/advice/suggested_commands.h"
-#include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/damaged_run.h"
@@ -245,29 +243,6 @@ Task<void> run_final_checks(PreparedRun& run) {
     const bool is_open = error.code == Code::transaction_open;
     throw SessionStop(is_open ? RunPhase::unknown : RunPhase::failed, error);
   }
-}
-
-std::vector<Sentence> kept_approval_warnings(const RunState& state, const std::string& run) {
-  constexpr std::size_t kNamedGates = 5;
-  std::vector<Sentence> warnings;
-  std::size_t count = 0;
-  for (const auto& [path, question] : state.questions) {
-    const StepState* step = state.find_step(path);
-    const bool is_approved =
-        step != nullptr && step->kind == Kind::gate && step->state == State::ok;
-    const bool shows_values = !question.asked.shown.empty() || !question.asked.text.empty();
-    if (is_approved && shows_values && question.inputs_changed >= state.starts.back() &&
-        is_kept_on_resume(state, parent_path(path)) && ++count <= kNamedGates) {
-      warnings.push_back(format_sentence(
-          "an input has changed since {} was approved, but a gate inside a finished "
-          "step does not ask again. To ask again: {}",
-          path, recorded_resume(state, run, {{"--rerun", path}})));
-    }
-  }
-  if (count > kNamedGates) {
-    warnings.emplace_back(fmt::format("{} approved gates in total do not ask again", count));
-  }
-  return warnings;
 }
 
 void warn_of_rotated_parameters(const PreparedRun& run) {

@@ -1,20 +1,15 @@
 #pragma once
 // What a resumed session looks at outside before it acts, or before it calls a run done.
 
+#include <optional>
 #include <string>
-#include <vector>
 
-#include "engine/base/advice.h"
 #include "engine/session/prepared_run.h"
 
 namespace runbook {
 
 /// Compares the recorded targets with the current ones. Throws SessionStop if one has changed.
 Task<void> check_targets(PreparedRun& run);
-
-/// Returns warnings about approved gates inside finished steps, whose values this session may have
-/// changed. REQUIRES: the session's start and reruns are recorded.
-std::vector<Sentence> kept_approval_warnings(const RunState& state, const std::string& run);
 
 /// Returns the recipe's newest successful run that is short enough to be read for its step names.
 std::optional<RunRow> last_successful_run(Store& store, const std::string& recipe);

@@ -49,29 +49,26 @@ class DeploymentReader {
   std::map<std::string, std::string> unreachable_;  ///< the errors, by system
 };
 
-/// Returns the step before which the deployment had this content, or an empty string.
-std::string reverted_step(const DeploymentHistory& history, const std::string& content) {
-  std::string step = content.empty() ? history.front().scope : "";
-  for (const auto& change : history) {
-    if (change.value.before.contains(content)) {
-      step = change.scope;
+OutdatedWork changed_deployment(Session& session, const DeploymentHistory& history,
+                                const std::string& content) {
+  const auto& last = history.back();
+  std::string first_lost = history.front().scope;
+  std::string change = content.empty() ? "was removed after" : "has changed since";
+  change = fmt::format("{} step \"{}\" deployed it", change, last.scope);
+  for (const auto& earlier : history) {
+    if (earlier.value.before.contains(content)) {
+      first_lost = earlier.scope;
+      change = content.empty()
+                   ? change
+                   : fmt::format("was reverted to its state before step \"{}\"", first_lost);
     }
   }
-  return step;
-}
-
-OutdatedWork reverted_finding(Session& session, const DeploymentHistory& history,
-                              const std::string& reverted, bool is_gone) {
-  const auto& last = history.back();
   const ReplayConflict conflict{
       .kind = StopKind::reverted_deployment,
       .step = last.scope,
       .call = last.value.primitive,
-      .text = is_gone ? fmt::format("{} was removed after step \"{}\" deployed it", last.value.name,
-                                    last.scope)
-                      : fmt::format("{} was reverted to its state before step \"{}\"",
-                                    last.value.name, reverted),
-      .rewind_to = last.value.is_partial && reverted != last.scope ? reverted : ""};
+      .text = last.value.name + " " + change,
+      .rewind_to = last.value.is_partial && first_lost != last.scope ? first_lost : ""};
   return {.conflict = conflict,
           .accept = [&session, key = last.key] { stop_checking_deployment(session, key); }};
 }
@@ -88,15 +85,8 @@ Task<void> find_reverted_deployments(EngineParts& parts, std::vector<OutdatedWor
   for (const DeploymentHistory& history : deployments) {
     const auto& last = history.back();
     const std::optional<std::string> content = co_await reader.read(last.scope, last.value);
-    if (!content || *content == last.value.after) {
-      continue;
-    }
-    const std::string reverted = reverted_step(history, *content);
-    if (reverted.empty()) {
-      session.notice(
-          fmt::format("{} has changed since step \"{}\" deployed it", last.value.name, last.scope));
-    } else {
-      findings.push_back(reverted_finding(session, history, reverted, content->empty()));
+    if (content && *content != last.value.after) {
+      findings.push_back(changed_deployment(session, history, *content));
     }
   }
 }

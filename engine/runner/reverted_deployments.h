@@ -8,8 +8,8 @@
 
 namespace runbook {
 
-/// Adds a finding for each deployment that is gone, or is again as it was before the run changed
-/// it. Prints a note for any other difference, and for a deployment that cannot be read.
+/// Adds a finding for each deployment that is not as the run left it. Prints a note for one that
+/// cannot be read.
 Task<void> find_reverted_deployments(EngineParts& parts, std::vector<OutdatedWork>& findings);
 
 }  // namespace runbook

@@ -31,6 +31,7 @@
 #include "engine/step/examination.h"
 #include "engine/step/moves/work_question.h"
 #include "engine/step/moves/work_transfer.h"
+#include "engine/step/open_call_decisions.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/stored_trace.h"
 
@@ -154,9 +155,6 @@ Task<void> RunningSession::drive_recipe() {
     record_retries(parts_.journal);
   }
   apply_work_answers(parts_.session, options_.as_same, options_.removed);
-  for (const Sentence& warning : kept_approval_warnings(parts_.journal.state(), parts_.run_id)) {
-    parts_.session.show(Notice::note("kept_approval", warning));
-  }
   warn_of_rotated_parameters(*run_);
   if (run_->opened.resumed) {
     co_await inbox_->take_messages();  // what was said when nobody drove the run any more
@@ -164,6 +162,8 @@ Task<void> RunningSession::drive_recipe() {
   listen();
   co_await wait_for_dead_session();
   lua::accept_store_reads(parts_.session);
+  accept_payment_findings(parts_.session);
+  check_payment_findings(parts_.session);
   take_rollback_answers(parts_.session);
   co_await run_recipe();
   co_await run_endings(parts_, run_->globals, result_.report);
@@ -182,6 +182,7 @@ Task<void> RunningSession::run_recipe() {
     lua::check_store_reads(parts_.session, parts_.host);
     ask_about_work_at_end(parts_.session);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
+    check_payment_findings(parts_.session);
     co_await run_final_checks(*run_);
     check_items_done(parts_);
   } catch (const Error& error) {

@@ -114,6 +114,7 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
     co_return outcome;
   }
   if (outcome.is_over && is_decided(session.state(), call)) {
+    record_if_unpaid(session, call, outcome);
     co_return call.said_done.value_or(false) ? marked_outcome(session, call) : Outcome::not_done();
   }
   const std::string ended = ended_with_session(
@@ -282,11 +283,7 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
     Outcome outcome = co_await ask_primitive(session, call, step.limit, outer.cancel);
     if (outcome.kind == Outcome::Kind::not_done && is_payment(call) &&
         call.said_done.value_or(false)) {  // a cancel or a skip has voided it since
-      session.warn(
-          "unpaid_mark",
-          fmt::format(
-              "runbook has paid nothing for a call that was marked as done: {} was cancelled",
-              open_call_text(call)));
+      record_unpaid_mark(session, call, open_call_text(call) + " was cancelled");
       outcome = marked_outcome(session, call);
     }
     if (outcome.kind == Outcome::Kind::cannot_tell) {
@@ -296,6 +293,9 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
     examined.has_done = examined.has_done || outcome.kind == Outcome::Kind::done;
     examined.has_not_done = examined.has_not_done || outcome.kind == Outcome::Kind::not_done;
     record_outcome(session, call, outcome, "probe");
+    if (is_payment(call) && outcome.is_over && !is_ending(path)) {
+      check_payment_findings(session);
+    }
   }
   co_return examined;
 }
@@ -391,7 +391,7 @@ Task<void> settle_calls(Session& session, OpenCalls which) {
     if (outcome.kind == Outcome::Kind::cannot_tell) {
       throw SessionStop(RunPhase::unknown, unknown_error(call.step, call, outcome));
     }
-    warn_if_against_decision(session, call, outcome.kind == Outcome::Kind::done);
+    record_if_against_decision(session, call, outcome.kind == Outcome::Kind::done);
     record_outcome(session, call, outcome, "probe");
   }
 }

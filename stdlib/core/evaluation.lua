@@ -207,7 +207,14 @@ local function recorded(name, key)
   return value
 end
 
-function host.env(name) return recorded('env', name) end
+function host.env(name, default)
+  local _, was_default = native.recorded(scope, 'env', '=' .. name)
+  if was_default and default ~= nil then
+    return default
+  end
+  return recorded('env', name)
+end
+
 function host.now(name) return recorded('now', name) end
 function host.uuid(name) return recorded('uuid', name) end
 function host.random(low, high)

@@ -175,10 +175,13 @@ void check_shared_start(Context& context, const Project& project, Store& store,
         (error.code == Code::store_moved && !error.detail.value("finished", false))) {
       throw;
     }
-    if (error.code != Code::store_moved) {
-      context.warn("unreadable_local_store",
-                   fmt::format("cannot check the local store for unfinished runs: {}",
-                               one_line(error.message)));
+    if (error.code != Code::store_moved && !options.beside_others) {
+      refuse_with_advice(
+          Code::unfinished_run,
+          fmt::format("cannot check the local store {} for unfinished runs: {}",
+                      project.state.string(), one_line(error.message)),
+          {.answers = {{"repair it or, if it is obsolete", {ShellLine{set_aside_command(project)}}},
+                       {"or add --fresh to start a new run anyway"}}});
     }
   }
   if (!find_newest_run(store, {.with_empty = true})) {

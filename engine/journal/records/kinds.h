@@ -20,6 +20,8 @@ using StringMap = std::map<std::string, std::string>;
 constexpr ScopedRecord<Json> results_of(std::string_view function) {
   return ScopedRecord<Json>(function);
 }
+/// Whether the result of `env` with this key was its default.
+inline constexpr ScopedRecord<bool> kEnvDefault{"later sources", "env default "};
 
 // The run and its inputs
 

@@ -125,12 +125,12 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .name = "reverted_deployment",
      .is_about_finished_work = true,
      .condition = "A Helm release, Nomad job or Kubernetes workload that the run has deployed is "
-                  "gone, or is again as it was before",
+                  "gone, or has another version",
      .answers = {{{Answer::reuse,
                    "if the remaining steps do not need it: continues without deploying it again"},
                   {Answer::start_over, "to deploy it again: "}}},
-     .prevention = "use the module's own function for a removal or rollback that is part of the "
-                   "procedure"},
+     .prevention = "use the module's own function for a change, removal or rollback that is part "
+                   "of the procedure"},
     {.kind = StopKind::failed_command,
      .name = "failed_command",
      .code = Code::command_unconfirmed,
@@ -225,7 +225,8 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .on_replay = Policy::accepts_untracked,
      .is_about_finished_work = true,
      .condition = "A file has changed after a finished step passed it to a module, or after a "
-                  "finished non-idempotent call of an unfinished step used it",
+                  "finished non-idempotent call of an unfinished step used it. Or such a call now "
+                  "follows an inserted step",
      .answers = kInputAnswers,
      .prevention = kInputPrevention},
     {.kind = StopKind::changed_command_input,

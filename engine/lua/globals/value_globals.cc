@@ -114,19 +114,28 @@ int global_env(Globals& globals, lua_State* L) {
     refuse(Code::option_missing, "env needs the name of an environment variable");
   }
   const Json fallback = to_json(L, 2, "env: the default");
-  const Json value =
-      recorded_value(globals.session, globals.scheduler.scope(), "env", *name, [&]() -> Json {
-        const char* text = std::getenv(name->c_str());
-        refuse_secret_variable(*name, text, globals.hooks.root);
-        if (text != nullptr) {
-          return globals.session.vault.conceal(std::string_view(text));
-        }
-        if (fallback.is_null()) {
-          refuse(Code::environment_unset,
-                 fmt::format("the environment variable {} is not set", *name));
-        }
-        return fallback;
-      });
+  Session& session = globals.session;
+  const Scope& scope = globals.scheduler.scope();
+  const auto has_used_default = [&] {
+    return scope.mode != Mode::look &&
+           records::kEnvDefault.find(session.state(), scope.path, "=" + *name).value_or(false);
+  };
+  Json value = recorded_value(session, scope, "env", *name, [&]() -> Json {
+    const char* text = std::getenv(name->c_str());
+    refuse_secret_variable(*name, text, globals.hooks.root);
+    if (text == nullptr && fallback.is_null()) {
+      refuse(Code::environment_unset, fmt::format("the environment variable {} is not set", *name));
+    }
+    if (scope.mode != Mode::look && !session.settings.replay_only &&
+        has_used_default() != (text == nullptr)) {
+      session.journal.append(records::kEnvDefault.event(text == nullptr, "=" + *name), scope.path);
+    }
+    return text == nullptr ? fallback : Json(session.vault.conceal(std::string_view(text)));
+  });
+  // A default is a constant of the recipe, so it follows an edit.
+  if (!fallback.is_null() && !session.state().edits.empty() && has_used_default()) {
+    value = fallback;
+  }
   return globals.scheduler.at_once(L, [&](lua_State* state) {
     push(state, value);
     return 1;

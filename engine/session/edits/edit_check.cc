@@ -20,6 +20,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/work_records.h"
 #include "engine/lua/library_search.h"
+#include "engine/session/edits/fixed_approvals.h"
 #include "engine/session/edits/inserted_steps.h"
 #include "engine/session/edits/look_ahead.h"
 #include "engine/session/edits/result_users.h"
@@ -40,7 +41,7 @@ namespace {
 Task<void> check_edits_before_attempt(EditCheck& check, decltype(Session::before_attempt) next,
                                       std::string path, Kind kind, CancelPtr cancel) {
   if (!is_ending(path)) {
-    check.before_attempt(path);
+    check.check_new_results(path);
   }
   if (next) {
     co_await next(path, kind, std::move(cancel));
@@ -120,8 +121,13 @@ std::string EditCheck::version_if_edited() {
     is_edited = is_edited || hash != recorded;
     version["sources"][path] = hash;
   }
+  const bool may_outdate_approval = std::ranges::any_of(state.questions, [&](const auto& entry) {
+    const StepState* gate = state.find_step(entry.first);
+    return gate != nullptr && entry.second.inputs_changed > gate->started &&
+           is_fixed_approval(state, *gate);
+  });
   for (const auto& [name, parameter] : run_.inputs.current) {
-    if (records::kMayChange.exists(state, name)) {
+    if (may_outdate_approval || records::kMayChange.exists(state, name)) {
       is_edited = true;
       version["parameters"][name] = parameter.value;
     }
@@ -224,6 +230,9 @@ bool EditCheck::record(const ComparedSteps& compared) {
         edited.names.push_back(valid_text(session_.redactor.redact(name)));
       }
     }
+    if (step.kind == Kind::gate && !edited.names.empty()) {
+      edited.names = {"a shown value"};
+    }
     if (!finding.differences.empty() && !records::kWasEdited.exists(state, path)) {
       session_.journal.append(records::kWasEdited.event(true), path);
     }
@@ -313,11 +322,6 @@ void EditCheck::watch_attempts() {
                                 const std::string& path, Kind kind, CancelPtr cancel) {
     return check_edits_before_attempt(*this, next, path, kind, std::move(cancel));
   };
-}
-
-void EditCheck::before_attempt(const std::string& path) {
-  check_new_results(path);
-  warn_of_calls_before_insertions(session_, run_.parts.run_id, path);
 }
 
 void EditCheck::check_new_results(const std::string& next) {

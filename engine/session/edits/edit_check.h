@@ -40,8 +40,6 @@ class EditCheck {
   /// Compares again if a step that precedes finished ones has a new result. `next` is the step
   /// that is about to start, if any. May throw SessionStop.
   void check_new_results(const std::string& next);
-  /// Does the same, and warns if the step keeps calls that lacked an inserted step.
-  void before_attempt(const std::string& path);
   /// Adds this session's steps to the warning. Returns new_results(), unless they were compared,
   /// or else the kept_steps_warning().
   std::vector<Notice> end_session(const std::vector<FormerResult>& former, RunPhase phase);

@@ -185,11 +185,16 @@ class EvaluationPass {
     return 1;
   }
 
+  /// Returns the first argument as the path that the run has now, after any renames.
+  std::string present_path(lua_State* L) const {
+    return context_.versions.present_path(lua::text_at(L, 1), recipe_.results_at);
+  }
+
   // wanted(path): whether it needs a snapshot, whether a path below it is wanted, whether the run
   // has it, and whether it is entered as a new step
   int wanted(lua_State* L) const {
     using enum EvaluatedRecipe::Listing;
-    const std::string path = lua::text_at(L, 1);
+    const std::string path = present_path(L);
     const auto below = recipe_.wanted.lower_bound(path + '/');
     const StepState* step = session_.state().find_step(path);
     const bool is_new = step == nullptr || step->attempts == 0 || !has_result(step->state);
@@ -216,7 +221,7 @@ class EvaluationPass {
 
   // report(path, node): whether that was the last wanted path
   int report(lua_State* L) {
-    const std::string path = lua::text_at(L, 1);
+    const std::string path = present_path(L);
     const auto snapshot = static_cast<ValueGraph::Id>(lua_tointeger(L, 2));
     if (recipe_.changes_result && recipe_.changes_result(path, snapshot)) {
       changing_.insert(path);
@@ -233,7 +238,7 @@ class EvaluationPass {
   // result(path): "ok", "changing", "failed", "tolerated" or "pending", and the result or error
   int result(lua_State* L) {
     const RunState& state = session_.state();
-    const std::string path = lua::text_at(L, 1);
+    const std::string path = present_path(L);
     const StepState* step = context_.versions.step_at(state, path, recipe_.results_at);
     if (const StepState* now = state.find_step(path);
         now == nullptr || !has_recorded_end(state, *now)) {
@@ -255,7 +260,7 @@ class EvaluationPass {
 
   // children(loop, are_items): the paths of its recorded items, or else of its checks
   int children(lua_State* L) const {
-    const std::string loop = lua::text_at(L, 1);
+    const std::string loop = present_path(L);
     Json paths = Json::array();
     for (const StepState& step : session_.state().steps) {
       // An item that was skipped in advance has no kind yet.
@@ -270,15 +275,17 @@ class EvaluationPass {
     return 1;
   }
 
-  // recorded(scope, function, key)
+  // recorded(scope, function, key): the value, and whether it was the default of `env`
   int recorded(lua_State* L) const {
-    const std::string function = lua::text_at(L, 2);
-    const Json* value = records::results_of(function).find(session_.state(), lua::text_at(L, 1),
-                                                           lua::text_at(L, 3));
+    const RunState& state = session_.state();
+    const std::string scope = present_path(L);
+    const std::string key = lua::text_at(L, 3);
+    const Json* value = records::results_of(lua::text_at(L, 2)).find(state, scope, key);
     if (value != nullptr) {
       lua::push(L, *value);
+      lua_pushboolean(L, records::kEnvDefault.find(state, scope, key).value_or(false) ? 1 : 0);
     }
-    return value == nullptr ? 0 : 1;
+    return value == nullptr ? 0 : 2;
   }
 
   /// Returns null if there is none. An edit may shift the positions of the calls.

@@ -4,16 +4,14 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <limits>
 #include <string_view>
 
 #include "engine/advice/earlier_work.h"
-#include "engine/advice/suggested_commands.h"
-#include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/step/replay/finished_work.h"
 
 namespace runbook {
 namespace {
@@ -63,30 +61,6 @@ InputHistory::Steps finished_steps_at(const RunState& state, const std::string& 
   return steps;
 }
 
-/// Returns the steps with side effects that this session has passed on its way to `path`, and that
-/// first started after `event`. Concurrent items do not count.
-std::vector<std::string> passed_steps_since(const Session& session, const std::string& path,
-                                            Sequence event) {
-  const RunState& state = session.state();
-  const InputHistory history(state);
-  std::vector<std::string> passed;
-  for (const StepState& step : state.steps) {
-    if (step.first_started < event || step.state != State::ok || is_under(step.path, path) ||
-        !history.may_have_effect(step) || !session.view.requested.contains(&step, step.path)) {
-      continue;
-    }
-    std::string_view branch = step.path;
-    while (!parent_path(branch).empty() && !is_under(path, parent_path(branch))) {
-      branch = parent_path(branch);
-    }
-    const StepState* outermost = state.find_step(branch);
-    if (outermost == nullptr || outermost->kind != Kind::item) {
-      passed.push_back(step.path);
-    }
-  }
-  return passed;
-}
-
 }  // namespace
 
 Insertions find_insertions(const Session& session, const Evaluation& now,
@@ -128,26 +102,22 @@ void remove_known_insertions(Insertions& insertions, const Evaluation& baseline,
   }
 }
 
-void warn_of_calls_before_insertions(Session& session, const std::string& run,
-                                     const std::string& path) {
-  const RunState& state = session.state();
-  const StepState* step = state.find_step(path);
-  if (step == nullptr || reuse_flag_for(session.settings, path) != nullptr) {
+void add_requests_of_call(Evaluation& caller, const std::string& call, const Evaluation& called,
+                          const std::set<std::string>& finished) {
+  const auto own = std::ranges::find(caller.requests, call, &Evaluation::Request::path);
+  if (own == caller.requests.end()) {
     return;
   }
-  const auto calls = state.calls_of(*step);
-  const auto kept = std::ranges::find(calls, CallState::End::ok, &CallState::end);
-  if (kept == calls.end()) {
-    return;
+  std::vector<Evaluation::Request> added;
+  for (const Evaluation::Request& request : called.requests) {
+    const auto below = finished.lower_bound(request.path + '/');
+    if (!finished.contains(request.path) &&
+        (below == finished.end() || !is_under(*below, request.path))) {
+      added.push_back(request);
+      added.back().item = request.item.empty() ? own->item : request.item;
+    }
   }
-  if (const auto passed = passed_steps_since(session, path, (*kept)->begun); !passed.empty()) {
-    session.warn(
-        "inserted_step",
-        format_sentence("its finished calls were made before {}, and are kept. To repeat them: {}",
-                        inserted_steps_name(passed),
-                        recorded_resume(session.state(), run, {{"--rerun", path}})),
-        path);
-  }
+  caller.requests.insert(std::next(own), added.begin(), added.end());
 }
 
 std::string inserted_steps_name(const std::vector<std::string>& inserted) {

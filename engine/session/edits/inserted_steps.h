@@ -23,10 +23,9 @@ Insertions find_insertions(const Session& session, const Evaluation& now,
 /// Removes the steps that preceded these finished ones in their baseline too.
 void remove_known_insertions(Insertions& insertions, const Evaluation& baseline,
                              const std::set<std::string>& finished);
-/// Gives a lasting warning if the step's next attempt keeps once calls that it made before steps
-/// which now precede it. Call it before that attempt.
-void warn_of_calls_before_insertions(Session& session, const std::string& run,
-                                     const std::string& path);
+/// Adds the requests of a called recipe that have no finished step to those of its caller.
+void add_requests_of_call(Evaluation& caller, const std::string& call, const Evaluation& called,
+                          const std::set<std::string>& finished);
 /// Returns the entry for EditedValues::names.
 std::string inserted_steps_name(const std::vector<std::string>& inserted);
 

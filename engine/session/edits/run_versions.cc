@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "engine/base/error.h"
+#include "engine/base/path.h"
 #include "engine/base/secrets/protected_values.h"
 #include "engine/journal/events/protected_event.h"
 #include "engine/journal/fold.h"
@@ -32,6 +33,11 @@ void add_to_versions(RunVersions& versions, const RunState& state, const Event& 
       sessions.back().sources[recorded->key] = *hash;
       versions.texts.try_emplace(*hash);
     }
+  } else if (const auto* marked = std::get_if<event::StepMarked>(&event.payload)) {
+    const StepState* old = state.find_step(marked->renamed_from);
+    if (!marked->renamed_from.empty() && (old == nullptr || old->kind != Kind::item)) {
+      versions.renames[event.sequence] = {marked->renamed_from, event.step};
+    }
   } else if (const auto* rewound = std::get_if<event::RunRewound>(&event.payload)) {
     for (const std::string& path : rewound->forgotten) {
       if (const StepState* step = state.find_step(path);
@@ -43,6 +49,16 @@ void add_to_versions(RunVersions& versions, const RunState& state, const Event& 
 }
 
 }  // namespace
+
+std::string RunVersions::present_path(std::string path, Sequence event) const {
+  for (auto next = renames.upper_bound(event); next != renames.end(); ++next) {
+    const auto& [from, to] = next->second;
+    if (is_under(path, from) && !(is_under(to, from) && is_under(path, to))) {
+      path.replace(0, from.size(), to);
+    }
+  }
+  return path;
+}
 
 const StepState* RunVersions::step_at(const RunState& state, const std::string& path,
                                       Sequence event) const {

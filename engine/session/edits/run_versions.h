@@ -21,7 +21,14 @@ struct RunVersions {
   std::map<std::string, std::string> texts;  ///< by hash
   /// The discarded results of each step, by the event that discarded them.
   std::map<std::string, std::map<Sequence, StepState>> results;
+  struct Rename {
+    std::string from, to;
+  };
+  /// By their event. Those of items are left out, because a new key usually means a new value.
+  std::map<Sequence, Rename> renames;
 
+  /// Returns the present path of the step that had this one at the event.
+  std::string present_path(std::string path, Sequence event) const;
   /// Returns the step with the result that it had at this event, or else with its nearest result.
   /// Returns null if the run has no such step.
   const StepState* step_at(const RunState& state, const std::string& path, Sequence event) const;

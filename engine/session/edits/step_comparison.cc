@@ -16,6 +16,7 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/session/edits/fixed_approvals.h"
 #include "engine/session/edits/inserted_steps.h"
 
 namespace runbook {
@@ -126,7 +127,8 @@ std::vector<EvaluatedRecipe> StepComparison::current_recipes() const {
     while (!by_scope.contains(scope)) {
       scope = parent_path(scope);
     }
-    if (is_comparable_step(history, step) && !is_covered_by_outer_step(state_, step, scope)) {
+    if ((is_comparable_step(history, step) && !is_covered_by_outer_step(state_, step, scope)) ||
+        is_fixed_approval(state_, step)) {
       by_scope.find(scope)->second.wanted.insert(step.path);
     }
   }
@@ -160,6 +162,25 @@ EvaluatedRecipe StepComparison::baseline(EvaluatedRecipe recipe, std::size_t ses
   return recipe;
 }
 
+// An approval covers the values that it showed, even those of parameters that may change.
+std::map<std::string, ValueGraph::Id> StepComparison::approved_values(EvaluatedRecipe recipe,
+                                                                      std::size_t session) {
+  std::erase_if(recipe.wanted, [this](const std::string& path) {
+    return state_.find_step(path)->kind != Kind::gate;
+  });
+  if (recipe.wanted.empty() || !recipe.scope.empty()) {
+    return {};
+  }
+  const Session& live = context_.parts.session;
+  for (const auto& [name, value] : context_.versions.sessions.at(session).parameters.items()) {
+    if (!state_.created.secrets.contains(name)) {
+      set_evaluated_parameter(recipe, name,
+                              live.vault.from_references(live.locations.present_form(value)));
+    }
+  }
+  return evaluate_recipe(context_, recipe).snapshots;
+}
+
 // A step is current if it equals either the version that ran or the one that was accepted.
 void StepComparison::compare_baseline(const EvaluatedRecipe& earlier, std::size_t session,
                                       const Evaluation& now, ComparedSteps& result) {
@@ -177,6 +198,11 @@ void StepComparison::compare_baseline(const EvaluatedRecipe& earlier, std::size_
     then.problem = "the earlier result of a changed setup is unknown";
     then.snapshots.merge(evaluate(true, nullptr).snapshots);  // still finds the other edits
   }
+  EvaluatedRecipe approved = baseline(earlier, session, true);
+  approved.current = &now;
+  for (const auto& [gate, snapshot] : approved_values(std::move(approved), session)) {
+    then.snapshots[gate] = snapshot;
+  }
   if (result.problem.empty()) {
     result.problem = now.problem.empty() ? then.problem : now.problem;
   }
@@ -193,22 +219,51 @@ void StepComparison::compare_baseline(const EvaluatedRecipe& earlier, std::size_
     if (current != now.snapshots.end() && (is_new || !entry->second.differences.empty())) {
       entry->second = {
           .differences = context_.graph.compare(then.snapshots.at(path), current->second),
-          .is_allowed = edited.snapshots.contains(path) &&
+          .is_allowed = state_.find_step(path)->kind != Kind::gate &&
+                        edited.snapshots.contains(path) &&
                         context_.graph.compare(edited.snapshots.at(path), current->second).empty()};
       ignore_code_without_work(*state_.find_step(path), entry->second.differences);
     }
   }
 }
 
+// A step at the end of a called recipe precedes the later steps of its callers.
+Evaluation StepComparison::with_edited_calls(Evaluation caller,
+                                             const std::set<std::string>& finished,
+                                             std::optional<std::size_t> session) {
+  for (std::size_t index = 0; index < caller.requests.size(); ++index) {  // the list grows
+    const std::string path = caller.requests[index].path;
+    const auto call =
+        caller.requests[index].is_call ? records::kChildCall.find(state_, path) : std::nullopt;
+    if (!call || !state_.edited_files.contains(call->file) ||
+        is_kept_on_resume(state_, parent_path(path))) {
+      continue;
+    }
+    const EvaluatedRecipe called{.scope = path,
+                                 .file = call->file,
+                                 .parameters = call->parameters,
+                                 .source = source_,
+                                 .results_at = state_.last};
+    add_requests_of_call(
+        caller, path,
+        evaluate_recipe(context_, session ? baseline(called, *session, true) : called), finished);
+  }
+  return caller;
+}
+
 void StepComparison::compare_order(EvaluatedRecipe recipe, const Evaluation& now,
                                    ComparedSteps& result) {
-  Insertions insertions = find_insertions(context_.parts.session, now, recipe.wanted);
+  const std::set<std::string> finished = recipe.wanted;
+  Insertions insertions = find_insertions(context_.parts.session,
+                                          with_edited_calls(now, finished, std::nullopt), finished);
   std::erase_if(recipe.wanted, [&](const std::string& path) { return !insertions.contains(path); });
   std::set<std::string> compared;
   for (const auto& [session, earlier] : steps_by_baseline(state_, recipe)) {
     EvaluatedRecipe then = baseline(earlier, session, true);
     then.current = &now;
-    remove_known_insertions(insertions, evaluate_recipe(context_, then), earlier.wanted);
+    remove_known_insertions(insertions,
+                            with_edited_calls(evaluate_recipe(context_, then), finished, session),
+                            earlier.wanted);
     compared.insert(earlier.wanted.begin(), earlier.wanted.end());
   }
   for (const std::string& path : compared) {

@@ -57,8 +57,14 @@ class StepComparison {
  private:
   std::vector<EvaluatedRecipe> current_recipes() const;
   EvaluatedRecipe baseline(EvaluatedRecipe recipe, std::size_t session, bool with_parameters) const;
+  /// Returns the snapshots of the wanted gates, with all parameters of that session.
+  std::map<std::string, ValueGraph::Id> approved_values(EvaluatedRecipe recipe,
+                                                        std::size_t session);
   void compare_baseline(const EvaluatedRecipe& earlier, std::size_t session, const Evaluation& now,
                         ComparedSteps& result);
+  /// Adds the requests of edited called recipes: those of a session, or else the current ones.
+  Evaluation with_edited_calls(Evaluation caller, const std::set<std::string>& finished,
+                               std::optional<std::size_t> session);
   void compare_order(EvaluatedRecipe recipe, const Evaluation& now, ComparedSteps& result);
 
   const RunState& state_;

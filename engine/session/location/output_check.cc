@@ -14,6 +14,8 @@
 #include "engine/files/file_state.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/records/session_context.h"
+#include "engine/session/context/git_state.h"
 #include "engine/session/location/uncommitted_changes.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/store/shared_store.h"
@@ -30,6 +32,17 @@ std::string origin_of_files(const RunState& state, bool has_moved) {
 
 bool has_changed_checkout(const RunState& state) {
   return !recorded_edits(state, {}).kept.empty() || !left_refs(state, {}).empty();
+}
+
+/// Returns whether HEAD was moved after the last session, to a commit that a step had left behind.
+bool was_checkout_reset(const RunState& state, const RunOptions& options) {
+  if (options.purpose != Purpose::run || options.submission != 0) {
+    return false;
+  }
+  const LeftRef left = left_refs(state, options.rerun)["HEAD"];
+  const std::string head = left.former.empty() ? "" : read_git_head(options.root).commit;
+  const GitState last = recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
+  return !head.empty() && head != last.commit && std::ranges::count(left.former, head) > 0;
 }
 
 MissingWork deleted_files_work(const std::vector<MissingEdit>& files) {
@@ -84,6 +97,10 @@ void OutputCheck::load(SharedStore* shared, bool has_moved) {
     load_edits(shared);
   }
   if (!is_compared_) {
+    if (was_checkout_reset(state_, options_)) {
+      found_.origin = directory_text(state_, state_.last);
+      found_.missing = missing_git_work(options_.root, state_, options_.rerun, run_.parts.vault);
+    }
     return;
   }
   if (!is_job) {  // a job has no repository

@@ -89,6 +89,9 @@ class UncommittedChanges {
   GitPaths check(bool may_stop) const {
     GitPaths modified;
     const GitState here = inspect_git(options_.root, &modified);
+    if (may_stop && !here.changes && !here.commit.empty() && end_.changes) {
+      reject_unknown_changes();
+    }
     if (!here.changes || here.commit.empty()) {
       return {};
     }
@@ -126,6 +129,18 @@ class UncommittedChanges {
                                         options_.run, directory_text(state_, state_.last),
                                         difference, plain_text(file_list(paths, ", "))),
                             stash);
+  }
+
+  [[noreturn]] void reject_unknown_changes() const {
+    throw answered_error(
+        Code::run_outdated,
+        fmt::format("run {} last ran in {}, and this checkout may have uncommitted changes: git "
+                    "status fails here, or takes too long",
+                    options_.run, directory_text(state_, state_.last)),
+        {{"once git status works", {repeated_command(options_, options_.run)}},
+         {"or run the remaining steps with the files here, under the approvals already given",
+          {repeated_command(options_, options_.run, {{"--accept-changes"}})}}},
+        Json{{"run", options_.run}});
   }
 
   void reject_differences(const GitPaths& added, const GitPaths& shared) const {

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <sstream>
+#include <string_view>
 #include <utility>
 
 #include "engine/advice/kept_steps.h"
@@ -17,10 +18,12 @@
 #include "engine/files/git/git_refs.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
+#include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
+#include "engine/journal/signed_nonce.h"
 #include "engine/step/replay/old_commits.h"
 
 namespace runbook {
@@ -165,6 +168,36 @@ void add_finding_of_changes(Session& session, std::vector<InputChange> changes,
   }
 }
 
+/// Returns the steps with side effects that this session has passed on its way to `path`, and that
+/// first started after `event`. Concurrent items do not count.
+InputHistory::Steps steps_inserted_since(const Session& session, const std::string& path,
+                                         Sequence event) {
+  const RunState& state = session.state();
+  InputHistory::Steps passed;
+  if (event > state.starts.back() || !records::kEditsCompared.exists(state)) {
+    return passed;
+  }
+  for (const StepState& step : state.steps) {
+    if (step.first_started < event || step.state != State::ok || is_under(step.path, path) ||
+        !session.view.requested.contains(&step, step.path)) {
+      continue;
+    }
+    std::string_view branch = step.path;
+    while (!parent_path(branch).empty() && !is_under(path, parent_path(branch))) {
+      branch = parent_path(branch);
+    }
+    const StepState* outermost = state.find_step(branch);
+    if (outermost == nullptr || outermost->kind != Kind::item) {
+      passed.push_back(&step);
+    }
+  }
+  if (!passed.empty()) {
+    const InputHistory history(state);
+    std::erase_if(passed, [&](const StepState* step) { return !history.may_have_effect(*step); });
+  }
+  return passed;
+}
+
 }  // namespace
 
 std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& state,
@@ -223,20 +256,33 @@ void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const C
   const RunState& state = session.state();
   const Sequence accepted = records::kCallInputsAccepted.find(state, attempt.path).value_or(0);
   const StepUsage used = session.inputs.files_of_kept_call(*state.find_step(attempt.path), call);
-  if (used.inputs.empty() && used.reads.empty()) {
-    return;
+  const Sequence since = std::max(call.begun, accepted);
+  std::vector<std::string> facts;
+  if (!used.inputs.empty() || !used.reads.empty()) {
+    if (const auto files = changed_files_of_call(state, used, since); !files.empty()) {
+      facts.push_back(fmt::format("{} has changed since the finished {} used it",
+                                  one_line(files.front()), call.primitive));
+    }
   }
-  const std::vector<std::string> files =
-      changed_files_of_call(state, used, std::max(call.begun, accepted));
-  if (files.empty()) {
+  // The only way to apply an insertion to a payment would be to pay twice.
+  const InputHistory::Steps inserted =
+      is_payment(call) ? InputHistory::Steps() : steps_inserted_since(session, attempt.path, since);
+  if (!inserted.empty()) {
+    facts.push_back(fmt::format("the recipe now has {} before the finished {}",
+                                listed_steps(inserted), call.primitive));
+    for (const StepState* step : inserted) {  // so that no answer repeats it as a later step
+      if (!records::kInsertedBefore.exists(state, step->path)) {
+        session.journal.append(records::kInsertedBefore.event(attempt.path, step->path));
+      }
+    }
+  }
+  if (facts.empty()) {
     return;
   }
   OutdatedWork finding;
   finding.conflict.kind = StopKind::changed_input;
   finding.conflict.step = attempt.path;
-  finding.conflict.text =
-      fmt::format("{} has changed since the finished {} used it, and that call is not repeated",
-                  one_line(files.front()), call.primitive);
+  finding.conflict.text = fmt::format("{}, and that call is not repeated", fmt::join(facts, "; "));
   finding.accept = [&session, &attempt] { accept_call_inputs(session, attempt.path); };
   resolve_outdated_work(session, {finding});
 }

@@ -27,7 +27,7 @@ void check_edited_values(Session& session);
 /// REQUIRES: session.inputs.is_paused().
 void check_inputs_after_pause(Session& session, const std::string& step);
 /// Call it before an attempt takes the recorded result of a once call. If an input of that call has
-/// changed since, throws SessionStop, unless --reuse or `on_replay` accepts that.
+/// changed since, or a step was inserted before it, throws SessionStop, unless that is accepted.
 void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const CallState& call);
 
 }  // namespace runbook

@@ -151,12 +151,10 @@ Task<Outcome> TransactionProbe::await_marked(std::string text) {
 }
 
 Outcome TransactionProbe::unpaid_despite_mark(const std::string& why) const {
-  call.warn("unpaid_mark",
-            fmt::format(
-                "runbook has paid nothing for a call that was marked as done: its transaction ({}) "
-                "{}",
-                intent_text(intent), why));
-  return left_to_operator(fmt::format("its transaction ({}) {}", intent_text(intent), why));
+  Outcome outcome =
+      left_to_operator(fmt::format("its transaction ({}) {}", intent_text(intent), why));
+  outcome.error = Error(Code::payment_against_decision, outcome.text).to_json();
+  return outcome;
 }
 
 Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {

@@ -52,7 +52,7 @@ const PATCH = step('patch', `k():patch('deployment/web', { spec = { template = {
 const ROLLBACK = 'helm rollback web';
 const UNDO = 'kubectl rollout undo deployment/web --to-revision 1';
 const REMOVED = /was removed after step/;
-const NOTE = /has changed since step "deploy"/;
+const CHANGED = /has changed since step "deploy"/;
 
 const HELM = {
   'helm: rollback, rerun': { meanwhile: ROLLBACK, answer: '--rerun' },
@@ -62,7 +62,7 @@ const HELM = {
     meanwhile: 'helm uninstall web --keep-history', answer: '--rerun', prints: REMOVED,
   },
   'helm: in the failed step': { steps: step('deploy', `${upgrade('v2')} ${VERIFY}`), meanwhile: ROLLBACK, answer: '--rerun' },
-  'helm: a fix is a note': { meanwhile: 'helm upgrade web ./chart --set tag=v3', prints: NOTE },
+  'helm: a fix, reuse': { meanwhile: 'helm upgrade web ./chart --set tag=v3', answer: '--reuse', prints: CHANGED, ends: 'v3' },
   'helm: rolled back and forward': { meanwhile: `${ROLLBACK}; ${ROLLBACK} 2` },
   'helm: an upgrade without a change': { steps: step('deploy', upgrade('v1')), meanwhile: ROLLBACK },
   'helm: an upgrade without a change, uninstalled': {

@@ -60,20 +60,27 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     });
   }
 
-  test('a gate inside a finished step is named, with the --rerun that asks again', async (t) => {
-    const project = new Project(t);
-    project.write('r.lua', `local p = recipe { params = { n = param.integer { default = 1, may_change = true } } }
-      step('read', function() end)
-      each('review', { 'eu' }, function() gate('send', { show = { amount = p.n } }) end)
-      step('pay', function() error 'declined' end)`);
-    const warning = /does not ask again.*--rerun review.eu.send/;
-    await project.exits(1, 'run', 'r.lua', '--approve', 'review/eu/send');
-    assert.doesNotMatch(await project.exits(1, 'resume'), warning);
-    for (const flags of [['--dry-run', '-p', 'n=999'], ['-p', 'n=999'], RERUN]) {
-      assert.match((await project.runbook('resume', ...flags)).output, warning);
-    }
-    assert.match(await project.exits(10, 'resume', '--rerun', 'review/eu/send'), /1 -> 999/);
-  });
+  for (const [place, gate, path] of [
+    ['a finished step', `step('review', function() log(p.other) ${GATE} end)`, 'review/send'],
+    ['a group whose failure was caught', `pcall(group, 'first', function() ${GATE} step('try', error) end)`, 'first/send'],
+  ]) {
+    test(`a gate inside ${place} stops a resume that changes its values`, async (t) => {
+      const project = new Project(t);
+      project.write('r.lua', `local changing = param.integer { default = 1, may_change = true }
+        local p = recipe { params = { n = changing, other = changing } }
+        local amount = p.n
+        ${gate}
+        step('pay', function() error 'declined' end)`);
+      assert.match(await project.exits(1, 'run', 'r.lua', '--approve', path), /declined/);
+      await project.exits(1, 'resume', '-p', 'other=2');
+      const report = await project.exits(11, 'resume', '-p', 'n=999');
+      assert.match(report, new RegExp(`a shown value has changed since "${path}" used it[^]*--reuse ${path}`));
+      await project.exits(1, 'resume', '-p', 'n=999', '--reuse', path);
+      await project.exits(1, 'resume', '-p', 'n=999');
+      await project.exits(11, 'resume', '-p', 'n=500');
+      assert.match(await project.exits(10, 'resume', '-p', 'n=500', '--rerun', path), /1 -> 500/);
+    });
+  }
 
   test('a renamed gate is compared with its former self', async (t) => {
     const project = await approvedPayment(t);

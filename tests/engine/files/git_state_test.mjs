@@ -80,6 +80,27 @@ test('a file that every job modifies before it starts runbook passes a gate with
   await ci.here(0, ...APPROVE, '--reuse', 'go');
 });
 
+test('another checkout in which git status fails stops the resume', async (t) => {
+  const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
+  await ci.clone('echo shop:0 >app.yaml; git config status.showUntrackedFiles invalid');
+  assert.match(await ci.here(12, ...APPROVE), /RB1235.*git status fails here.*--accept-changes/);
+  assert.deepEqual(ci.done(), []);
+  await ci.sh('cd work; git checkout -q app.yaml');
+  await ci.here(0, ...APPROVE, '--accept-changes');
+});
+
+test("a reset of the run's own checkout that drops its commit stops the resume", async (t) => {
+  for (const isAccepted of [false, true]) {
+    const ci = await gated(t, 'git commit -q --allow-empty -m release', 'git log -1 --format=%s >$DONE');
+    await ci.sh('cd work; git reset -q --hard HEAD~');
+    const output = await ci.here(12, ...APPROVE);
+    assert.match(output, /RB1225.*lacks the run's commit/);
+    if (isAccepted) await ci.here(10, 'resume', '--accept-files');
+    await (isAccepted ? ci.here(0, ...APPROVE) : type(ci, output, FIRST_ANSWER));
+    assert.deepEqual(ci.done(), [isAccepted ? 'change' : 'release']);
+  }
+});
+
 test("a checkout without the last session's uncommitted fix stops the resume", async (t) => {
   const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
   ci.write('work/app.yaml', 'shop:2\n');

@@ -6,7 +6,7 @@ import { ALICE, BOB, CAPPED, OpenPayment, PAY, PAYOUT } from './open_payment.mjs
 import { SENDER, STRANGER } from './signer_project.mjs';
 
 const hasProbed = (output) => /still in progress|the interrupted call/.test(output);
-const PAID_NOTHING = /warning: runbook has paid nothing/;
+const PAID_NOTHING = /runbook has paid nothing/;
 
 for (const verdict of ['call-done', 'done']) {
   test(`after ${verdict}, a resume waits for the pending payment`, async (t) => {
@@ -18,13 +18,18 @@ for (const verdict of ['call-done', 'done']) {
     assert.deepEqual([await project.paid(), await project.nonce()], [7, 1]);
   });
 
-  test(`after ${verdict}, a lost payment is voided, with a warning`, async (t) => {
-    const project = await OpenPayment.create(t, PAY);
-    await project.drop();
-    await project.decide('pay', verdict);
-    assert.match(await project.mined(0, 'resume'), PAID_NOTHING);
-    assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
-  });
+  for (const [answer, paid] of [['--reuse', 0], ['--rerun', 7]]) {
+    test(`after ${verdict}, a lost payment is voided, and stops the run until ${answer}`, async (t) => {
+      const project = await OpenPayment.create(t, PAY);
+      await project.drop();
+      await project.decide('pay', verdict);
+      assert.match(await project.mined(12, 'resume'), PAID_NOTHING);
+      assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
+      assert.match(await project.exits(12, 'resume'), new RegExp(`RB1245[^]*runbook resume \\S+ ${answer} pay`));
+      await project.mined(0, 'resume', answer, 'pay');
+      assert.equal(await project.paid(), paid);
+    });
+  }
 }
 
 test('call-done holds if a payment by hand has used the nonce', async (t) => {
@@ -33,7 +38,9 @@ test('call-done holds if a payment by hand has used the nonce', async (t) => {
   await project.rpc('eth_sendTransaction', { from: SENDER, to: STRANGER, value: '0x7' });
   await project.mine();
   await project.decide('pay', 'call-done');
-  assert.match(await project.mined(0, 'resume'), PAID_NOTHING);
+  assert.match(await project.mined(12, 'resume'), PAID_NOTHING);
+  assert.equal(await project.paid(BOB), 0);
+  await project.mined(0, 'resume', '--reuse', 'pay');
   assert.deepEqual([await project.paid(), await project.paid(BOB)], [0, 5]);
 });
 
@@ -91,12 +98,14 @@ test('a cancel sees its mined empty transfer although the timeout has expired', 
   assert.deepEqual([await project.paid(), await project.nonce()], [0, 1]);
 });
 
-test('a skipped payment that is mined anyway leaves a warning', async (t) => {
+test('a skipped payment that is mined anyway stops the run, and leaves a warning', async (t) => {
   const project = await OpenPayment.create(t, PAY);
   await project.decide('pay', 'skip');
   await project.mine();
-  const warning = /warning: pay: the step is skipped, but its transaction was mined/;
-  assert.match(await project.exits(0, 'resume'), warning);
+  const report = await project.exits(12, 'resume');
+  assert.match(report, /RB1245[^]*--reuse pay/);
+  assert.doesNotMatch(report, /--rerun/);
+  await project.exits(0, 'resume', '--reuse', 'pay');
   assert.match(await project.exits(0, 'status'), /the step is skipped, but its transaction was mined/);
 });
 
@@ -116,7 +125,7 @@ test('a rerun finds the transaction that has won its nonce although the timeout 
   assert.equal(await project.paid(), 7);
 });
 
-for (const [verdict, code] of [['skip', 0], ['done', 0], ['failed', 1]]) {
+for (const [verdict, code] of [['skip', 0], ['done', 12], ['failed', 1]]) {
   test(`${verdict} of an enclosing step applies to its payment`, async (t) => {
     const project = await OpenPayment.create(t, PAYOUT);
     await project.drop();

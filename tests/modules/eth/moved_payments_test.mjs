@@ -25,7 +25,8 @@ test('--same keeps the skip of an enclosing step that was rewound before', async
   await project.decide('payout', 'skip');
   await project.mine();
   project.recipe(RENAMED);
-  await project.mined(0, 'resume', '--same', 'payouts');
+  assert.match(await project.mined(12, 'resume', '--same', 'payouts'), /RB1245/);
+  await project.mined(0, 'resume', '--reuse', 'payouts/alice');
   assert.deepEqual(await balances(project), [7, 0]);
 });
 
@@ -82,7 +83,7 @@ for (const [state, abandon] of Object.entries(ABANDONED)) {
     await project.mine();
     project.recipe(MOVED);
     assert.match(await project.mined(12, 'resume'), /RB1208/);
-    await project.mined(0, 'resume', '--same', 'send');
+    await project.mined(state === 'is skipped' ? 12 : 0, 'resume', '--same', 'send');
     assert.equal(await project.paid(), 7);
   });
 }
@@ -101,7 +102,7 @@ test('a discarded payment that was marked as done keeps the mark when it moves',
   await project.exits(0, 'rewind', '@last', '--to', 'pay', '--yes');
   await project.decide('pay', 'done');
   project.recipe(MOVED);
-  await project.mined(0, 'resume', '--same', 'send');
+  assert.match(await project.mined(12, 'resume', '--same', 'send'), /paid nothing for a call that was marked as done/);
   assert.equal(await project.paid(), 0);
 });
 

@@ -108,7 +108,7 @@ test('call-done after a rewind keeps the payment from being made', async (t) => 
   await project.exits(0, 'rewind', '@last', '--to', 'pay', '--yes');
   await project.drop();
   await project.decide('pay', 'call-done');
-  assert.match(await project.mined(0, 'resume'), /paid nothing/);
+  assert.match(await project.mined(12, 'resume'), /paid nothing/);
   assert.equal(await project.paid(), 0);
 });
 

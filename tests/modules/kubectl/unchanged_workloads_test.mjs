@@ -39,7 +39,15 @@ scenario('a missing workload stops a resume, and a rerun deploys it', {
   },
 });
 scenario('a workload that still exists does not stop a resume', { meanwhile: ':', code: 0 });
-scenario('another template is only a note', { meanwhile: REVERT, code: 0, prints: /has changed since step "deploy"/ });
+for (const [answer, image] of [['--reuse', 'old'], ['--rerun', 'new']]) {
+  scenario(`another template stops a resume until ${answer}`, {
+    meanwhile: REVERT, code: 11, prints: /has changed since step "deploy".*--reuse deploy/,
+    async then(project) {
+      await project.exits(0, 'resume', answer, 'deploy');
+      assert.deepEqual(project.lines('image'), [image]);
+    },
+  });
+}
 scenario('an apply that is repeated is not checked', { steps: step('deploy', `${APPLY} verify()`), meanwhile: DELETE, code: 0 });
 scenario('the run may delete the workload', { steps: DEPLOY + step('remove', kubectl('delete', `'deployment/web'`)), meanwhile: ':', code: 0 });
 scenario('a missing workload with a later patch needs a rewind', {

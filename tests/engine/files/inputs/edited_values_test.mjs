@@ -18,6 +18,7 @@ const assertSilent = (output) => assert.doesNotMatch(output, /has changed since|
 describe('an unattended resume stops, and its first command applies the edit', { concurrency: 2 }, () => {
   const CASES = {
     'a constant': [PORT, 'PORT'],
+    'the default of env': [`local PORT = env('NONE', '8080')\n${put('PORT')}`, 'PORT'],
     'a nested field': [`local S = { db = { port = 8080 } }\n${put('S.db.port')}`, 'S.db.port'],
     'a library': [`local S = require 'settings'\n${put('S.port')}`, 'S.port', LIBRARY],
     'a library that the step requires': [put("require('settings').port"), 'settings.port', LIBRARY],
@@ -82,6 +83,7 @@ describe('no finding', { concurrency: 2 }, () => {
     'a renamed variable of setup': [`local a8080 = 1 local v = setup(function() return a8080 end)\n${put('v')}`, 'sed -i s/a8080/b/g r.lua'],
     'the code of a skipped item': ["each('l', { 'a', 'b' }, function(key) if key == 'a' then skip 'no' end log '8080' verify() end)"],
     'a step that the operator has skipped': ["local N = 8080 step('s', function() log(N) verify() end)", `runbook skip @last s --reason no; ${EDIT}`],
+    'the default of a variable that was set': [`local v = env('HOME', '8080')\n${put('v')}`],
     'recorded values': [`local v = uuid() .. now() .. random(9) .. env('NONE', 'x') -- 8080\n${put('v')}`],
   };
   for (const [name, [steps, edit = EDIT, files]] of Object.entries(CASES)) {
@@ -153,6 +155,28 @@ test('a new result stops a terminal before the next step', async (t) => {
   await terminal.answer(/n has changed since "s" used it/, 'f');
   await terminal.exits(0);
   assert.equal(project.read('live'), '8081');
+});
+
+for (const [how, name, flags] of [['renamed_from', "'t', { renamed_from = 's' }", []], ['--same', "'t'", ['--same', 't=s']]]) {
+  const rename = `sed -i "s/step('s'/step(${name}/" r.lua`;
+
+  test(`a step that is renamed with ${how} is compared with its former values`, async (t) => {
+    const project = await corrected(t, PORT, `${rename}; ${EDIT}`);
+    const report = await project.exits(11, 'resume', ...flags);
+    assert.match(report, /PORT has changed since "t" used it/);
+    await project.applyChange(report);
+    assert.equal(project.read('out'), '8081');
+  });
+
+  test(`a step that is only renamed with ${how} is current`, async (t) => {
+    assertSilent(await (await corrected(t, PORT, rename)).exits(0, 'resume', ...flags));
+  });
+}
+
+test('the failed step gets the edited default of env', async (t) => {
+  const project = await corrected(t, `step('s', function() change('printf ' .. env('NONE', '8080') .. ' >out') verify() end)`, EDIT);
+  await project.exits(0, 'resume');
+  assert.equal(project.read('out'), '8081');
 });
 
 test('an unreached step is compared by its own code, with a note', async (t) => {

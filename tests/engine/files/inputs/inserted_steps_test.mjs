@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { status } from '../../web/server.mjs';
 import { checkout, corrected } from './checkout.mjs';
+import { advice } from './project.mjs';
 
 const EDIT = "sed -i 's/if false/if true/' *.lua";
 const disabled = (code) => `\nif false then ${code} end\n`;
@@ -24,6 +25,7 @@ describe('a resume stops, and its first command runs the new step once', { concu
     'a called recipe': [disabled("run_recipe 'child.lua'") + PACK, child(NEW)],
     'a step before a called recipe': [`${disabled(NEW)} run_recipe 'child.lua'`, child(PACK)],
     'a step in a called recipe': ["run_recipe 'child.lua'", child(disabled(NEW) + PACK)],
+    'a step at the end of a called recipe': [`run_recipe 'child.lua' ${PACK}`, child(`step('a', function() end) ${disabled(NEW)}`)],
   };
   for (const [name, [steps, files]] of Object.entries(CASES)) {
     test(name, async (t) => {
@@ -81,23 +83,41 @@ for (const [key, content] of [['f', 'x'], ['u', '']]) {
   });
 }
 
-for (const [name, code, warns] of [
-  ['a finished call', "step('pack', function() process.sh 'touch out; cp out live'\nverify() end)", true],
-  ['an idempotent call', "step('pack', function() change 'touch out; cp out live'\nverify() end)", false],
-]) {
-  test(`a step before the failed one, which has made ${name}`, async (t) => {
-    const project = await corrected(t, disabled(NEW) + code, EDIT);
-    const command = /made before "new".*To repeat them: (.*)/.exec(await project.exits(0, 'resume'))?.[1];
-    assert.equal(command !== undefined, warns);
-    if (warns) await project.follow(0, command);
-    assert.equal(project.read('live'), 'x');
-    assert.doesNotMatch(await project.exits(0, 'status'), /made before/);
+const KEPT_CALL = /has "new" before the finished process\.sh/;
+const PACK_ONCE = "step('pack', function() process.sh 'touch out; cp out live'\nverify() end)";
+
+for (const [answer, content] of [['--rerun', 'x'], ['--reuse', '']]) {
+  test(`a step before a finished call of the failed one stops until ${answer}`, async (t) => {
+    const project = await corrected(t, disabled(NEW) + PACK_ONCE, `${EDIT}; rm online`);
+    assert.match(await project.exits(11, 'resume'), KEPT_CALL);
+    const command = advice(await project.exits(11, 'resume')).find((line) => line.includes(`${answer} pack`));
+    assert.match(await project.follow(1, command), /offline/);
+    project.write('online', '');
+    await project.exits(0, 'resume');
+    assert.deepEqual([project.read('out'), project.read('live')], ['x', content]);
   });
 }
+
+for (const [name, steps] of Object.entries({
+  'a step before an idempotent call': `${disabled(NEW)} step('pack', function() change 'touch out; cp out live'\nverify() end)`,
+  'a step without a side effect before a finished call': disabled("step('new', function() return 1 end)") + PACK_ONCE,
+})) {
+  test(`${name} of the failed step does not ask`, async (t) => {
+    assert.doesNotMatch(await (await corrected(t, steps, EDIT)).exits(0, 'resume'), FINDING);
+  });
+}
+
+test('a step at the end of a called recipe stops until --reuse', async (t) => {
+  const project = await corrected(t, `run_recipe 'child.lua' ${PACK}`, `${EDIT}; rm online`, child(`step('a', function() end) ${disabled(NEW)}`));
+  assert.match(await project.exits(11, 'resume'), /has "child\/new" before "pack"/);
+  await project.exits(1, 'resume', '--reuse', 'pack');
+  await project.sh('echo -- >>r.lua; touch online');
+  assert.doesNotMatch(await project.exits(0, 'resume'), FINDING);
+});
 
 test('another item does not count as inserted before a finished call', async (t) => {
   const steps = `each('l', { 'a', 'b' }, { keep_going = true }, function(key)
       process.sh 'printf x >>out' if key == 'a' then verify() end end)
     ${disabled('log(1)')}`;
-  assert.doesNotMatch(await (await corrected(t, steps, EDIT)).exits(0, 'resume'), /made before/);
+  assert.doesNotMatch(await (await corrected(t, steps, EDIT)).exits(0, 'resume'), FINDING);
 });

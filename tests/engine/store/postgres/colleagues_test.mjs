@@ -258,6 +258,16 @@ test('project state and locks in a local store that has not been moved stop a ne
   }
 });
 
+test('a local store that cannot be read stops a new run', async (t) => {
+  const [alice] = team(t, 'alice');
+  alice.write('.runbook/state.db', 'damaged '.repeat(1000));
+  const output = await alice.exits(12, 'run', 'hello.lua');
+  assert.match(output, /cannot check the local store/);
+  await alice.exits(0, 'run', 'hello.lua', '--fresh');
+  await alice.sh(/obsolete\.\s+(.*)/.exec(output)[1]);
+  await alice.exits(0, 'run', 'hello.lua');
+});
+
 test('a copy of a moved store defers to the database', async (t) => {
   const [alice, copy] = team(t, 'alice', 'alice');
   await alice.exits(10, 'run', 'gate.lua', '--state', '.runbook');

@@ -78,7 +78,7 @@ export class PayoutRun {
   async #exits(expected, program, args) {
     const ended = await this.#project.start(program, ...args).ended;
     this.transcript += `$ ${program} ${args.join(' ')}\n${ended.output}`;
-    assert.equal(ended.code, expected, this.transcript);
+    assert.ok([expected].flat().includes(ended.code), `exit code ${ended.code}:\n${this.transcript}`);
     return ended;
   }
 
@@ -87,7 +87,7 @@ export class PayoutRun {
     return this.#exits(expected, releasedProgram, args);
   }
 
-  /** Runs the program under test, and mines blocks while it waits. */
+  /** Runs the program under test, and mines blocks while it waits. `expected` is an exit code, or a list of them. */
   current(expected, ...args) {
     this.#isMining = true;
     this.#reads = 0;

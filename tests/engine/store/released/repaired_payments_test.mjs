@@ -82,8 +82,11 @@ function declareTests({ name, command, state, permitted, exit = 0, undoFlags = [
 
   test(`${name}: a resume ends with a payment count of ${permitted.join(' or ')}, and its undo names all effects (edition ${edition})`, async (t) => {
     const run = await repairedRun(t);
-    await run.current(exit, 'resume', '--approve', 'go');
+    const { code, stderr } = await run.current([exit, 12], 'resume', '--approve', 'go');
     const paid = await run.payments();
+    const isContradicted = paid === 0 ? /[ -]done$/.test(command.name) : command.name.startsWith('skip') && state !== 'finished';
+    assert.equal(code, isContradicted ? 12 : exit, run.transcript);
+    if (isContradicted) assert.match(stderr, /RB1245/);
     assert.ok(permitted.includes(paid), `${paid} payments:\n${run.transcript}`);
     await checkUndo(run, undoFlags);
   });

@@ -263,9 +263,15 @@ std::string PayingProject::newest_run() const {
 std::vector<std::string> PayingProject::way_on(const std::string& run) const {
   const Json next = status(run).at("next");
   if (!next.empty()) {
-    std::istringstream words(next.front().get<std::string>());
+    // A payment that contradicts its skip or mark is accepted as it is.
+    const auto accepting = std::find_if(next.begin(), next.end(), [](const Json& line) {
+      return line.get<std::string>().find(" --reuse ") != std::string::npos;
+    });
+    const bool accepts = accepting != next.end();
+    std::istringstream words((accepts ? *accepting : next.front()).get<std::string>());
     const std::vector<std::string> command(std::istream_iterator<std::string>(words), {});
-    if (std::ranges::count(command, "--rerun") + std::ranges::count(command, "--same") > 0) {
+    if (accepts ||
+        std::ranges::count(command, "--rerun") + std::ranges::count(command, "--same") > 0) {
       return {command.begin() + 1, command.end()};
     }
     if (std::ranges::count(command, "not-done") > 0) {
