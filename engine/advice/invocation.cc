@@ -17,7 +17,8 @@ struct KeptOptions {
 
 // Released versions have printed and stored these orders.
 constexpr std::array<KeptOptions, 14> kKeptOptions{{
-    {CommandUse::plain, "resume", "--here --until --allow-unknown-step --from --mocks --dry-run *"},
+    {CommandUse::plain, "resume",
+     "--here --until --allow-unknown-step --from --yes --mocks --dry-run *"},
     {CommandUse::plain, "undo", "--here --mocks --dry-run *"},
     {CommandUse::plain, "cancel", "--here --mocks *"},
     {CommandUse::plain, "rewind", "* --mocks"},
@@ -27,7 +28,8 @@ constexpr std::array<KeptOptions, 14> kKeptOptions{{
     {CommandUse::repeat, "",
      "--approve --step --until --allow-unknown-step --paths --timeout --grace --cancel-on-failure "
      "--rerun --reuse --repeat --limit --retry-failed --accept-new --host-gone --accept-files "
-     "--restore-files --accept-changes --from --same --new --removed --may-change --keep --except "
+     "--restore-files --accept-changes --from --yes --same --new --removed --may-change --keep "
+     "--except "
      "--include-failed --despite -P -p --here --on --update --mocks --dry-run *"},
     {CommandUse::new_values, "", "-P -p --mocks *"},
     {CommandUse::after_session, "",
@@ -105,6 +107,8 @@ CommandLine complete(CommandLine command, const Invocation& invocation, CommandU
     const std::string_view flag = take_flag(flags);
     if (flag == "*") {
       command.options.insert(command.options.end(), own.begin(), own.end());
+    } else if (flag == "--yes" && (!invocation.has("--from") || has_option(own, "--from"))) {
+      continue;  // it confirms only the --from of the invocation
     } else if (!has_option(own, flag) || std::ranges::count(kRepeatableOptions, flag) > 0) {
       for (const CommandLine::Option& option : invocation.options) {
         if (option_name(option) == flag) {

@@ -76,7 +76,9 @@ Suggestions steps_for_moved_call(const Error& error, const std::string& run) {
 /// People paste the first command, so `status` takes its place if no rename has evidence.
 Suggestions steps_for_missing_work(const Error& error, const std::string& run) {
   Suggestion same{"resume", run, "if the work was renamed or moved: keeps it"};
-  Suggestion other{"resume", run, "if no step of the recipe replaces that work: continues"};
+  Suggestion other{"resume", run,
+                   "only if no step of the recipe replaces that work: continues; a step that "
+                   "replaces it would do the work again"};
   for (const std::string& path : names_in(error, "missing")) {
     other.options.push_back({"--removed", path});
   }
@@ -90,16 +92,20 @@ Suggestions steps_for_missing_work(const Error& error, const std::string& run) {
   for (const std::string& pair : names_in(error, "same")) {
     same.options.push_back(option_with_value("--same", pair));
   }
-  if (same.options.empty()) {
-    same = {"status", run, "shows the recorded work"};
-  }
   if (const std::vector<std::string> open = names_in(error, "open"); !open.empty()) {
     other =
         Suggestion{"skip", run, "if that step was removed: abandons its open call", open.front()}
             .with("--reason '...'");
   }
   same.is_choice = true;
-  return {same, other};
+  if (!same.options.empty()) {
+    return {same, other};
+  }
+  // As printed, this is rejected, because the run has no record of a step OLD.
+  same.meaning = "if the work was renamed or moved: keeps it; replace NEW and OLD with its names";
+  Suggestion status{"status", run, "shows the recorded work"};
+  status.is_choice = true;
+  return {status, same.with("--same NEW=OLD"), other};
 }
 
 /// Returns the commands for an error that stopped the session between steps; none for others.

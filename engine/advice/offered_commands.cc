@@ -29,6 +29,7 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/stops/stop_table.h"
@@ -162,6 +163,28 @@ bool needs_yes(const RunState& state, const Suggestion& step) {
          (step.repeats_calls || step.overwrites_files || !open_requests(state).empty());
 }
 
+/// Puts the marks that decide an interrupted call before the first answer that needs one.
+void add_marks_of_blocking_call(Suggestions& steps, const RunState& state) {
+  const auto blocked = std::ranges::find_if(steps, &Suggestion::is_blocked);
+  const CallState* call =
+      blocked == steps.end()
+          ? nullptr
+          : call_blocking_rewind(repeated_in_steps(state, restarted_steps(state, *blocked)));
+  if (call == nullptr || std::ranges::count(steps, call->step, &Suggestion::step) > 0) {
+    return;
+  }
+  const auto mark = [&](const char* verdict, const char* condition) {
+    Suggestion command =
+        mark_suggestion(blocked->run, call->step, verdict,
+                        std::string("marks the interrupted call, only if it ") + condition);
+    command.rank = blocked->rank;
+    command.is_choice = true;
+    return command;
+  };
+  const Suggestions marks{mark("call-done", "has finished"), mark("not-done", "had no effect")};
+  steps.insert(blocked, marks.begin(), marks.end());
+}
+
 /// The first command looks like a default, so `status` takes that place if no answer is harmless.
 Suggestions as_printed(const RunState& state, Suggestions steps, bool confirms) {
   if (steps.empty()) {
@@ -180,6 +203,7 @@ Suggestions as_printed(const RunState& state, Suggestions steps, bool confirms) 
     steps.front().is_choice = true;
     steps.insert(steps.begin(), status_suggestion(steps.front().run));
   }
+  add_marks_of_blocking_call(steps, state);
   return steps;
 }
 
@@ -237,7 +261,9 @@ Suggestions printed_steps(Suggestions steps) {
   const bool can_restart = !steps.empty() && steps.back().command == "run";
   const bool is_correction = std::ranges::any_of(steps, is_correcting);
   const bool has_status = !steps.empty() && steps.front().command == "status";
-  const std::size_t limit = (is_correction ? 4U : 3U) + (has_status ? 1U : 0U);
+  const bool has_marks = std::ranges::any_of(steps, &Suggestion::is_blocked);
+  const std::size_t limit =
+      (is_correction ? 4U : 3U) + (has_status ? 1U : 0U) + (has_marks ? 2U : 0U);
   const bool applies_first = std::ranges::any_of(
       steps, [](const Suggestion& step) { return is_correcting(step) && step.applies_change; });
   if (can_restart && applies_first) {

@@ -73,6 +73,7 @@ Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
   if (const CallState* open = call_blocking_rewind(calls);
       open != nullptr && suggestion.has("--to")) {
     suggestion.repeats_calls = true;
+    suggestion.is_blocked = open->resource.empty();
     suggestion.meaning.insert(
         0, open->resource.empty()
                ? "after you mark the interrupted call: "

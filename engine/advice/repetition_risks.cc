@@ -81,11 +81,13 @@ class RiskFinder {
   void add_order_risk(StepRisks& risks, const StepState& step) const {
     const StepState* later = risks.contains(StepRisk::order) ? nullptr : effect_after_change(step);
     if (later == &step) {
-      risks[StepRisk::order] =
-          fmt::format(R"(the first change of "{}" now sees its later ones)", step.path);
+      risks[StepRisk::order] = fmt::format(
+          R"(if "{}" made a backup before its other changes, repeating it overwrites that backup)",
+          step.path);
     } else if (later != nullptr) {
-      risks[StepRisk::order] =
-          fmt::format(R"("{}" ran before "{}", and now sees its changes)", step.path, later->path);
+      risks[StepRisk::order] = fmt::format(
+          R"(if "{}" made a backup before "{}" ran, repeating it overwrites that backup)",
+          step.path, later->path);
     }
   }
 
@@ -249,7 +251,7 @@ std::string risky_idempotent_work(const RunState& state) {
   }
   if (!followed.empty()) {
     const std::size_t others = followed.size() - 1;
-    parts.push_back(fmt::format("\"{}\"{} (which would see later changes)", followed.front()->path,
+    parts.push_back(fmt::format("\"{}\"{} (which may overwrite a backup)", followed.front()->path,
                                 others > 0 ? fmt::format(" and {} more", others) : ""));
   }
   return fmt::format("{}", fmt::join(parts, " and "));

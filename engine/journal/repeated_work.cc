@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/json.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/signed_nonce.h"
@@ -47,6 +48,11 @@ Repetitions repeated_by_new_run(const RunState& state) {
     }
   }
   return repetitions;
+}
+
+std::string created_path(const CallState& call) {
+  const bool was_skipped = !call.intents.empty() && call.intents.front().contains("exists");
+  return was_skipped ? std::string() : string_field(call.arguments, "creates");
 }
 
 bool needs_confirmation(const Repetitions& repetitions) {

@@ -26,6 +26,10 @@ Repetitions repeated_by_rewind(const RunState& state, std::string_view path,
 /// Returns what a new run of the recipe would repeat, without the handlers.
 Repetitions repeated_by_new_run(const RunState& state);
 
+/// Returns the `creates` path of a command that was executed; nothing if it was skipped. That path
+/// is the run's own output, so it does not make a repetition of the step skip the command.
+std::string created_path(const CallState& call);
+
 bool needs_confirmation(const Repetitions& repetitions);
 /// Returns the calls among these that have this source.
 std::vector<const CallState*> calls_among(const Repetitions& repetitions, EffectSource source);

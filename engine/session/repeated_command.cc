@@ -72,6 +72,9 @@ Invocation invocation_of(const RunOptions& options, const std::string& run) {
   if (!options.once_for.empty()) {
     invocation.options.push_back(option_with_value("--once-for", options.once_for));
   }
+  if (options.has_yes) {
+    invocation.options.push_back({"--yes"});
+  }
   if (options.has_mocks) {
     invocation.options.push_back({"--mocks"});
   }

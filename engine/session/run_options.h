@@ -65,6 +65,7 @@ struct RunOptions {
   bool accept_new = false;         ///< --accept-new: dismisses all missing work
   std::vector<std::string> rerun;  ///< --rerun STEP
   std::string from{};           ///< --from STEP, already confirmed; empty once the run is rewound
+  bool has_yes = false;         ///< --yes, which the commands that repeat `from` keep
   bool is_from_prompt = false;  ///< the operator has chosen `from` with a key
   std::vector<std::string> as_new, as_same;  ///< --new STEP, --same NEW[=OLD]
   std::vector<std::string> removed{};        ///< --removed STEP

@@ -6,6 +6,7 @@
 #include "engine/journal/decided_calls.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/moves/equal_calls.h"
@@ -251,7 +252,8 @@ void skip_once_call(const RunState& state, Attempt& attempt, const std::string& 
   }
 }
 
-bool was_begun_before(const RunState& state, Attempt& attempt, const CallSpec& spec) {
+bool was_begun_before(const Session& session, Attempt& attempt, const CallSpec& spec) {
+  const RunState& state = session.state();
   OnceCallIndex& index = attempt.once_index;
   const StepState* step = state.find_step(attempt.path);
   for (; step != nullptr && index.indexed < step->calls.size(); ++index.indexed) {
@@ -259,8 +261,18 @@ bool was_begun_before(const RunState& state, Attempt& attempt, const CallSpec& s
     if (!call.forgotten) {
       index.begun.insert(call.primitive + call.fingerprint);
     }
+    if (const std::string path = created_path(call); !path.empty()) {
+      // No primitive's name is a path, so both kinds of entries share the set.
+      const std::string present = session.locations.local_path(call, path);
+      if (call.forgotten || call.end == CallState::End::failed) {
+        index.begun.insert(present);
+      } else {
+        index.begun.erase(present);
+      }
+    }
   }
-  return !index.begun.empty() && index.begun.contains(spec.primitive + spec.fingerprint());
+  return !index.begun.empty() && (index.begun.contains(spec.primitive + spec.fingerprint()) ||
+                                  index.begun.contains(string_field(spec.arguments, "creates")));
 }
 
 }  // namespace runbook

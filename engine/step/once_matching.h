@@ -23,7 +23,8 @@ void require_accounted_work(Session& session, Scope& scope);
 /// Counts a once call that the attempt does not make, because an earlier result is reused.
 void skip_once_call(const RunState& state, Attempt& attempt, const std::string& primitive,
                     const std::string& fingerprint);
-/// Returns whether any attempt of the step has begun an equal call.
-bool was_begun_before(const RunState& state, Attempt& attempt, const CallSpec& spec);
+/// Returns whether any attempt of the step has begun an equal call. A command with `creates` also
+/// counts as begun if the step's last command for that path has failed, or a rewind discarded it.
+bool was_begun_before(const Session& session, Attempt& attempt, const CallSpec& spec);
 
 }  // namespace runbook

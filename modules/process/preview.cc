@@ -82,7 +82,7 @@ std::string describe(Call& call) {
   return prefix + display(argv) + (has_stdin ? " < (input)" : "");
 }
 
-Task<Preview> preview(Call& call, std::filesystem::path mark, Json skipped) {
+Task<Preview> preview(Call& call, std::filesystem::path mark, bool is_repeated, Json skipped) {
   const bool is_once = effect_by_options(call.options()) == Effect::once;
   if (!call.has("creates")) {
     check_command_options(call);
@@ -108,7 +108,7 @@ Task<Preview> preview(Call& call, std::filesystem::path mark, Json skipped) {
   };
   co_await files::with_overlay(call, std::move(look));
   const std::string shown = path_in_project(call, "creates");
-  if (!is_created) {
+  if (!is_created || is_repeated) {
     check_command_options(call);
     co_return with_predicted_status(call, Preview::change("creates " + shown));
   }

@@ -11,6 +11,7 @@
 #include "modules/modules.h"
 #include "modules/plain_option.h"
 #include "modules/process/command.h"
+#include "modules/process/creation_memory.h"
 #include "modules/process/preview.h"
 #include "modules/process/script_progress.h"
 #include "modules/streams.h"
@@ -74,7 +75,7 @@ class CreationMark {
   std::filesystem::path file_;
 };
 
-// A file that the command's own failed attempt left behind is no reason to skip it.
+// A file that the command's own failed or discarded attempt left behind is no reason to skip it.
 bool is_created_already(Call& call) {
   return call.has("creates") && !call.was_begun_before() && exists(call.text("creates")) &&
          !exists(mark_of(call).string());
@@ -105,7 +106,9 @@ Task<Outcome> probe(Call& call) {
 
 bool is_to_be_skipped(Call& call) {
   const bool is_once = !call.intents().empty();
-  return is_once ? call.intent().contains("exists") : is_created_already(call);
+  return is_once
+             ? call.intent().contains("exists")
+             : is_created_already(call) && !command::is_creation_discarded(call, mark_name(call));
 }
 
 Json skipped_result() {
@@ -119,11 +122,13 @@ Json skipped(Call& call) {
 }
 
 Task<Preview> preview_command(Call& call) {
-  return command::preview(call, mark_name(call), skipped_result());
+  return command::preview(call, mark_name(call),
+                          command::is_creation_discarded(call, mark_name(call)), skipped_result());
 }
 
-Task<void> record_created(Call& call) {
+Task<void> record_created(Call& call, bool was_executed) {
   if (call.has("creates")) {
+    co_await command::remember_creation(call, mark_name(call), was_executed);
     co_await call.record_file(call.text("creates"));
   }
 }
@@ -136,13 +141,13 @@ Task<Json> execute_marked(Call& call, ProcessSpec spec, std::string shown,
   if (!call.flag("reads")) {
     co_await call.record_file(call.host().root);  // it may have changed files of earlier calls
   }
-  co_await record_created(call);
+  co_await record_created(call, true);
   co_return result;
 }
 
 Task<Json> run(Call& call) {
   if (is_to_be_skipped(call)) {
-    co_await record_created(call);
+    co_await record_created(call, false);
     co_return skipped(call);
   }
   ProcessSpec spec = command::spec_of(call);
@@ -169,7 +174,7 @@ std::string first_line(std::string_view script) {
 
 Task<Json> sh(Call& call) {
   if (is_to_be_skipped(call)) {
-    co_await record_created(call);
+    co_await record_created(call, false);
     co_return skipped(call);
   }
   const std::string script = call.text("script");
@@ -227,13 +232,15 @@ const Option kGrace{
         "time allowed for a graceful shutdown: the program is sent a single SIGINT, then SIGKILL "
         "after this time. Use this option for programs that abort on a second signal. For "
         "terraform, tofu and helm the default is 10m, even when a script starts them"};
-const Option kCreates{.name = "creates",
-                      .type = Type::path,
-                      .help =
-                          "a path that the command creates. The command is skipped if the path "
-                          "exists before the first attempt. If the path is missing after an "
-                          "interruption in the same working directory, runbook assumes that the "
-                          "command did not take effect"};
+const Option kCreates{
+    .name = "creates",
+    .type = Type::path,
+    .help =
+        "a path that the command creates. The command is skipped if the path "
+        "exists before the first attempt. --rerun and --from repeat a command that "
+        "the run has executed. If the path is missing after an "
+        "interruption in the same working directory, runbook assumes that the "
+        "command did not take effect"};
 const Option kKeep{.name = "keep",
                    .type = Type::data,
                    .help =

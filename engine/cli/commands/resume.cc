@@ -236,6 +236,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   }
   const Project project = existing_project(context.arguments);
   RunOptions options = session_options(context.arguments, project);
+  options.has_yes = context.arguments.has("yes");
   const bool is_dry_run = context.arguments.has("dry-run");
   const std::unique_ptr<Store> store =
       open_store(project, is_dry_run ? OpenMode::read_only : OpenMode::read_write);

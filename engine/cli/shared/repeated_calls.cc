@@ -40,7 +40,7 @@ std::string lines_of(std::string_view title, const SideEffects& effects, const S
   return text;
 }
 
-/// What the call is to create, relative to the project, if it is there: then it does nothing.
+/// What the call is to create, relative to the project, if it is there.
 std::string what_is_there(const RunState& state, const CallState& call) {
   const bool creates = call.end == CallState::End::ok && call.arguments.is_object() &&
                        call.arguments.contains("creates") && call.arguments["creates"].is_string();
@@ -69,6 +69,33 @@ Repetitions repeated_by_all(const RunState& state, const std::vector<std::string
   return all;
 }
 
+/// A new run skips every command whose `creates` path exists. The same run repeats its own.
+std::string listed_repetitions(const RunState& state, const Repetitions& repetitions,
+                               std::string_view consequence, bool is_same_run) {
+  SideEffects certain;
+  SideEffects uncertain;
+  const StepTitles titles(state);
+  std::string existing;
+  for (const auto& [effect, is_confirmed] : repetitions) {
+    const std::string made = effect.call == nullptr ? "" : what_is_there(state, *effect.call);
+    const bool is_repeated = made.empty() || (is_same_run && !created_path(*effect.call).empty());
+    if (is_repeated) {
+      (effect.is_certain() ? certain : uncertain).push_back(effect);
+    }
+    if (!made.empty()) {
+      existing +=
+          fmt::format("{} in step {} ", effect.call->primitive, titles.shown(effect.step->path));
+      existing += is_repeated
+                      ? fmt::format("may overwrite {}. Copy it first if you need it.\n", made)
+                      : fmt::format("will be skipped as long as {} exists.\n", made);
+    }
+  }
+  return lines_of(fmt::format("These calls already took effect{}:", consequence), certain, titles) +
+         lines_of(fmt::format("These calls may have taken effect{}:", consequence), uncertain,
+                  titles) +
+         (certain.empty() ? "" : "Their earlier effects are not undone first.\n") + existing;
+}
+
 }  // namespace
 
 std::string screen_paragraph(const Context& context, std::string_view text) {
@@ -85,23 +112,7 @@ std::string caution_line(const Context& context, const RunState& state, const st
 
 std::string repeated_calls(const RunState& state, const Repetitions& repetitions,
                            std::string_view consequence) {
-  SideEffects certain;
-  SideEffects uncertain;
-  const StepTitles titles(state);
-  std::string skipped;
-  for (const auto& [effect, is_confirmed] : repetitions) {
-    const std::string made = effect.call == nullptr ? "" : what_is_there(state, *effect.call);
-    if (made.empty()) {
-      (effect.is_certain() ? certain : uncertain).push_back(effect);
-    } else {
-      skipped += fmt::format("{} in step {} will be skipped as long as {} exists.\n",
-                             effect.call->primitive, titles.shown(effect.step->path), made);
-    }
-  }
-  return lines_of(fmt::format("These calls already took effect{}:", consequence), certain, titles) +
-         lines_of(fmt::format("These calls may have taken effect{}:", consequence), uncertain,
-                  titles) +
-         (certain.empty() ? "" : "Their earlier effects are not undone first.\n") + skipped;
+  return listed_repetitions(state, repetitions, consequence, false);
 }
 
 std::string decision_lines(const RunState& state, const std::vector<std::string>& steps,
@@ -142,7 +153,7 @@ std::string repeated_in_run(const RunState& state, Repetitions repetitions) {
     }
     return is_open_payment;
   });
-  return repeated_calls(state, repetitions, " and will be repeated") +
+  return listed_repetitions(state, repetitions, " and will be repeated", true) +
          lines_of("These transactions are unresolved. Each is adopted or replaced, not repeated:",
                   payments, StepTitles(state));
 }

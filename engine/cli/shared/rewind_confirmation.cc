@@ -70,11 +70,27 @@ std::string risk_lines(const Context& context, const RunState& state,
   return text;
 }
 
-event::RunRewound rewind_for_resume(const RunState& state, const RunOptions& options) {
+event::RunRewound rewind_for_resume(const Context& context, const RunState& state,
+                                    const RunOptions& options) {
   try {
     return rewind_event(state, options.run, options.from);
   } catch (Error& error) {
-    complete_rejection(error, options);
+    RunOptions repeated = options;
+    const bool needs_yes =
+        !options.has_yes && !can_ask(context.arguments) && error.code == Code::outcome_unknown;
+    if (needs_yes) {  // a command gets --yes only below the work that it repeats
+      repeated.has_yes = true;
+      const event::RunRewound planned{.kind = "rewind",
+                                      .to = options.from,
+                                      .reason = {},
+                                      .actor = {},
+                                      .forgotten = forgotten_by_rewind(state, options.from)};
+      context.err.write(
+          rewind_plan_text(state, options.run, planned) +
+          risk_lines(context, state,
+                     repetition_risks(state, Suggestion().with("--from", options.from))));
+    }
+    complete_rejection(error, repeated);
     throw;
   }
 }
@@ -144,7 +160,7 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options, From
   const RunState state = read_run_state(store, run);
   show_secret_names(context, options.project(), run, state);
   check_from_step(state, options);
-  const event::RunRewound rewound = rewind_for_resume(state, options);
+  const event::RunRewound rewound = rewind_for_resume(context, state, options);
   options.seen = state.last;
   context.err.write(rewind_plan_text(state, run, rewound));
   RepetitionRisks risks = repetition_risks(state, Suggestion().with("--from", options.from));

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <limits>
 #include <set>
@@ -38,15 +39,35 @@ class BaselineScan {
     if (!use.needs_content(is_tracked)) {
       return file;
     }
-    const bool is_same = known != nullptr && known->is_settled && !known->content.empty() &&
+    const std::optional<struct stat> log = write_ahead_log(name, status, use);
+    if (log) {
+      file.change_time = std::max(file.change_time, change_time(*log));
+      file.is_settled = false;  // the log may be removed without a change of the database
+    }
+    const bool is_same = !log && known != nullptr && known->is_settled && !known->content.empty() &&
                          known->change_time == file.change_time && known->inode == file.inode;
     file.content = is_same ? known->content : read_content(name, status, use);
+    if (log) {
+      file.content += hash(root_ / (name + kLogSuffix), *log);
+    }
     file.is_secret = file.is_secret || (use.is_opened() && is_secret_file(vault_, root_ / name));
     return file;
   }
 
  private:
   static constexpr std::int64_t kSmallFile = std::int64_t{1} << 20;
+  static constexpr const char* kLogSuffix = "-wal";
+
+  /// While a SQLite database is open, its latest transactions are only in this file, which is thus
+  /// part of its content. SQLite opens it for writing too, so no command is seen to read it.
+  std::optional<struct stat> write_ahead_log(const std::string& name, const struct stat& status,
+                                             const FileUse& use) const {
+    if (!use.is_opened() || !S_ISREG(status.st_mode)) {
+      return std::nullopt;
+    }
+    const struct stat log = used_file_status(root_, name + kLogSuffix);
+    return S_ISREG(log.st_mode) && log.st_size > 0 ? std::optional(log) : std::nullopt;
+  }
 
   std::string read_content(const std::string& name, const struct stat& status, const FileUse& use) {
     if (S_ISLNK(status.st_mode)) {

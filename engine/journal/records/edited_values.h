@@ -19,6 +19,9 @@ struct EditedValues {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EditedValues, found, names, is_allowed)
 
+/// Follows the list in a name if those steps were not inserted, but reopened by `mark not-done`.
+inline constexpr const char* kWithdrawnSuffix = ", which will now run";
+
 inline bool names_inserted_steps(std::string_view name) {
   return name.starts_with('"');
 }

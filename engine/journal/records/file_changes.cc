@@ -189,6 +189,7 @@ std::vector<InputChange> file_changes(const RunState& state, const InputHistory&
   ChangeCollector all;
   for (const auto& [file, recorded_change] : recorded) {
     for (InputChange& change : users.find(file, recorded_change)) {
+      change.is_deleted = change.file == file && latest_version(recorded_change).empty();
       for (const StepState* step : std::exchange(change.steps, {})) {
         all.add(change, step);
       }

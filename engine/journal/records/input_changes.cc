@@ -93,28 +93,36 @@ std::string InputChange::text() const {
   if (cause == Cause::code || (cause == Cause::value && file.empty())) {
     return fmt::format("the code of {} has changed", names);
   }
+  if (cause == Cause::value && file.ends_with(kWithdrawnSuffix)) {
+    return fmt::format("{} finished without {}", names, one_line(file));
+  }
   if (cause == Cause::value && names_inserted_steps(file)) {
     return fmt::format("the recipe now has {} before {}, which {} already finished", one_line(file),
                        names, steps.size() == 1 ? "has" : "have");
   }
+  const std::string name = one_line(file);
+  if (cause == Cause::declared && is_deleted) {
+    return fmt::format("{} was deleted after {} used it", name, names);
+  }
   if (cause == Cause::declared || cause == Cause::value) {
     return changed_input_text(file, steps);
   }
-  const std::string name = one_line(file);
+  const char* const event = is_deleted ? "was deleted after"
+                            : is_new   ? "is new since"
+                                       : "has changed since";
   if (cause == Cause::setup) {
-    return fmt::format("{} has changed since setup read it before {}", name, names);
+    return fmt::format("{} {} setup read it before {}", name, event, names);
   }
   if (cause == Cause::written) {
     return fmt::format("{} was deleted or reverted after {} wrote it", name, names);
   }
   if (cause == Cause::approved) {
-    return fmt::format("{} has changed since the approval of {}", name, names);
+    return fmt::format("{} {} the approval of {}", name, event, names);
   }
   if (cause == Cause::read) {
-    return fmt::format("{} has changed since {} read it", name, names);
+    return fmt::format("{} {} {} read it", name, event, names);
   }
-  return fmt::format("{} {} since {} listed its directory", name, is_new ? "is new" : "has changed",
-                     names);
+  return fmt::format("{} {} {} listed its directory", name, event, names);
 }
 
 std::vector<InputChange> input_changes(const RunState& state, const InputHistory& history) {

@@ -47,6 +47,7 @@ struct InputChange {
   InputHistory::Steps steps{};  ///< in their order; never empty
   bool is_allowed = false;      ///< as in EditedValues; a resume does not ask about it
   bool is_new = false;          ///< the file did not exist when the steps listed its directory
+  bool is_deleted = false;      ///< `file` no longer exists
 
   bool is_of_file() const { return cause < Cause::code; }
   /// Returns `app.conf has changed since "configure" read it`.

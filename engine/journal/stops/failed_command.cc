@@ -77,6 +77,13 @@ std::string finished_commands(const Json& error) {
       text += (text.empty() ? "" : ", ") + name.get<std::string>();
     }
   }
+  const std::string& line = string_field(detail, "failed_line");
+  const std::size_t start = line.find_first_not_of(" \t\n");
+  if (!text.empty() && start != std::string::npos) {
+    constexpr std::size_t kLongestLine = 120;
+    return fmt::format("{}; the line that failed is `{}`", one_line(text),
+                       one_line(line.substr(start, line.find('\n', start) - start), kLongestLine));
+  }
   return one_line(text);
 }
 

@@ -251,8 +251,7 @@ decltype(CallSpec::prepare) EffectCalls::preparation(const AskedPtr& asked, cons
     return {};
   }
   const std::string& path = asked->scope.attempt->path;
-  return [this, asked,
-          begun_before = was_begun_before(session_.state(), *asked->scope.attempt, spec),
+  return [this, asked, begun_before = was_begun_before(session_, *asked->scope.attempt, spec),
           name = fmt::format("{}\n{}\n{}\n{}", host_.run_id, path, spec.primitive,
                              spec.fingerprint())](CancelPtr cancel, std::uint32_t occurrence) {
     return prepare(asked, begun_before, fmt::format("{}\n{}", name, occurrence), std::move(cancel));

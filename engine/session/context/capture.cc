@@ -127,7 +127,7 @@ bool is_being_corrected(const RunState& state, const InputHistory& history,
 
 /// Removes the note about modified files if only Lua sources have changed since the last step,
 /// because they have their own comparison, or files that only failed steps have used, or that are
-/// being corrected. Otherwise lets it say how to repeat finished steps.
+/// being corrected. Otherwise lets it say how to repeat finished steps, unless some are repeated.
 void adapt_note_of_modified_files(const PreparedRun& run, const RunOptions& options,
                                   const GitState& before,
                                   std::vector<ContextDifference>& differences) {
@@ -162,7 +162,8 @@ void adapt_note_of_modified_files(const PreparedRun& run, const RunOptions& opti
       std::ranges::all_of(before.files, is_explained) &&
       std::ranges::all_of(git->files, is_explained)) {
     differences.erase(note);
-  } else if (!std::ranges::all_of(git->files, is_source) &&
+  } else if (!std::ranges::all_of(git->files, is_source) && options.rerun.empty() &&
+             std::ranges::count(state.steps, State::pending, &StepState::state) == 0 &&
              std::ranges::count(state.steps, State::ok, &StepState::state) > 0) {
     note->name = run.opened.id;
   }

@@ -64,6 +64,25 @@ bool has_edited_function(const RunState& state, const InputHistory& history,
   return code && code->second != step.body && code->first > history.current_at(step);
 }
 
+/// Returns the entries of EditedValues::names for the steps that a finished one has run without.
+std::vector<std::string> names_of_missed_steps(const RunState& state,
+                                               const std::vector<std::string>& paths) {
+  std::vector<std::string> inserted;
+  std::vector<std::string> withdrawn;
+  for (const std::string& path : paths) {
+    const StepState* step = state.find_step(path);
+    (step != nullptr && is_withdrawn(*step) ? withdrawn : inserted).push_back(path);
+  }
+  std::vector<std::string> names;
+  if (!inserted.empty()) {
+    names.push_back(inserted_steps_name(inserted));
+  }
+  if (!withdrawn.empty()) {
+    names.push_back(inserted_steps_name(withdrawn) + kWithdrawnSuffix);
+  }
+  return names;
+}
+
 void record_inserted_steps(Session& session, const ComparedSteps& compared) {
   for (const StepState& step : session.state().steps) {
     const auto finding = compared.findings.find(step.path);
@@ -113,7 +132,8 @@ std::string EditCheck::version_if_edited() {
   const RunState& state = session_.state();
   bool is_edited = !state.edits.empty() || records::kEditsCompared.exists(state);
   const Json& options = state.session.options;
-  is_edited = is_edited || (options.contains("rerun") && !options.at("rerun").empty());
+  is_edited = is_edited || (options.contains("rerun") && !options.at("rerun").empty()) ||
+              has_work_during_withdrawn_decision(state);
   Json version;
   for (const auto& [path, recorded] : records::kSource.all(state)) {
     const std::optional<std::string>& text = current_text(path);
@@ -152,7 +172,7 @@ Task<void> EditCheck::compare() {
     const std::string version = version_if_edited();
     const std::string settled = records::kEditsCompared.find(state).value_or("");
     is_due = !version.empty() &&
-             (!settled.starts_with(version) ||
+             (!settled.starts_with(version) || has_work_during_withdrawn_decision(state) ||
               std::ranges::count(state.steps, State::pending, &StepState::state) > 0);
     if (!version.empty() && session_.dry_run == nullptr) {
       watch_attempts();
@@ -236,10 +256,9 @@ bool EditCheck::record(const ComparedSteps& compared) {
     if (!finding.differences.empty() && !records::kWasEdited.exists(state, path)) {
       session_.journal.append(records::kWasEdited.event(true), path);
     }
-    if (!finding.inserted.empty()) {
+    for (const std::string& name : names_of_missed_steps(state, finding.inserted)) {
       differs = true;
-      edited.names.push_back(
-          valid_text(session_.redactor.redact(inserted_steps_name(finding.inserted))));
+      edited.names.push_back(valid_text(session_.redactor.redact(name)));
     }
     const EditedValues known = records::kEditedValues.find(state, path).value_or(EditedValues());
     const bool is_recorded =

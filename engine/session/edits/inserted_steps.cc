@@ -7,6 +7,7 @@
 #include <iterator>
 #include <limits>
 #include <string_view>
+#include <utility>
 
 #include "engine/advice/earlier_work.h"
 #include "engine/base/path.h"
@@ -61,7 +62,69 @@ InputHistory::Steps finished_steps_at(const RunState& state, const std::string& 
   return steps;
 }
 
+InputHistory::Steps withdrawn_steps(const RunState& state) {
+  InputHistory::Steps steps;
+  for (const StepState& step : state.steps) {
+    if (is_withdrawn(step)) {
+      steps.push_back(&step);
+    }
+  }
+  return steps;
+}
+
+bool has_finished_during_decision(const StepState& step, const StepState& withdrawn) {
+  return step.finished > withdrawn.started && step.finished < withdrawn.finished;
+}
+
 }  // namespace
+
+// An interruption by a session leaves an error, and a crash leaves no end.
+bool is_withdrawn(const StepState& step) {
+  return step.state == State::interrupted && step.finished != 0 && step.value.empty() &&
+         !is_ending(step.path);
+}
+
+bool has_work_during_withdrawn_decision(const RunState& state) {
+  const InputHistory::Steps withdrawn = withdrawn_steps(state);
+  return std::ranges::any_of(state.steps, [&](const StepState& step) {
+    return step.state == State::ok && std::ranges::any_of(withdrawn, [&](const StepState* other) {
+             return has_finished_during_decision(step, *other) && !is_under(step.path, other->path);
+           });
+  });
+}
+
+void add_withdrawals(Insertions& insertions, const Session& session, const Evaluation& now,
+                     const std::set<std::string>& finished) {
+  const RunState& state = session.state();
+  const InputHistory::Steps withdrawn = withdrawn_steps(state);
+  if (withdrawn.empty()) {
+    return;
+  }
+  const InputHistory history(state);
+  std::vector<std::pair<const StepState*, const Evaluation::Request*>> preceding;
+  for (const Evaluation::Request& request : now.requests) {
+    for (const StepState* step : finished_steps_at(state, request.path, finished)) {
+      for (const auto& [other, place] : preceding) {
+        if (has_finished_during_decision(*step, *other) &&
+            history.current_at(*step) < other->finished &&
+            has_run_without(session, *step, *place, other->finished)) {
+          std::vector<std::string>& inserted = insertions[step->path].inserted;
+          std::erase(inserted, other->path);
+          inserted.push_back(other->path);
+        }
+      }
+    }
+    for (const StepState* other : withdrawn) {
+      // A group has no request of its own, and the steps of a called recipe have that of the call.
+      const bool is_here = is_under(request.path, other->path) ||
+                           (request.is_call && is_under(other->path, request.path));
+      const auto is_placed = [other](const auto& entry) { return entry.first == other; };
+      if (is_here && std::ranges::none_of(preceding, is_placed)) {
+        preceding.emplace_back(other, &request);
+      }
+    }
+  }
+}
 
 Insertions find_insertions(const Session& session, const Evaluation& now,
                            const std::set<std::string>& finished) {

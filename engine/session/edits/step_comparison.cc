@@ -266,8 +266,10 @@ void StepComparison::compare_order(EvaluatedRecipe recipe, const Evaluation& now
                             earlier.wanted);
     compared.insert(earlier.wanted.begin(), earlier.wanted.end());
   }
-  for (const std::string& path : compared) {
-    for (const std::string& inserted : insertions.at(path).inserted) {
+  std::erase_if(insertions, [&](const auto& entry) { return !compared.contains(entry.first); });
+  add_withdrawals(insertions, context_.parts.session, now, finished);
+  for (const auto& [path, insertion] : insertions) {
+    for (const std::string& inserted : insertion.inserted) {
       result.findings[path].inserted.push_back(inserted);
       result.findings[path].is_allowed = false;
     }

@@ -3,6 +3,7 @@
 const PROGRESS = /^\d\d:\d\d:\d\d (\S+) +(.*)$/gm;
 const MORE_CHOICES = /^More choices: .*$/gm;
 const AFTER_ANSWER = /then repeat this command[.:]\s+runbook .*/gi;
+const TEMPLATE = /runbook resume .*--same NEW=OLD.*/g;
 const RUN_ID = '[0-9a-f]{4}-[a-z]+-[a-z]+';
 const ARGUMENT = String.raw`(?:'[^'\n]*'|[\w@./=-]*[\w@/=-])`;
 const FLAG = String.raw`--(?:yes|force|fresh|restart|continue|include-failed|all|dry-run|allow-unknown-step|accept-\w+|retry-failed)\b|--[a-z-]+ ${ARGUMENT}`;
@@ -101,8 +102,8 @@ export class Reply {
     return /Nothing (is )?left to do/.test(this.output);
   }
 
-  /** The command lines in the output, except those in progress lines, which a later line may supersede, and those that follow an answer. */
+  /** The command lines in the output, except templates, those in progress lines, which a later line may supersede, and those that follow an answer. */
   get printed() {
-    return [...new Set(this.output.replace(PROGRESS, '').replace(MORE_CHOICES, '').replace(AFTER_ANSWER, '').match(PRINTED))];
+    return [...new Set(this.output.replace(PROGRESS, '').replace(MORE_CHOICES, '').replace(AFTER_ANSWER, '').replace(TEMPLATE, '').match(PRINTED))];
   }
 }

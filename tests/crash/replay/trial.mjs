@@ -37,7 +37,9 @@ async function markInterruptedCall(project, step) {
 
 /** Follows the first suggestion that matches. Returns the flags of the next resume, or null after `cancel`. */
 async function takeFirstSuggestion(project, { report }, pattern = /./) {
-  const [command, run, ...flags] = suggestions(report).find((line) => pattern.test(line)).trim().split(' ');
+  // The marks of an interrupted call precede the answer that needs one of them.
+  const offered = suggestions(report).filter((line) => !(line.startsWith('mark ') && /marks the interrupted call/i.test(report)));
+  const [command, run, ...flags] = offered.find((line) => pattern.test(line)).trim().split(' ');
   if (command === 'resume') return flags;
   if (command === 'rewind' && report.includes('after you mark the interrupted call')) {
     await markInterruptedCall(project, /unknown +\S+ in (\S+):/.exec(report)[1]);

@@ -185,7 +185,8 @@ test('steps that ran while a marked step was out of the recipe do not count as i
   assert.match(first, /mark \S+ deploy not-done /);
   assert.match((await status(project)).next[0], /mark \S+ deploy not-done /);
   await type(project, first, 0);
-  await type(project, 'runbook resume', 0);
+  assert.match(await type(project, 'runbook resume', 11), /"announce" finished without "deploy"/);
+  await type(project, 'runbook resume --reuse announce', 0);
   assert.equal(project.read('ledger'), 'prepare\nannounce\n');
 });
 

@@ -88,7 +88,10 @@ describe('answers', { concurrency: 2 }, () => {
   test('a renamed and changed step gets no suggestion, and --same NEW=OLD then asks about its code', async (t) => {
     const project = await edited(t, [A, CHECK], [step('b', 'changed'), CHECK]);
     assert.match(await assertStops(project), /--same NEW=OLD/);
-    assert.match(project.suggestions()[0], /^runbook status/);
+    assert.deepEqual(project.suggestions().map((line) => line.replace(/^runbook (\S+) \S+/, '$1').trim()),
+      ['status', 'resume --same NEW=OLD', 'resume --removed a']);
+    assert.match(await project.follow(2, '--same'), /no record of "OLD"/);
+    assert.match(await project.exits(0, 'runbook status'), /--same NEW=OLD[^]*would do the work again[^]*--removed a/);
     await project.resume(11, '--same b=a');
     await project.follow(0, '--reuse');
     assert.equal(project.ledger(), 'a');

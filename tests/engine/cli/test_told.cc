@@ -78,6 +78,7 @@ end)
 
 TEST_CASE("a command that is skipped while its file exists is not said to happen again", "[told]") {
   const Folder folder;
+  folder.write("made", "");
   folder.write("make.lua",
                "local process = require 'process'\n"
                "step('make', function() process.run { 'touch', 'made', creates = 'made' } end)\n"

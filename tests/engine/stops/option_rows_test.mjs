@@ -33,7 +33,7 @@ const withOtherToken = (project) => { project.env.TOKEN = 'second-token'; };
 const SITUATIONS = [
   {
     rows: ['plain resume'], change: (project) => edit(project, 'recipe {', "$& needs = { 'absent-tool' },"),
-    args: 'resume', typed: [...LIMITS, '--from check', '--dry-run'], printed: /^resume/,
+    args: 'resume', typed: [...LIMITS, '--from check', '--yes --from check', '--dry-run'], printed: /^resume/,
   },
   { rows: ['plain cancel'], change: withoutToken, args: 'cancel @last', typed: ['--here', '--mocks', '--timeout 1h'], printed: /^cancel.*--force/ },
   {
@@ -54,7 +54,7 @@ const SITUATIONS = [
       await project.exits(0, 'run', 'other.lua');
     },
     args: 'resume', printed: /^resume/,
-    typed: [...SESSION, '--removed check', '--rerun read', '--from read', '--limit a', '-P values.json', '-p region=eu', '--update', '--mocks', '--answer last.a=b'],
+    typed: [...SESSION, '--removed check', '--rerun read', '--from read', '--yes --from read', '--limit a', '-P values.json', '-p region=eu', '--update', '--mocks', '--answer last.a=b'],
   },
   { rows: ['repeat'], change: withOtherToken, args: 'resume', typed: ['--step', '--dry-run'], printed: /^resume.*token/ },
   {
@@ -123,7 +123,7 @@ async function outputWith(t, { steps = STEPS, start = [], change, args, started 
 
 function keeps(words, option) {
   const [flag, value] = option.split(' ');
-  return [undefined, '@last'].includes(value) ? words.includes(flag) : valuesOf(words, flag).some((found) => found.split('=')[0].endsWith(value.split('=')[0]));
+  return [undefined, '@last', '--from'].includes(value) ? words.includes(flag) : valuesOf(words, flag).some((found) => found.split('=')[0].endsWith(value.split('=')[0]));
 }
 
 describe('the rows of the table', { concurrency: 2 }, () => {

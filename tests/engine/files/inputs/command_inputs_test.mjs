@@ -18,7 +18,7 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
     'a staged edit': { correction: 'printf new >conf; git add conf' },
     'a commit': { correction: `printf new >conf; git add conf; ${COMMIT}` },
     'a replaced file with an old time': { correction: 'printf new >next; touch -d 2001-01-01 next; mv next conf' },
-    'a deletion': { correction: 'rm conf' },
+    'a deletion': { correction: 'rm conf', finding: /conf was deleted after "copy" read it/ },
     'a new executable bit': { correction: 'chmod +x conf' },
     'an edit of a file that was already modified': { before: 'printf draft >conf' },
     'a return to the committed content': { before: 'printf draft >conf', correction: 'git checkout -q conf' },
@@ -51,7 +51,7 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
     'an unread file in a listed directory': { steps: LIST, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/ },
     'a file added to a listed directory': { steps: LIST, correction: 'touch site/c; git add site', finding: /site\/c is new since/ },
     'a directory added to a listed directory': { steps: LIST, correction: 'mkdir site/c; touch site/c/d; git add site', finding: /site\/c is new since/ },
-    'a file that left a listed directory': { steps: LIST, correction: 'git rm -q site/a', finding: /site\/a has changed since "list" listed/ },
+    'a file that left a listed directory': { steps: LIST, correction: 'git rm -q site/a', finding: /site\/a was deleted after "list" listed/ },
     'a listed file that the failed step has read too': {
       steps: `${LIST} step('s', function() change 'cat site/a' verify() end)`, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/,
     },

@@ -31,7 +31,7 @@ describe('status is first if the repetition is not harmless, and the printed com
     'a uuid': ["step('s', function() change('echo ' .. uuid() .. ' >>keys') end)", /"s" would get a new uuid/],
     'a generated secret': ["step('s', function() require('crypto').random { keep = 'password' } change ':' end)", /"s" may generate a new secret/],
     'an undo': ["step('s', { undo = function() end }, function() change ':' end)", /the undo of "s"/],
-    'a later change': [PACK, /"build" ran before "pack", and now sees its changes/],
+    'a later change': [PACK, /if "build" made a backup before "pack" ran, repeating it overwrites that backup/],
     'a value that the run changes': [`step('s', function() return process.sh { 'echo 3', reads = true }.text end) ${PACK}`, /"s" may lose a value/],
     'a value that its own step changes': ["step('s', function() local n = fs.read 'db' change ':' return n end)", /"s" may lose a value/],
   };
@@ -120,10 +120,20 @@ test('an interrupted call is resolved before anything is repeated', async (t) =>
   const project = await checkout(t, `${BUILD} ${PAY} step('s', function() process.sh 'kill -9 $PPID' end)`);
   await project.exits(null, 'run', 'r.lua');
   await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; printf new >conf');
-  const first = applying(await project.exits(11, 'resume'));
+  const [, done, notDone, first] = advice(await project.exits(11, 'resume'));
+  assert.match(done, /^runbook mark \S+ s call-done/);
+  assert.match(notDone, /^runbook mark \S+ s not-done/);
   assert.match(first, /--from build --yes +# after you mark the interrupted call/);
-  assert.match(await project.follow(11, first), /call-done/);
+  const repeated = (report) => /call-done[^]*Then repeat this command\.\s+(runbook .*)/.exec(report)[1];
+  const again = repeated(await project.follow(11, first));
+  assert.match(again, /--from build --yes$/);
+  const unconfirmed = await project.exits(11, 'resume', '--from', 'build');
+  assert.match(unconfirmed, /will be repeated:\n +pay/);
+  assert.equal(repeated(unconfirmed), again);
   assert.equal(project.read('paid'), 'paid old\n');
+  await project.sh(`${notDone}\nsed -i 's/kill -9 $PPID/true/' r.lua`);
+  await project.follow(0, again);
+  assert.equal(project.read('paid'), 'paid old\npaid new\n');
 });
 
 test('--from starts at the steps that follow an edited step which was inserted', async (t) => {
