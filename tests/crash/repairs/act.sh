@@ -1,4 +1,4 @@
-# Sourced by the recipes' commands: makes the side effect $effect, and prints the ID of this execution.
+# The recipes' command: makes the side effect $effect, and prints the ID of this execution.
 # The file fault.$effect makes the next execution fail, or kill runbook, before or after its side effect.
 # shellcheck shell=sh disable=SC2154  # the command sets $effect
 

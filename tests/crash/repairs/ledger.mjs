@@ -44,7 +44,7 @@ ${this.actLua}`;
 
   get actLua() {
     return `local function act(id)
-  local result = sh('effect=' .. id .. '; . "$ACT"')
+  local result = sh('effect=' .. id .. ' exec sh "$ACT"')
   return result and result.stdout or 'unknown'
 end`;
   }
