@@ -94,7 +94,7 @@ jobs:
       # The runners cannot run these parts. Any other skipped part or case fails the job.
       NEED_CGROUP_V1: >-
         cluster_database_cost kaleido_real_nodes kubernetes_campaign kubernetes_exec kubernetes_jobs kubernetes_runs
-        kubernetes_setup nomad_campaign nomad_runs nomad_schedules nomad_setup places
+        kubernetes_setup nomad_campaign nomad_runs nomad_schedules nomad_setup places resume_nomad
       NEED_UPSTREAM_FILES: >-
         bitte_first_start coophive_real_programs crib_real_nodes crib_upstream devspace_real teranode_real_node teranode_real_operator
     steps:

@@ -11,6 +11,7 @@
 
 #include "engine/advice/earlier_work.h"
 #include "engine/base/path.h"
+#include "engine/journal/given_up.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
 
@@ -65,7 +66,7 @@ InputHistory::Steps finished_steps_at(const RunState& state, const std::string& 
 InputHistory::Steps withdrawn_steps(const RunState& state) {
   InputHistory::Steps steps;
   for (const StepState& step : state.steps) {
-    if (is_withdrawn(step)) {
+    if (is_withdrawn(step) && decided_ancestor(state, step.path) == nullptr) {
       steps.push_back(&step);
     }
   }

@@ -63,7 +63,7 @@ test('a correction in a submodule that a step has initialized stops the resume',
 test('a file that a sparse checkout omits has not changed, but a deleted one has', async (t) => {
   const ci = await gated(t, ['cat app.yaml src/file'], { setup: 'mkdir src; echo 1 >src/file' });
   await ci.clone('git sparse-checkout set --cone deploy; test ! -e src; rm app.yaml');
-  assert.match(await ci.here(11, ...APPROVE, '--accept-changes'), /app.yaml has changed since/);
+  assert.match(await ci.here(11, ...APPROVE, '--accept-changes'), /app.yaml was deleted after/);
   await ci.sh('git -C work restore app.yaml');
   await ci.here(0, ...APPROVE);
 });

@@ -124,7 +124,7 @@ test('show, reports and the web UI show the context, and hints keep a pending --
 
 test("later commits and edits are differences, but the run's own are not", async (t) => {
   const project = await repository(t);
-  await startJob(project, 1, `step('a', function() sh '${COMMIT}; echo two >app.yaml' end) step('b', function() sh 'test -e fixed' end) gate 'go'`);
+  await startJob(project, 1, `step('a', function() sh 'cat app.yaml; ${COMMIT}; echo two >app.yaml' end) step('b', function() sh 'test -e fixed' end) gate 'go'`);
   await project.sh('touch fixed; git add app.yaml; touch -d yesterday app.yaml; cp .git/index index');
   await resume(project);
   await project.sh('cmp .git/index index; echo three >app.yaml');

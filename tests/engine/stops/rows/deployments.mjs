@@ -40,7 +40,7 @@ export default {
   reverted_deployment: {
     async prepare(project, isHarmful) {
       const args = await failsInCluster(project, DEPLOY);
-      project.write('image', isHarmful ? 'old\n' : 'corrected\n');
+      if (isHarmful) project.write('image', 'old\n');
       return args;
     },
     answers: [/--reuse deploy/, /--rerun deploy/],
