@@ -72,7 +72,7 @@ export class Reply {
 
   /** The paths whose work RB1208 lists as missing. */
   get missingWork() {
-    const list = / why the run has recorded work that the recipe does not request: ([^;]*?)(;| unknown | hint )/.exec(this.stderr.replace(/\s+/g, ' '))?.[1] ?? '';
+    const list = / why the run has recorded work that the recipe does not request: ([^;]*?)(;| unknown | note | hint )/.exec(this.stderr.replace(/\s+/g, ' '))?.[1] ?? '';
     return [...list.matchAll(/"([^"]+)"/g)].map(([, path]) => path);
   }
 

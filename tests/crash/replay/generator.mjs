@@ -10,7 +10,7 @@ const PRELUDE = `local fs, process, state = require 'fs', require 'process', req
 local passes, reached = setup(function() return process.run { 'cat', 'faults/points', reads = true, decode = 'json' }.value end), {}
 local function point(id)
   reached[#reached + 1] = id -- runbook: ignore
-  passes[id] = (passes[id] or -1) - 1
+  passes[id] = (passes[id] or -1) - 1 -- runbook: ignore
   if passes[id] == -1 then fail { 'injected at ' .. id, transient = true } end
 end
 local function command(id, script, value)
