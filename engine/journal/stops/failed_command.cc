@@ -1,5 +1,7 @@
 #include "engine/journal/stops/failed_command.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 #include <vector>

@@ -96,7 +96,7 @@ std::vector<Rename> LikelyRenames::find(const std::vector<const StepState*>& mis
     }
   }
   for (const StepState& step : state.steps) {
-    paths.recorded_bodies[step.body] += has_result(step.state) || !step.calls.empty() ? 1 : 0;
+    paths.recorded_bodies[step.body] += has_result(step.state) || !step.calls.empty() ? 1U : 0U;
   }
   std::vector<Rename> renames;
   std::set<std::string> targets;

@@ -197,7 +197,8 @@ resource "terraform_data" "second" {
   project.folder.write("infra/mended", "");
   if (edited) {
     project.folder.write("infra/more.tf", "resource \"terraform_data\" \"third\" {}\n");
-    const Ran asked = project.type({"resume", "@last"});
+    CHECK(project.type({"resume", "@last"}).exit == 11);
+    const Ran asked = project.type({"resume", "@last", "--reuse", "plan"});
     INFO(asked.err);
     CHECK(asked.exit == 10);
     CHECK_THAT(asked.err, ContainsSubstring("create terraform_data.third") &&

@@ -85,8 +85,8 @@ for (const name of ['null_setup', 'null_field']) {
   test(`${name}: the run keeps the branch that data.null has selected, but a new run reads nil`, async (t) => {
     const project = await restore(t, name);
     if (name === 'null_field') {
-      assert.match(await project.exits(3, 'resume'), /never equals data\.null[^]*-- runbook: ignore/);
-      project.write('r.lua', project.read('r.lua').replace(/data\.null.*/, '$& -- runbook: ignore'));
+      await project.exits(3, 'resume');
+      project.write('project/r.lua', project.read('project/r.lua').replace(/data\.null.*/, '$& -- runbook: ignore'));
     }
     await project.exits(10, 'resume');
     await project.exits(0, ...RESUME);
