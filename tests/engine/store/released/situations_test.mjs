@@ -88,7 +88,7 @@ for (const name of ['null_setup', 'null_field']) {
       await project.exits(3, 'resume');
       project.write('project/r.lua', project.read('project/r.lua').replace(/data\.null.*/, '$& -- runbook: ignore'));
     }
-    await project.exits(10, 'resume');
+    await project.exits(10, 'resume', ...name === 'null_field' ? ['--accept-changes'] : []);
     await project.exits(0, ...RESUME);
     await assertEnd(project, 'ok', ['create']);
     await project.exits(0, 'run', 'r.lua', '--approve', 'go');
