@@ -181,16 +181,20 @@ class ReadWatch::Watch {
     }
   }
 
-  void receive(const Inotify::Event& event) {
+  void receive_git_event(const Inotify::Event& event) {
     if (event.directory == kOwnGitDirectory && event.entry == "HEAD" && scans_ == 0) {
       for (const std::weak_ptr<CommandReads>& reads : running_) {
         reads.lock()->has_opened_head = true;
       }
     }
+    if (event.entry == "index" && !is_holding_index_) {
+      note_opened_index();
+    }
+  }
+
+  void receive(const Inotify::Event& event) {
     if (event.directory == kGitDirectory || event.directory == kOwnGitDirectory) {
-      if (event.entry == "index" && !is_holding_index_) {
-        note_opened_index();
-      }
+      receive_git_event(event);
       return;
     }
     if ((event.mask & IN_IGNORED) != 0) {

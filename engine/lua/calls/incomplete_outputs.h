@@ -43,6 +43,7 @@ class IncompleteOutputs final : public OutputListener {
 
     static Identity of(std::string_view text);
     bool occurs_in(std::string_view text) const;
+    // NOLINTNEXTLINE(modernize-use-nullptr): the generated code compares an ordering with 0
     auto operator<=>(const Identity&) const = default;
   };
   struct Use {
