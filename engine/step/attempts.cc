@@ -27,6 +27,15 @@
 namespace runbook {
 namespace {
 
+/// Records the earlier calls and nested steps that a successful attempt has not reached.
+void record_left_out_work(Session& session, const Attempt& attempt) {
+  for (const Sequence call : dropped_calls(session.state(), attempt.path, attempt.claimed)) {
+    session.journal.append(records::kDroppedCall.event(true, std::to_string(call)), attempt.path,
+                           attempt.number);
+  }
+  WorkAccounting::of(session).note_step_end(attempt.path);
+}
+
 Error step_timeout(const std::string& path, std::chrono::milliseconds limit) {
   return Error(Code::step_timed_out,
                fmt::format("{} did not finish within {}", path, format_duration(limit)))
@@ -205,10 +214,7 @@ Task<AttemptEnd> AttemptRunner::run_once() {
   } else if (thrown) {
     ended = end_by(attempt, thrown, deadline && deadline->passed());
   } else {
-    for (const Sequence call : dropped_calls(session.state(), path, attempt.claimed)) {
-      session.journal.append(records::kDroppedCall.event(true, std::to_string(call)), path, number);
-    }
-    WorkAccounting::of(session).note_step_end(path);
+    record_left_out_work(session, attempt);
     ended.value = record_result(session, path, number, std::move(result));
     if (is_traced) {
       co_await attempt.replay->clean_up();

@@ -44,6 +44,23 @@ void add_if_unique(std::map<Key, const ExpectedRequest*>& index, const Key& key,
   }
 }
 
+RenameCandidates rename_candidates(const RunState& state, const ExpectedRequests& expected,
+                                   const std::set<std::string_view>& occupied) {
+  RenameCandidates paths;
+  for (const ExpectedRequest& request : expected.all()) {
+    const bool is_new = !occupied.contains(request.path);
+    add_if_unique(paths.by_body, request.body,
+                  is_new && request.has_literal_name && !request.is_in_item ? &request : nullptr);
+    if (is_new) {
+      add_if_unique(paths.by_name, last_segment(request.path), &request);
+    }
+  }
+  for (const StepState& step : state.steps) {
+    paths.recorded_bodies[step.body] += has_result(step.state) || !step.calls.empty() ? 1U : 0U;
+  }
+  return paths;
+}
+
 }  // namespace
 
 LikelyRenames::LikelyRenames(const Session& session, const ExpectedRequests& expected)
@@ -86,18 +103,7 @@ Rename LikelyRenames::widened(Rename rename) const {
 
 std::vector<Rename> LikelyRenames::find(const std::vector<const StepState*>& missing) const {
   const RunState& state = session_.state();
-  RenameCandidates paths;
-  for (const ExpectedRequest& request : expected_.all()) {
-    const bool is_new = !occupied_.contains(request.path);
-    add_if_unique(paths.by_body, request.body,
-                  is_new && request.has_literal_name && !request.is_in_item ? &request : nullptr);
-    if (is_new) {
-      add_if_unique(paths.by_name, last_segment(request.path), &request);
-    }
-  }
-  for (const StepState& step : state.steps) {
-    paths.recorded_bodies[step.body] += has_result(step.state) || !step.calls.empty() ? 1U : 0U;
-  }
+  const RenameCandidates paths = rename_candidates(state, expected_, occupied_);
   std::vector<Rename> renames;
   std::set<std::string> targets;
   for (const StepState* step : missing) {
