@@ -43,8 +43,10 @@ class IncompleteOutputs final : public OutputListener {
 
     static Identity of(std::string_view text);
     bool occurs_in(std::string_view text) const;
-    // NOLINTNEXTLINE(modernize-use-nullptr): the generated code compares an ordering with 0
-    auto operator<=>(const Identity&) const = default;
+    bool operator==(const Identity&) const = default;
+    bool operator<(const Identity& other) const {
+      return size != other.size ? size < other.size : hash < other.hash;
+    }
   };
   struct Use {
     std::string flag;  ///< empty if the recipe has tested it
