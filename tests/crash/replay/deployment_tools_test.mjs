@@ -95,6 +95,7 @@ test('kubectl and helm', async (suite) => {
     await failAndRepair(project);
     await asks(project, 'rollback');
     await asks(project, 'repeated_change', 'resume --reuse s');
+    await asks(project, 'changed_read', 'resume --repeat s');
     await exits(project, 0, 'resume --repeat s');
     assert.equal(await kubectl(IMAGE), 'v2');
   });
