@@ -142,12 +142,7 @@ end
 
 --- A failed command does not replace its stdout_file, so `check = false` would continue with the old file.
 local function check_unchecked_output(program, file, tree, what)
-  local given = {}
-  for _, item in ipairs(tree) do
-    if item.tag == 'Pair' and item[1].tag == 'String' then
-      given[item[1][1]] = item[2]
-    end
-  end
+  local given = declared.named_fields(tree)
   if given.stdout_file and given.check and given.check.tag == 'False' then
     program:report(file, given.check, 'RB0306', ('%s: with check = false, a failure would leave the old stdout_file. '
       .. 'List the statuses that mean success instead: expect = { 0, 1 }'):format(what))

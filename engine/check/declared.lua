@@ -116,4 +116,17 @@ function declared.primitive(vocabulary, type)
   return class and class.name:match '^(.*)%.Options$' or type.name
 end
 
+--- Returns the expressions of a table constructor's fields whose names are literal.
+--- @param tree table
+--- @return table<string, table>
+function declared.named_fields(tree)
+  local fields = {}
+  for _, item in ipairs(tree) do
+    if item.tag == 'Pair' and item[1].tag == 'String' then
+      fields[item[1][1]] = item[2]
+    end
+  end
+  return fields
+end
+
 return declared

@@ -20,12 +20,7 @@ end
 --- @param file File
 --- @param tree table a table constructor
 local function check_options(program, file, tree)
-  local options = {}
-  for _, item in ipairs(tree) do
-    if item.tag == 'Pair' and item[1].tag == 'String' then
-      options[item[1][1]] = item[2]
-    end
-  end
+  local options = declared.named_fields(tree)
   local sizes = { options.batches }
   if options.batches and options.batches.tag == 'Table' then
     sizes = options.batches

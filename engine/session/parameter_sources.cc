@@ -12,7 +12,7 @@
 namespace runbook {
 namespace {
 
-/// Returns null if the source is no recorded file, or the file is absent.
+/// Returns null if the source is not a recorded file, or the file is absent.
 const RecordedFile* present_file(const RecordedParameters& recorded, const std::string& source) {
   const RecordedFile* found = file_of_source(recorded, source);
   return found != nullptr && found->file.is_repeatable() ? found : nullptr;
@@ -143,7 +143,7 @@ class ResumedParameters {
     if (has_own_edit_) {
       given_.overriding.insert(parameter.name);
     }
-    // A new default of an installed recipe comes from an upgrade, and is no correction.
+    // A new default of an installed recipe comes from an upgrade, so it is not a correction.
     const bool follows_default = source == "default" && !parameter.fallback.is_null() &&
                                  !is_installed(options_.recipe) && !is_in_other_home(parameter);
     if (!resolves_ || !(follows_default || source.starts_with("profile "))) {
@@ -170,7 +170,7 @@ class ResumedParameters {
   const RecordedParameters& recorded_;
   const RunOptions& options_;
   bool resolves_;
-  bool has_own_edit_;  ///< a line that the run has added is no correction
+  bool has_own_edit_;  ///< a line that the run has added is not a correction
   std::set<const RecordedFile*> needed_;
 };
 

@@ -40,7 +40,7 @@ std::string lines_of(std::string_view title, const SideEffects& effects, const S
   return text;
 }
 
-/// What the call is to create, relative to the project, if it is there.
+/// Returns the call's `creates` path if it exists, relative to the project if it is inside it.
 std::string what_is_there(const RunState& state, const CallState& call) {
   const bool creates = call.end == CallState::End::ok && call.arguments.is_object() &&
                        call.arguments.contains("creates") && call.arguments["creates"].is_string();

@@ -49,7 +49,6 @@ struct InputChange {
   bool is_new = false;          ///< the file did not exist when the steps listed its directory
   bool is_deleted = false;      ///< `file` no longer exists
 
-  bool is_of_file() const { return cause < Cause::code; }
   /// Returns `app.conf has changed since "configure" read it`.
   std::string text() const;
 };

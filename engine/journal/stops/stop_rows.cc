@@ -136,8 +136,8 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .code = Code::command_unconfirmed,
      .condition =
          "A failed non-idempotent command would run again without consent. A plain `resume` "
-         "is no consent if the script has finished a command, or the step's probe reports that it "
-         "is done",
+         "does not count as consent if the script has finished a command, or the step's probe "
+         "reports that it is done",
      .answers = {{{Answer::other, "`resume`"},
                   {Answer::other, "`--repeat`"},
                   {Answer::other, "`mark call-done`"},
