@@ -14,6 +14,8 @@ namespace {
 
 using ChangeState = RunChange::State;
 
+constexpr const char* kKeptContentMark = "kept";  // of note_without_effect()
+
 Json stored_revision(const ObjectRevision& revision) {
   return {{"number", revision.number},
           {"content", revision.content},
@@ -34,23 +36,12 @@ bool is_without_effect(const RunChange& change) {
   return change.state == ChangeState::without_effect;
 }
 
-/// A rollback gives a revision's content a new number, which may outlive the old one.
-std::optional<ObjectRevision> kept_revision(const RollbackSubject& subject,
-                                            const ObjectRevision& wanted) {
-  std::optional<ObjectRevision> match;
-  for (const ObjectRevision& revision : subject.kept) {
-    if (revision.exact == wanted.exact && (!match || match->number != wanted.number)) {
-      match = revision;
-    }
-  }
-  return match;
-}
-
 [[noreturn]] void reject_missing_target(const RollbackSubject& subject, const RunChange& change) {
   refuse(subject.missing_code,
          change.good.content.empty()
-             ? fmt::format("{} has no successfully deployed {} from before step \"{}\" changed it",
-                           subject.name, subject.noun, change.step)
+             ? fmt::format(
+                   "{} had no working {} when step \"{}\" changed it, so there is none to restore",
+                   subject.name, subject.noun, change.step)
              : fmt::format("{} no longer has {} {}, which step \"{}\" replaced", subject.name,
                            subject.noun, change.good.number, change.step),
          fmt::format("deploy a good release, or set the {0} option. To list the {0}s, run: {1}",
@@ -61,7 +52,7 @@ std::optional<ObjectRevision> kept_revision(const RollbackSubject& subject,
 [[noreturn]] void reject_foreign_revision(const RollbackSubject& subject,
                                           const ObjectRevision& foreign,
                                           const ObjectRevision& wanted) {
-  const std::optional<ObjectRevision> target = kept_revision(subject, wanted);
+  const std::optional<ObjectRevision> target = subject.find_kept(wanted);
   std::string problem = fmt::format("{} has {} {}, which this run has not recorded as its own",
                                     subject.name, subject.noun, foreign.number);
   if (target) {
@@ -79,6 +70,29 @@ std::optional<ObjectRevision> kept_revision(const RollbackSubject& subject,
 
 }  // namespace
 
+RunChange change_after(const std::vector<ObjectRevision>& history) {
+  RunChange change;
+  for (const ObjectRevision& revision : history) {
+    change.found = revision;
+    if (revision.content == kNothingRunning) {
+      change.good = {};
+    } else if (revision.is_good) {
+      change.good = revision;
+    }
+  }
+  return change;
+}
+
+std::optional<ObjectRevision> RollbackSubject::find_kept(const ObjectRevision& wanted) const {
+  std::optional<ObjectRevision> match;
+  for (const ObjectRevision& revision : kept) {
+    if (revision.exact == wanted.exact && (!match || match->number != wanted.number)) {
+      match = revision;
+    }
+  }
+  return match;
+}
+
 void RunChange::close(std::optional<ObjectRevision> created) {
   state = created ? State::made : State::without_effect;
   left = std::move(created).value_or(ObjectRevision());
@@ -91,25 +105,30 @@ RunChanges::RunChanges(Call& call, std::string id) : call_(call), id_(std::move(
     return;
   }
   restored_ = read_revision(stored.at("restored"));
+  restoring_step_ = string_field(stored, "restoring_step");
   for (const Json& change : stored.at("changes")) {
     changes_.push_back({string_field(change, "step"), string_field(change, "mark"),
                         read_revision(change.at("found")), read_revision(change.at("good")),
-                        read_revision(change.at("left")), change.at("state").get<ChangeState>()});
+                        read_revision(change.at("left")), change.at("state").get<ChangeState>(),
+                        change.value("detail", Json())});
   }
 }
 
 void RunChanges::save() {
-  if (changes_.empty()) {
+  if (call_.deployments() == nullptr || (changes_.empty() && restored_.content.empty())) {
     return;
   }
-  Json stored{{"restored", stored_revision(restored_)}};
+  Json stored{{"restored", stored_revision(restored_)},
+              {"restoring_step", restoring_step_},
+              {"changes", Json::array()}};
   for (const RunChange& change : changes_) {
     stored["changes"].push_back({{"step", change.step},
                                  {"mark", change.mark},
                                  {"found", stored_revision(change.found)},
                                  {"good", stored_revision(change.good)},
                                  {"left", stored_revision(change.left)},
-                                 {"state", change.state}});
+                                 {"state", change.state},
+                                 {"detail", change.detail}});
   }
   call_.deployments()->record_revisions(id_, stored);
 }
@@ -127,17 +146,19 @@ Task<void> RunChanges::begin(RunChange change) {
     changes_.back().close(std::nullopt);
   }
   std::erase_if(changes_, [&change](const RunChange& earlier) {
-    return is_without_effect(earlier) && earlier.step == change.step;
+    return is_without_effect(earlier) && earlier.step == change.step &&
+           (earlier.mark == kKeptContentMark || change.mark != kKeptContentMark);
   });
   if (!change.found.is_good && !change.found.content.empty()) {
     const auto last = std::find_if(changes_.rbegin(), changes_.rend(), is_in_effect);
     if (change.found.content == restored_.content) {
       change.good = restored_;  // the tool's last good revision may be the one that was reverted
-    } else if (last != changes_.rend() && last->left.content == change.good.content &&
+    } else if (last != changes_.rend() && last->left.content == change.found.content &&
                !change.good.is_good && !last->good.content.empty()) {
-      change.good = last->good;
+      change.good = last->good;  // the run itself has broken or stopped it
     }
   }
+  restoring_step_.clear();
   changes_.push_back(std::move(change));
   save();
   co_await log->durable();
@@ -162,7 +183,10 @@ void RunChanges::finish(std::optional<ObjectRevision> created) {
 Task<void> RunChanges::note_without_effect(ObjectRevision live) {
   // finish() must still find an open change at the end.
   if (changes_.empty() || changes_.back().state != ChangeState::open) {
-    RunChange change{.found = live, .good = live, .state = ChangeState::without_effect};
+    RunChange change{.mark = kKeptContentMark,
+                     .found = live,
+                     .good = live,
+                     .state = ChangeState::without_effect};
     co_await begin(std::move(change));
   }
 }
@@ -261,7 +285,49 @@ void RunChanges::name_remaining_changes(const RollbackSubject& subject) const {
   }
 }
 
-std::optional<ObjectRevision> RunChanges::choose_target(const RollbackSubject& subject) {
+void RunChanges::require_unchanged(const RollbackSubject& subject) const {
+  const DeploymentLog* log = call_.deployments();
+  if (log == nullptr || (changes_.empty() && !log->follows_failure())) {
+    refuse(
+        subject.missing_code,
+        fmt::format("this run has recorded no change of {}. Nothing was rolled back", subject.name),
+        fmt::format(
+            "to go back to the release before the live one, set {0} = 'previous', or a number. "
+            "To list the {0}s, run: {1}",
+            subject.noun, subject.history_command));
+  }
+  // A deployment without effect shows that the object is as the recipe declares it. A restart or a
+  // scaling shows only that its own step has nothing to undo.
+  const std::string undone = log->undone_step();
+  const bool is_recorded = std::ranges::any_of(changes_, [&](const RunChange& change) {
+    return (!undone.empty() && is_under(change.step, undone)) ||
+           (change.mark != kKeptContentMark && subject.live.is_good);
+  });
+  if (!is_recorded && (log->has_run_commands() || subject.has_unrecorded_changes)) {
+    refuse(subject.missing_code,
+           fmt::format("this run has recorded no change of {}, but its other commands may have "
+                       "changed it. Nothing was rolled back",
+                       subject.name),
+           fmt::format("review it with: {}. To keep {} {}, skip this step with runbook skip. To "
+                       "replace it, first run: {}NUMBER",
+                       subject.history_command, subject.noun, subject.live.number,
+                       subject.rollback_command));
+  }
+}
+
+ObjectRevision RunChanges::choose_target(const RollbackSubject& subject) {
+  if (!call_.has(subject.noun)) {
+    return recorded_target(subject);
+  }
+  ObjectRevision target = named_target(subject, call_.options().at(subject.noun));
+  if (const DeploymentLog* log = call_.deployments()) {
+    restoring_step_ = log->step();
+  }
+  begin_rollback(target);
+  return target;
+}
+
+ObjectRevision RunChanges::recorded_target(const RollbackSubject& subject) {
   const ObjectRevision& live = subject.live;
   for (RunChange& change : changes_) {
     if (change.state == ChangeState::open) {  // its revision is unknown, and so counts as foreign
@@ -269,9 +335,11 @@ std::optional<ObjectRevision> RunChanges::choose_target(const RollbackSubject& s
                                                     : std::optional(ObjectRevision()));
     }
   }
-  if (std::ranges::all_of(changes_, is_without_effect) &&
-      (changes_.empty() || subject.has_unrecorded_changes || !live.is_good)) {
-    return std::nullopt;
+  if (std::ranges::all_of(changes_, is_without_effect)) {
+    require_unchanged(subject);
+    if (changes_.empty()) {
+      return live;
+    }
   }
   settle_rollback(live);
   const std::size_t first = first_to_revert();
@@ -279,10 +347,10 @@ std::optional<ObjectRevision> RunChanges::choose_target(const RollbackSubject& s
   std::optional<ObjectRevision> target = live;
   if (!has_change || !is_target_live(first, live)) {
     const ObjectRevision wanted = has_change ? changes_[first].good : ObjectRevision();
-    target = has_change ? kept_revision(subject, wanted) : target;
+    target = has_change ? subject.find_kept(wanted) : target;
     const bool is_pruned = !target && !wanted.content.empty();
     const std::optional<ObjectRevision> foreign = foreign_revision(first, live);
-    if (foreign && (!is_pruned || subject.has_unrecorded_changes)) {
+    if (foreign && !is_pruned) {
       reject_foreign_revision(subject, *foreign, wanted);
     }
   }
@@ -291,7 +359,7 @@ std::optional<ObjectRevision> RunChanges::choose_target(const RollbackSubject& s
   }
   revert_from(first, *target);
   name_remaining_changes(subject);
-  return target;
+  return *target;
 }
 
 void RunChanges::begin_rollback(const ObjectRevision& target) {
@@ -316,6 +384,7 @@ void RunChanges::finish_rollback() {
       change.state = ChangeState::reverted;
     }
   }
+  restoring_step_.clear();
   save();
 }
 

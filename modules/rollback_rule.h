@@ -1,25 +1,30 @@
 #pragma once
-// Chooses the target of a rollback without a revision, from the changes that the run has recorded.
+// Chooses the target of a rollback, from its option or the changes that the run has recorded.
 // helm, kubectl and nomad share this rule; docs/deployment-patterns.md states it for users.
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/base/json.h"
 #include "engine/io/task.h"
 #include "engine/module/module.h"
 
 namespace runbook::tool {
+
+/// The content of a stopped job's version, or of an uninstalled release's revision.
+inline constexpr const char* kNothingRunning = "stopped";
 
 /// A revision of a Helm release or a workload, or a version of a Nomad job.
 struct ObjectRevision {
   std::int64_t number = 0;
   std::string content{};  ///< a digest that restarts and scaling do not alter; empty: no revision
   std::string exact{};    ///< a digest of everything that a rollback restores
-  bool is_good = false;   ///< as far as the tool knows, it was deployed successfully
+  bool is_good = false;   ///< it has run, and the tool's status does not show that it failed
 };
 
 /// An attempt of the run to change an object.
@@ -32,23 +37,33 @@ struct RunChange {
   ObjectRevision good{};   ///< the last good revision before it
   ObjectRevision left{};   ///< the revision that it has created, if that is known
   State state = State::open;
+  Json detail = nullptr;  ///< for the module's rollback; stored in plain text
 
   /// Ends an open change. nullopt: it has created no revision.
   void close(std::optional<ObjectRevision> created);
 };
+
+/// Returns an open change of an object with this history, oldest first. The history may start at
+/// its last good revision.
+RunChange change_after(const std::vector<ObjectRevision>& history);
 
 /// The object of a rollback.
 struct RollbackSubject {
   std::string name;  ///< "deployment/web"
   std::string noun;  ///< "revision" or "version"; also the name of the option
   ObjectRevision live;
-  /// The oldest first. Only those that are the `good` revision of a change are needed.
+  /// The oldest first. It needs only the revisions that the call's option can select: that with its
+  /// number, those back to the previous release, or else the `good` revision of each change.
   std::vector<ObjectRevision> kept{};
-  bool has_unrecorded_changes = false;  ///< the run may also have changed it in another way
+  bool has_unrecorded_changes = false;  ///< another module's call has changed it in this run
   Code conflict_code;
   Code missing_code;
   std::string history_command;
   std::string rollback_command;  ///< lacks only the target's number at its end
+
+  /// Finds a revision by its content: a rollback gives that a new number, which may outlive the
+  /// old.
+  std::optional<ObjectRevision> find_kept(const ObjectRevision& wanted) const;
 };
 
 /// The run's changes of one object. It is empty, and records nothing, outside a real run.
@@ -68,16 +83,19 @@ class RunChanges {
   /// then reverts no other step's change. REQUIRES: not in a probe.
   Task<void> note_without_effect(ObjectRevision live);
 
-  /// Returns the revision to restore: `subject.live` if there is nothing to do, and nullopt if the
-  /// tool's default applies. Throws Error(missing_code) if the target does not exist, and
-  /// Error(conflict_code) if someone else has deployed. Only in prepare.
-  std::optional<ObjectRevision> choose_target(const RollbackSubject& subject);
-  /// Records a rollback to a revision that choose_target() has not chosen. Only in prepare.
+  /// Returns the revision to restore, or `subject.live` if there is nothing to do. The changes that
+  /// it reverts then have the state `reverting`. Throws Error(missing_code) if the target is
+  /// unknown or gone, and Error(conflict_code) if someone else has deployed. Only in prepare.
+  ObjectRevision choose_target(const RollbackSubject& subject);
   void begin_rollback(const ObjectRevision& target);
-  /// Records that the rollback has succeeded.
+  /// Records that the target is serving.
   void finish_rollback();
 
  private:
+  ObjectRevision named_target(const RollbackSubject& subject, const Json& wanted) const;
+  ObjectRevision recorded_target(const RollbackSubject& subject);
+  /// Throws unless the run can tell that it has not changed the object.
+  void require_unchanged(const RollbackSubject& subject) const;
   void settle_rollback(const ObjectRevision& live);
   /// Returns the index of the earliest change to revert, or the size of the list if there is none.
   std::size_t first_to_revert() const;
@@ -92,8 +110,14 @@ class RunChanges {
   Call& call_;
   std::string id_;
   std::vector<RunChange> changes_;
-  ObjectRevision restored_;  ///< the target of the latest rollback
+  ObjectRevision restored_;     ///< the target of the latest rollback
+  std::string restoring_step_;  ///< has named that target, and has not finished the rollback
 };
+
+/// Declares the option by which a rollback names its target.
+Option target_option(std::string_view noun);
+/// Returns whether the call asks for the previous release.
+bool wants_previous(const Call& call, const std::string& noun);
 
 /// Tells the operator that a rollback leaves the object at this revision.
 void announce_no_rollback(Call& call, const std::string& name, const char* noun,

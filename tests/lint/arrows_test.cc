@@ -201,6 +201,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/input_text.h",
                                      "modules/interruption.h",
                                      "modules/rollback_rule.h",
+                                     "modules/content_check.h",
                                      "engine/store/shared_store.h",
                                      "engine/step/masked_diff.h",
                                      "modules/diff_option.h",

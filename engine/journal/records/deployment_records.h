@@ -32,6 +32,15 @@ struct DeploymentStatus {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DeploymentStatus, owners, first, last, open_step, open_change)
 
+/// Places the run's commands in relation to its changes of deployments. Only the first command
+/// after each change writes it.
+struct CommandMark {
+  Sequence sequence = 0;    ///< the journal's last event when that command began
+  bool is_current = false;  ///< no change has finished since
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CommandMark, sequence, is_current)
+
+inline constexpr RunRecord<CommandMark> kCommandMark{"later sources", "command mark"};
 inline constexpr ScopedRecord<ContentChange> kContentChange{"changed", "content "};
 inline constexpr RunRecord<DeploymentStatus> kDeploymentStatus{"later sources", "deployment "};
 

@@ -265,6 +265,7 @@ Task<Intent> EffectCalls::prepare(AskedPtr asked, bool begun_before, std::string
   call.set_failed_intents(
       [&] { return failed_intents(session_, asked->scope.attempt->path, asked->primitive.name); });
   call.begin(asked->primitive, net_check(asked->primitive), leases_);
+  co_await call.record_if_command(asked->primitive);
   call.set_begun_before(begun_before || asked->has_failed);
   const Digest own = sha256(name);
   call.set_own_bytes({own.begin(), own.end()});

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cctype>
 #include <cstddef>
 
@@ -69,6 +70,15 @@ void refuse_reference(const SecretVault& vault, const std::string& key, const Js
 /// A module's call names its context, or has a handle that checks the target.
 bool is_plain_command(const Call& call) {
   return (call.has("argv") || call.has("script")) && !call.has("context");
+}
+
+/// Returns whether the primitive runs a command or a tool whose changes its module does not report.
+bool runs_command(const Primitive& primitive) {
+  const Module& module = *primitive.module;
+  const auto reports = [](const Function& function) { return function.read_back != nullptr; };
+  return primitive.function->role == CallRole::command ||
+         (!module.tools.empty() &&
+          (primitive.function->name == "run" || std::ranges::none_of(module.functions, reports)));
 }
 
 }  // namespace
@@ -170,6 +180,13 @@ void LiveCall::begin(const Primitive& primitive, NetCheck check, Leases& leases)
   const bool has_effect = declared_effect(*primitive.function, options()) != Effect::read;
   if (has_effect || primitive.module->name == "process" || !primitive.module->tools.empty()) {
     running_ = session_.inputs.begin_running_call(has_effect);
+  }
+}
+
+Task<void> LiveCall::record_if_command(const Primitive& primitive) {
+  if (!is_dry_run() && runs_command(primitive) &&
+      declared_effect(*primitive.function, options()) != Effect::read) {
+    co_await record_command(session_);
   }
 }
 

@@ -34,6 +34,8 @@ class LiveCall final : public Call, public PaymentHistory {
   void set_leases(Leases& leases) { holder_ = &leases; }
   /// Does both for a real call of this primitive, which may change files until it is destroyed.
   void begin(const Primitive& primitive, NetCheck check, Leases& leases);
+  /// Records that the run executes a command with a side effect, if this call is one.
+  Task<void> record_if_command(const Primitive& primitive);
   /// Sets what failed_intents() asks.
   void set_failed_intents(std::function<std::vector<Json>()> read) { failed_ = std::move(read); }
   std::vector<Json> failed_intents() const override {

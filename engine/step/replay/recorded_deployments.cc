@@ -19,6 +19,7 @@ namespace {
 
 using records::ContentChange;
 using records::DeploymentStatus;
+using records::kCommandMark;
 using records::kContentChange;
 using records::kDeploymentStatus;
 
@@ -62,6 +63,9 @@ class JournalDeploymentLog final : public DeploymentLog {
       record_unchanged(step, key, std::move(change), status);
     }
     session_.journal.append(kDeploymentStatus.event(status, key));
+    if (const auto mark = kCommandMark.find(session_.state()); mark && mark->is_current) {
+      session_.journal.append(kCommandMark.event({mark->sequence, false}));
+    }
   }
 
   Task<void> withdraw(std::vector<std::string> ids) override {
@@ -78,6 +82,16 @@ class JournalDeploymentLog final : public DeploymentLog {
   bool has_deployments() const override {
     return std::ranges::any_of(kDeploymentStatus.all(session_.state()),
                                [](const auto& entry) { return entry.second.last != 0; });
+  }
+
+  std::string expected_content(const std::string& id) const override {
+    const std::string key = key_of(id);
+    const DeploymentStatus status = status_of_key(key);
+    const auto mark = kCommandMark.find(session_.state());
+    if (status.last == 0 || !status.open_step.empty() || (mark && mark->sequence > status.last)) {
+      return "";
+    }
+    return last_change(key, status).value_or(ContentChange()).after;
   }
 
   Json revisions(const std::string& id) const override {
@@ -107,6 +121,16 @@ class JournalDeploymentLog final : public DeploymentLog {
       }
     }
     return "";
+  }
+
+  bool follows_failure() const override {
+    const std::string path = step();
+    const auto is_other = [&path](const auto& failure) { return !is_under(path, failure.first); };
+    return is_ending(path) || std::ranges::any_of(session_.state().handled_failures, is_other);
+  }
+
+  bool has_run_commands() const override {
+    return kCommandMark.exists(session_.state()) || session_.state().old_rules.shows_mentioned_null;
   }
 
  private:
@@ -206,6 +230,14 @@ bool is_deployment_kept(const RunState& state, const DeploymentHistory& history,
 
 std::unique_ptr<DeploymentLog> make_deployment_log(Session& session, const Attempt* attempt) {
   return std::make_unique<JournalDeploymentLog>(session, attempt);
+}
+
+Task<void> record_command(Session& session) {
+  const auto mark = kCommandMark.find(session.state());
+  if (!mark || !mark->is_current) {
+    session.journal.append(kCommandMark.event({session.state().last, true}));
+    co_await session.journal.durable();
+  }
 }
 
 std::vector<DeploymentHistory> kept_deployments(const RunState& state) {

@@ -14,6 +14,9 @@ namespace runbook {
 /// `attempt` is null in a probe. Both must outlive the log.
 std::unique_ptr<DeploymentLog> make_deployment_log(Session& session, const Attempt* attempt);
 
+/// Durably records that the run is about to execute a command, which may change any deployment.
+Task<void> record_command(Session& session);
+
 /// The run's changes of one deployment, one for each step, oldest first. It is never empty. It may
 /// include calls that left the deployment unchanged.
 using DeploymentHistory = std::vector<records::ContentChangeEntry>;

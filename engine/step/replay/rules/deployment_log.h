@@ -42,6 +42,9 @@ class DeploymentLog {
   virtual Task<void> withdraw(std::vector<std::string> ids) = 0;
   /// Returns whether a resume would check any deployment.
   virtual bool has_deployments() const = 0;
+  /// Returns the content that the run's last change has left. It is empty if there is no such
+  /// change, if it is unfinished or withdrawn, or if a command may have replaced it since.
+  virtual std::string expected_content(const std::string& id) const = 0;
 
   // For modules/rollback_rule.h. A rewind discards none of this, because it reverts nothing.
   /// Returns what record_revisions() last recorded for this deployment, or null.
@@ -55,6 +58,11 @@ class DeploymentLog {
   /// Returns the path of the step whose undo function makes the call, or an empty string. REQUIRES:
   /// not in a probe.
   virtual std::string undone_step() const = 0;
+  /// Returns whether the call is part of an undo or a handler, or the recipe has continued after
+  /// the failure of another step. REQUIRES: not in a probe.
+  virtual bool follows_failure() const = 0;
+  /// Returns whether the run may have changed deployments without reporting them.
+  virtual bool has_run_commands() const = 0;
 };
 
 }  // namespace runbook

@@ -1,0 +1,63 @@
+// The option by which a recipe names the target of a rollback.
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "engine/step/replay/rules/deployment_log.h"
+#include "modules/rollback_rule.h"
+
+namespace runbook::tool {
+namespace {
+
+constexpr const char* kPrevious = "previous";
+
+std::optional<ObjectRevision> previous_release(const RollbackSubject& subject) {
+  std::optional<ObjectRevision> match;
+  for (const ObjectRevision& revision : subject.kept) {
+    if (revision.is_good && revision.number < subject.live.number &&
+        revision.content != subject.live.content) {
+      match = revision;
+    }
+  }
+  return match;
+}
+
+}  // namespace
+
+ObjectRevision RunChanges::named_target(const RollbackSubject& subject, const Json& wanted) const {
+  std::optional<ObjectRevision> target;
+  std::string missing = fmt::format("{} {}", subject.noun, wanted.dump());
+  if (wanted.is_number_integer()) {
+    const auto match =
+        std::ranges::find(subject.kept, wanted.get<std::int64_t>(), &ObjectRevision::number);
+    target = match == subject.kept.end() ? target : *match;
+  } else if (wanted != kPrevious) {
+    refuse(Code::option_invalid, fmt::format("the {} option must be a number or 'previous', not {}",
+                                             subject.noun, wanted.dump()));
+  } else if (!restoring_step_.empty() && restoring_step_ == call_.deployments()->step()) {
+    // After an unfinished rollback, the previous release is the one that it was meant to replace.
+    target = restored_.exact == subject.live.exact ? subject.live : subject.find_kept(restored_);
+    missing = fmt::format("{} {}", subject.noun, restored_.number);
+  } else {
+    target = previous_release(subject);
+    missing = fmt::format("earlier working {} with other content", subject.noun);
+  }
+  if (!target) {
+    refuse(subject.missing_code, fmt::format("{} has no {}", subject.name, missing),
+           fmt::format("to list the {}s, run: {}", subject.noun, subject.history_command));
+  }
+  return *target;
+}
+
+Option target_option(std::string_view noun) {
+  return {noun, Type::data, Required::no,
+          "what to restore: a number, or 'previous' for the last earlier release that did not fail "
+          "and whose content differs; default: what was serving before the run's change"};
+}
+
+bool wants_previous(const Call& call, const std::string& noun) {
+  return call.has(noun) && call.options().at(noun) == kPrevious;
+}
+
+}  // namespace runbook::tool
