@@ -1,6 +1,6 @@
 #include "modules/fs/calls.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "engine/base/formats/csv.h"
 #include "engine/base/fs/file.h"
@@ -8,12 +8,12 @@
 #include "engine/base/fs/text_file.h"
 #include "engine/base/id.h"
 #include "engine/base/parse_budget.h"
+#include "engine/base/text/utf8.h"
 #include "engine/module/parse_limit.h"
 #include "engine/store/shared_store.h"
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
 #include "modules/fs/copy.h"
-#include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
 #include "modules/fs/preview.h"
@@ -55,12 +55,16 @@ Json status_of(const files::Overlay* overlay, const std::string& path) {
   return overlay != nullptr ? overlay->stat(path) : files::look(path);
 }
 
-[[noreturn]] void reject_missing_header(Call& call, std::size_t address_column) {
-  refuse(Code::encoding_invalid,
-         fmt::format("{} seems to have no header: column {} of its first row is an address, which "
-                     "fs.csv reads as a column name",
-                     files::described_path(call, "path"), address_column),
-         "add a first row with the column names, such as: address,amount");
+/// Returns the names of files, which can be any bytes, if Lua can receive them all.
+Json recordable_names(Json names, const std::string& directory) {
+  for (const Json& name : names) {
+    if (const auto& text = name.get_ref<const std::string&>(); !is_utf8(text)) {
+      refuse(Code::encoding_invalid,
+             fmt::format("the name of the file {:?} in {} is not valid UTF-8", text, directory),
+             "rename the file, or use fs.glob with a pattern that excludes it");
+    }
+  }
+  return names;
 }
 
 }  // namespace
@@ -97,7 +101,8 @@ Task<Json> exists(Call& call) {
 
 Task<Json> list(Call& call) {
   return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
-    return overlay != nullptr ? Json(overlay->list(path)) : files::list_folder(path);
+    return recordable_names(
+        overlay != nullptr ? Json(overlay->list(path)) : files::list_folder(path), path);
   });
 }
 
@@ -112,22 +117,12 @@ Task<Json> csv(Call& call) {
   if (separator.size() > 1) {
     refuse(Code::option_invalid, "fs.csv: separator must be a single character");
   }
-  const std::string path = call.text("path");
-  const std::size_t limit = parse_limit(call);
-  std::size_t address_column = 0;
-  std::function<Json(const files::Overlay*)> work = [&](const files::Overlay* overlay) {
+  return inspect(call, [path = call.text("path"), limit = parse_limit(call),
+                        separator](const files::Overlay* overlay) {
     const ParseBudget budget(limit, path);
-    const std::string content = clean_text(content_of(overlay, path), path);
-    const char given = separator.empty() ? '\0' : separator.front();
-    Json table = parse_csv(content, path, given);
-    address_column = csv_column_named_by_address(content, path, given);
-    return table;
-  };
-  Json table = co_await inspect(call, std::move(work));
-  if (address_column != 0) {
-    reject_missing_header(call, address_column);
-  }
-  co_return table;
+    return parse_csv(clean_text(content_of(overlay, path), path), path,
+                     separator.empty() ? '\0' : separator.front());
+  });
 }
 
 Task<Json> glob(Call& call) {
@@ -149,7 +144,7 @@ Task<Json> glob(Call& call) {
     for (std::string& path : found) {
       path.insert(0, is_absolute ? root : "");
     }
-    return Json(std::move(found));
+    return recordable_names(std::move(found), root);
   });
 }
 

@@ -71,26 +71,28 @@ Function text_function() {
 }
 
 Function csv_function() {
-  return {.name = "csv",
-          .effect = Effect::read,
-          .summary =
-              "Reads a CSV file, such as a spreadsheet export. The first row contains the column "
-              "names. Empty rows are ignored. A list of Ethereum, IPv4 or email addresses without "
-              "such a row is rejected.",
-          .options = {as_input(path_option("path", "the file")),
-                      {"separator", Type::string, Required::no,
-                       "the cell separator; default: comma, semicolon, | or tab, whichever is most "
-                       "frequent in the first row"},
-                      {"keep", Type::data, Required::no,
-                       "cells to treat as secrets, as { name = \"/json/pointer\" }. For example, "
-                       "/*/password selects the password column. A * in the secret's name is "
-                       "replaced by the row's position"}},
-          .returns = {"table<string, string>[]", "one table per row, keyed by column name"},
-          .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
-                     Code::encoding_invalid, Code::option_invalid, Code::secret_missing,
-                     Code::secret_too_short},
-          .run = fs_calls::csv,
-          .replay = kReadsContent};
+  return {
+      .name = "csv",
+      .effect = Effect::read,
+      .summary =
+          "Reads a CSV file, such as a spreadsheet export. The first row contains the column "
+          "names, and every other row must have as many cells. Empty rows are ignored, and so "
+          "are empty columns without a name. An empty file and a repeated header are errors.",
+      .options = {as_input(path_option("path", "the file")),
+                  {"separator", Type::string, Required::no,
+                   "the cell separator; default: the only one of comma, semicolon, | and tab that "
+                   "fits all rows. Required if the header contains a number or an address, or "
+                   "starts with # or <"},
+                  {"keep", Type::data, Required::no,
+                   "cells to treat as secrets, as { name = \"/json/pointer\" }. For example, "
+                   "/*/password selects the password column. A * in the secret's name is "
+                   "replaced by the row's position"}},
+      .returns = {"table<string, string>[]", "one table per row, keyed by column name"},
+      .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
+                 Code::encoding_invalid, Code::option_invalid, Code::secret_missing,
+                 Code::secret_too_short},
+      .run = fs_calls::csv,
+      .replay = kReadsContent};
 }
 
 Function sha256_function() {
@@ -138,7 +140,7 @@ Function list_function() {
           .summary = "Lists the names in a directory in sorted order, including hidden files.",
           .options = {path_option("path", "the directory")},
           .returns = {"string[]", ""},
-          .errors = {Code::file_not_found, Code::file_unreadable},
+          .errors = {Code::file_not_found, Code::file_unreadable, Code::encoding_invalid},
           .run = fs_calls::list,
           .replay = kUsesPath,
           .listed_patterns = fs_calls::patterns_of_list};
@@ -157,7 +159,7 @@ Function glob_function() {
                 "the directory to search (wildcards in this path are not expanded); "
                 "default: the project root"}},
           .returns = {"string[]", "the matching paths, relative to the root option"},
-          .errors = {Code::file_unreadable, Code::option_invalid},
+          .errors = {Code::file_unreadable, Code::option_invalid, Code::encoding_invalid},
           .run = fs_calls::glob,
           .listed_patterns = fs_calls::patterns_of_glob};
 }

@@ -12,7 +12,6 @@ const lines = (options) => `#process.run { 'cat', 'input.json', decode = 'lines'
 /** The input, Lua that reads it, the result, and a Lua memory limit if the default is too low. */
 const READERS = {
   'fs.csv of 10 columns': { input: () => header(10) + `${'1,'.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.csv 'input.json'`, result: COUNT / 10, memory: '400MB' },
-  'fs.csv of short rows': { input: () => header(50) + '1\n'.repeat(20_000), lua: `#fs.csv 'input.json'`, result: 20_000 },
   'fs.rows': { input: () => `${'1 '.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.rows 'input.json'`, result: COUNT / 10 },
   'yaml.decode': { input: list, lua: `#yaml.decode(fs.read 'input.json')` },
   "decode = 'lines' of a read": { input: () => '1\n'.repeat(COUNT), lua: lines('reads = true') },
@@ -58,7 +57,7 @@ for (const [name, { input, lua, result = COUNT, args = [], memory }] of Object.e
 
 test('data that exceeds the default limit is rejected before it uses 512 MB', async (t) => {
   const { input, lua } = READERS['fs.csv of 10 columns'];
-  await assertRejected(readerProject(t, input().repeat(4), lua), 'run', 'r.lua');
+  await assertRejected(readerProject(t, input() + input().replace(/^.*\n/, '').repeat(3), lua), 'run', 'r.lua');
   await assertRejected(readerProject(t, `- ${list()}`, READERS['yaml.decode'].lua), 'run', 'r.lua');
   const { code, output } = await capped(readerProject(t, `{"data":[${list()},${list()}]}`, '0'), 'run', 'r.lua', '-P', 'input.json');
   assert.equal(code, 2, output);
@@ -68,7 +67,7 @@ test('data that exceeds the default limit is rejected before it uses 512 MB', as
 test('each parser observes the memory limit', async (t) => {
   const items = `[${'"a",'.repeat(150_000)}"a"]`;
   for (const [input, lua] of [
-    ['a,b,c,d,e,f,g,h\n'.repeat(8000), `#fs.csv 'input.json'`],
+    [header(8) + 'a,b,c,d,e,f,g,h\n'.repeat(8000), `#fs.csv 'input.json'`],
     ['a b c d e f g h\n'.repeat(16_000), `#fs.rows 'input.json'`],
     [items, `#json.decode(fs.read 'input.json')`],
     [items, `#yaml.decode(fs.read 'input.json')`],

@@ -63,8 +63,9 @@ TEST_CASE("Texts, rows and tables are the same whichever program saved them", "[
   test.put("nodes.csv", "\xEF\xBB\xBFurl;port\r\nhttps://one;80\r\n;\r\n");
   CHECK(test("csv", {{"path", test.path("nodes.csv")}}) ==
         Json{{{"url", "https://one"}, {"port", "80"}}});
-  CHECK(test("csv", {{"path", test.path("nodes.csv")}, {"separator", ","}}) ==
-        Json{{{"url;port", "https://one;80"}}, {{"url;port", ";"}}});
+  expect_error(Code::encoding_invalid, [&] {
+    test("csv", {{"path", test.path("nodes.csv")}, {"separator", ","}});
+  });
   expect_error(Code::option_invalid, [&] {
     test("csv", {{"path", test.path("nodes.csv")}, {"separator", "::"}});
   });

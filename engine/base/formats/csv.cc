@@ -4,19 +4,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/numbers/hash.h"
 #include "engine/base/parse_budget.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
 
 namespace {
+
+constexpr std::string_view kSeparators = ",;\t|";
 
 struct Row {
   std::size_t line = 1;
@@ -37,41 +38,21 @@ char stated_separator(std::string_view& text) {
   return separator;
 }
 
-/// What the first line that has any has most of, outside quotes.
-char likely_separator(std::string_view text) {
-  constexpr std::string_view kKnown = ",;\t|";
-  std::array<std::size_t, kKnown.size()> counts{};
-  bool in_quotes = false;
-  for (const char c : text) {
-    in_quotes = in_quotes != (c == '"');
-    const std::size_t known = kKnown.find(c);
-    if (!in_quotes && known != std::string_view::npos) {
-      ++counts[known];
-    }
-    if (!in_quotes && c == '\n' && *std::ranges::max_element(counts) > 0) {
-      break;
-    }
-  }
-  return kKnown[static_cast<std::size_t>(std::ranges::max_element(counts) - counts.begin())];
-}
-
 class Rows {
  public:
-  Rows(std::string_view text, std::string_view what, char separator)
-      : text_(text), what_(what), separator_(separator) {}
+  /// Each character of `separators` ends a cell.
+  Rows(std::string_view text, std::string_view what, std::string_view separators)
+      : text_(text), what_(what), cell_ends_(std::string(separators) + '\n') {}
 
-  /// The next one that is not empty; without cells at the end.
+  /// Returns the next row that is not empty. At the end, the row has no cells.
   Row next() {
     while (at_ < text_.size()) {
       Row row{.line = line_};
       do {
         row.cells.push_back(cell());
-      } while (at_ < text_.size() && text_[at_++] == separator_);
+      } while (at_ < text_.size() && text_[at_++] != '\n');
       ++line_;
-      const auto has_text = [](const std::string& cell) { return !cell.empty(); };
-      const auto last = std::find_if(row.cells.rbegin(), row.cells.rend(), has_text);
-      row.cells.erase(last.base(), row.cells.end());
-      if (!row.cells.empty()) {
+      if (!std::ranges::all_of(row.cells, &std::string::empty)) {
         return row;
       }
     }
@@ -79,9 +60,12 @@ class Rows {
   }
 
  private:
+  std::size_t cell_end() const {
+    return std::min(text_.find_first_of(cell_ends_, at_), text_.size());
+  }
+
   std::string cell() {
-    const std::size_t end =
-        std::min(text_.find_first_of(std::string{separator_, '\n'}, at_), text_.size());
+    const std::size_t end = cell_end();
     const std::string_view plain = trimmed(text_.substr(at_, end - at_));
     if (!plain.starts_with('"')) {
       at_ = end;
@@ -97,8 +81,7 @@ class Rows {
     std::string value;
     for (; at_ < text_.size(); ++at_) {
       if (text_[at_] == '"' && text_.substr(at_ + 1, 1) != "\"") {
-        const std::size_t end =
-            std::min(text_.find_first_of(std::string{separator_, '\n'}, at_), text_.size());
+        const std::size_t end = cell_end();
         if (!trimmed(text_.substr(at_ + 1, end - at_ - 1)).empty()) {
           refuse_row(what_, line_, "unexpected text after a closing quote");
         }
@@ -114,83 +97,165 @@ class Rows {
 
   std::string_view text_;
   std::string_view what_;
-  char separator_;
+  std::string cell_ends_;
   std::size_t at_ = 0;
   std::size_t line_ = 1;
 };
 
-void check_names(const Row& names, std::string_view what) {
-  for (auto name = names.cells.begin(); name != names.cells.end(); ++name) {
-    if (name->empty()) {
-      refuse_row(what, names.line,
-                 fmt::format("column {} has no name", name - names.cells.begin() + 1),
-                 "the first row must contain the column names: remove any lines above it");
+/// How a file reads with certain separators.
+struct Layout {
+  std::string_view separators;
+  std::size_t columns = 0;
+  std::optional<Error> problem{};  ///< of the first row that does not fit the header
+};
+
+Layout layout_with(std::string_view text, std::string_view what, std::string_view separators) {
+  Layout layout{separators};
+  Rows rows(text, what, separators);
+  try {
+    layout.columns = rows.next().cells.size();
+    for (Row row = rows.next(); !row.cells.empty(); row = rows.next()) {
+      if (row.cells.size() != layout.columns) {
+        refuse_row(what, row.line,
+                   fmt::format("the row has {} cell{}, but the header has {}", row.cells.size(),
+                               row.cells.size() == 1 ? "" : "s", layout.columns),
+                   "the first row must name all columns, and every row needs one cell for each. "
+                   "Quote a cell that contains the separator, or set the option separator");
+      }
     }
-    if (std::find(names.cells.begin(), name, *name) != name) {
+  } catch (const Error& error) {
+    layout.problem = error;
+  }
+  return layout;
+}
+
+/// Returns the only layout of several columns that fits. Without one, returns the layout that
+/// explains the header best, which may be a single column.
+Layout detect_layout(std::string_view text, std::string_view what) {
+  std::optional<Layout> fitting;
+  std::optional<Layout> widest;
+  for (std::size_t i = 0; i < kSeparators.size(); ++i) {
+    const Layout layout = layout_with(text, what, kSeparators.substr(i, 1));
+    if (layout.columns < 2) {
+      continue;
+    }
+    if (!layout.problem && fitting) {
+      refuse(Code::encoding_invalid,
+             fmt::format("{}: the separator could be {:?} or {:?}", what, fitting->separators,
+                         layout.separators),
+             fmt::format("set the option separator, as in separator = {:?}", layout.separators));
+    }
+    if (!layout.problem) {
+      fitting = layout;
+    } else if (!widest || layout.columns > widest->columns) {
+      widest = layout;
+    }
+  }
+  if (fitting) {
+    return *fitting;
+  }
+  return widest ? *widest : layout_with(text, what, kSeparators);
+}
+
+/// Also true of dates, IPv4 addresses and their ranges, and 0x followed by hex digits.
+bool is_numeric_cell(std::string_view cell) {
+  const bool is_hex = cell.starts_with("0x");
+  return cell.find_first_of("0123456789") != std::string_view::npos &&
+         cell.find_first_not_of(is_hex ? "0123456789abcdefABCDEF" : "0123456789+-.,:/ ",
+                                is_hex ? 2 : 0) == std::string_view::npos;
+}
+
+/// A URL, an email address, HOST:PORT, or an IPv6 address or range.
+bool is_network_address(const std::string& cell) {
+  const std::size_t colon = cell.rfind(':');
+  const bool is_one_word = cell.find(' ') == std::string::npos;
+  const bool has_port = colon != std::string::npos && is_numeric_cell(cell.substr(colon + 1));
+  const bool is_email = cell.find('.', cell.find('@', 1)) != std::string::npos;
+  in6_addr address{};
+  return cell.find("://") != std::string::npos || (is_one_word && (has_port || is_email)) ||
+         inet_pton(AF_INET6, cell.substr(0, cell.find('/')).c_str(), &address) == 1;
+}
+
+/// Messages do not quote the row, because it may contain a password.
+void check_is_header(const Row& names, std::string_view what) {
+  const std::string hint =
+      "start the file with a row of column names, such as: host,port. If this row is the header, "
+      "set the option separator";
+  const std::string& first = names.cells.front();
+  if (first.size() > 1 && (first.starts_with('#') || first.starts_with('<'))) {
+    refuse_row(what, names.line, "expected a header, but found a comment or markup", hint);
+  }
+  for (std::size_t i = 0; i < names.cells.size(); ++i) {
+    if (is_numeric_cell(names.cells[i]) || is_network_address(names.cells[i])) {
+      refuse_row(what, names.line,
+                 fmt::format("expected a header, but cell {} is a number or an address", i + 1),
+                 hint);
+    }
+  }
+}
+
+void check_names(const Row& names, std::string_view what) {
+  if (names.cells.size() == 1 && names.cells[0].find_first_of(kSeparators) != std::string::npos) {
+    refuse_row(what, names.line, "the header is a single cell that contains a separator",
+               "correct the option separator, or remove the quotes around the row");
+  }
+  for (auto name = names.cells.begin(); name != names.cells.end(); ++name) {
+    if (!name->empty() && std::find(names.cells.begin(), name, *name) != name) {
       refuse_row(what, names.line, fmt::format("two columns are named {}", *name));
     }
   }
 }
 
-Rows csv_rows(std::string_view text, std::string_view what, char separator) {
-  const char stated = stated_separator(text);
-  if (separator == '\0') {
-    separator = stated != '\0' ? stated : likely_separator(text);
-  }
-  return {text, what, separator};
+/// Joined files can have a byte-order mark before each header.
+bool repeats_header(const Row& row, const Row& names) {
+  return (row.cells[0] == names.cells[0] || row.cells[0] == "\xEF\xBB\xBF" + names.cells[0]) &&
+         std::equal(row.cells.begin() + 1, row.cells.end(), names.cells.begin() + 1);
 }
 
-bool is_address_cell(const std::string& cell) {
-  constexpr std::size_t kEthereumLength = 42;
-  if (cell.size() == kEthereumLength && cell.starts_with("0x") &&
-      std::all_of(cell.begin() + 2, cell.end(), is_hex_digit)) {
-    return true;
+Json row_as_object(Row row, const Row& names, std::string_view what) {
+  if (repeats_header(row, names)) {
+    refuse_row(what, row.line, "the header is repeated", "remove this row");
   }
-  const std::size_t at = cell.find('@');
-  if (at != 0 && at != std::string::npos) {
-    return cell.find('.', at) != std::string::npos && cell.find(' ') == std::string::npos;
+  if (row.cells[0].starts_with("<<<<<<< ")) {
+    refuse_row(what, row.line, "found a merge conflict marker", "resolve the conflict");
   }
-  in_addr address{};
-  return inet_pton(AF_INET, cell.c_str(), &address) == 1;
+  Json entry = Json::object();
+  ParseBudget::charge_value(entry);
+  for (std::size_t i = 0; i < names.cells.size(); ++i) {
+    if (!names.cells[i].empty()) {
+      ParseBudget::charge_key(names.cells[i]);
+      ParseBudget::charge_value(entry[names.cells[i]] = std::move(row.cells[i]));
+    } else if (!row.cells[i].empty()) {
+      refuse_row(what, row.line, fmt::format("column {} has a value, but no name", i + 1),
+                 "the first row must contain the column names: remove any lines above it");
+    }
+  }
+  return entry;
 }
 
 }  // namespace
 
-std::size_t csv_column_named_by_address(std::string_view text, std::string_view what,
-                                        char separator) {
-  Rows rows = csv_rows(text, what, separator);
-  const std::vector<std::string> names = rows.next().cells;
-  const std::vector<std::string> below = rows.next().cells;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    if (is_address_cell(names[i]) &&
-        (below.empty() || (i < below.size() && is_address_cell(below[i])))) {
-      return i + 1;
-    }
-  }
-  return 0;
-}
-
 Json parse_csv(std::string_view text, std::string_view what, char separator) {
-  Rows rows = csv_rows(text, what, separator);
+  const char stated = stated_separator(text);
+  const char known = separator != '\0' ? separator : stated;
+  const Layout layout =
+      known != '\0' ? layout_with(text, what, {&known, 1}) : detect_layout(text, what);
+  Rows rows(text, what, layout.separators);
   const Row names = rows.next();
+  if (names.cells.empty()) {
+    refuse(Code::encoding_invalid, fmt::format("{} is empty", what),
+           "check what wrote the file. A table without rows still needs its header");
+  }
+  if (separator == '\0') {
+    check_is_header(names, what);
+  }
   check_names(names, what);
+  if (layout.problem) {
+    throw Error(*layout.problem);
+  }
   Json table = Json::array();
   for (Row row = rows.next(); !row.cells.empty(); row = rows.next()) {
-    if (row.cells.size() > names.cells.size()) {
-      refuse_row(what, row.line,
-                 fmt::format("the row has {} cells, but the header has {} columns",
-                             row.cells.size(), names.cells.size()),
-                 "the first row must name all columns; quote any cell that contains the separator");
-    }
-    Json& entry = table.emplace_back(Json::object());
-    ParseBudget::charge_value(entry);
-    row.cells.resize(names.cells.size());
-    for (std::size_t i = 0; i < names.cells.size(); ++i) {
-      Json& cell = entry[names.cells[i]];
-      cell = std::move(row.cells[i]);
-      ParseBudget::charge_key(names.cells[i]);
-      ParseBudget::charge_value(cell);
-    }
+    table.push_back(row_as_object(std::move(row), names, what));
   }
   return table;
 }
