@@ -166,21 +166,24 @@ std::string shown_name(const EnvValue& value) {
 std::string shell_difference(const EnvValue& value) {
   const std::string& text = value.value;
   if (value.quote != '\0' && text.find(value.quote) != kNone) {
-    return "contains the kind of quote that encloses it, which is kept, as is any backslash; "
-           "enclose it in the other kind";
+    return "contains the kind of quote that encloses it: write one pair of quotes around the whole "
+           "value, of a kind that it does not contain, or use a JSON or YAML file";
   }
   if (value.quote == '\'') {
     return {};
   }
+  const std::string_view literally =
+      text.find('\'') == kNone ? "put it in single quotes" : "use a JSON or YAML file";
   if (const std::string_view substitution = substitution_in(text); !substitution.empty()) {
     return fmt::format(
-        "contains {}, which is not expanded; to expand it, export the variable in a shell. If it "
-        "is meant literally, put the value in single quotes",
-        substitution);
+        "contains {}, which is not expanded: write the value in full. If it is meant literally, {}",
+        substitution, literally);
   }
   if (value.quote == '"' ? has_pair(text, '\\', "abfnrtv0\\$`\n") : text.find('\\') != kNone) {
-    return "contains a backslash, which is kept and escapes nothing; for a newline, break the line "
-           "inside quotes. If it is meant literally, put the value in single quotes";
+    return fmt::format(
+        "contains a backslash, which escapes nothing: for a newline, break the line inside quotes. "
+        "If it is meant literally, {}",
+        literally);
   }
   return {};
 }

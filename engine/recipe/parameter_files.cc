@@ -13,6 +13,7 @@
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 namespace {
@@ -128,6 +129,11 @@ ParameterFile read_parameter_file(const GivenFile& file, EnvRules rules) {
         "has the unsupported extension {}: use .json, .yaml, .yml, .toml or an env file", ending));
   }
   std::string text = text_of(file);
+  if (trimmed(text).empty()) {
+    refuse_file(
+        "is empty: check the command that wrote it. To set no parameter, write a comment, or {} in "
+        "JSON");
+  }
   ParameterFile parsed = read_by_ending(file, text, rules);
   parsed.name = file.name();
   parsed.content = std::move(text);
@@ -138,21 +144,16 @@ WrittenValue FileValue::written() const {
   return file->is_env ? WrittenValue{.line = env->line} : file->find_written(file->content, key);
 }
 
-std::string FileValue::defect() const {
+std::string FileValue::defect(EnvRules rules) const {
   if (has_ciphertext(file->is_env ? Json(env->value) : file->data.value(key, Json()))) {
     return fmt::format("is still encrypted with SOPS: pass the output of sops --decrypt {}",
                        shell_word(file->name));
   }
-  return file->is_env && env->is_unclosed
-             ? "starts with a quote that does not close at its end: correct the quotes"
-             : "";
-}
-
-std::string FileValue::shell_notice() const {
-  const std::string difference = file->is_env ? shell_difference(*env) : "";
-  return difference.empty()
-             ? ""
-             : fmt::format("{}:{}: the value of {} {}", file->name, env->line, key, difference);
+  if (!file->is_env || rules != EnvRules::today) {
+    return {};
+  }
+  return env->is_unclosed ? "starts with a quote that does not close at its end: correct the quotes"
+                          : shell_difference(*env);
 }
 
 }  // namespace runbook

@@ -26,8 +26,8 @@ struct ParameterFile {
 };
 
 /// Reads the file by its extension. With an unknown one, or none, it is an env file, and so is a
-/// .toml file by the rules of the first release. Throws Error(parameters_invalid) if it cannot be
-/// read, and for .jsonc and .json5. The error never quotes the file, which may contain secrets.
+/// .toml file by the rules of the first release. Throws Error(parameters_invalid) if it is empty or
+/// unreadable, and for .jsonc and .json5. The error never quotes the file, which may have secrets.
 ParameterFile read_parameter_file(const GivenFile& file, EnvRules rules = EnvRules::today);
 
 /// One value of a parameter file, which must outlive it. No text that it returns quotes the value.
@@ -37,10 +37,9 @@ struct FileValue {
   const EnvValue* env = nullptr;  ///< its entry of ParameterFile::text, if it has one
 
   WrittenValue written() const;
-  /// Returns why the value cannot be what its author meant, such as ciphertext; empty if it can.
-  std::string defect() const;
-  /// Returns a notice if a shell or Docker Compose would read the value differently; else empty.
-  std::string shell_notice() const;
+  /// Returns why the value may not be what its author meant, such as ciphertext, or syntax that a
+  /// shell would expand. Empty if there is no such reason.
+  std::string defect(EnvRules rules) const;
 };
 
 }  // namespace runbook

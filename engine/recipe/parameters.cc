@@ -314,17 +314,6 @@ class Check {
     return reading;
   }
 
-  bool accept_file_value(const Parameter& parameter, const ParameterCandidate& candidate) {
-    if (const std::string defect = candidate.origin.defect(); !defect.empty()) {
-      add_problem(parameter.name, problem_with_source(defect, candidate));
-      return false;
-    }
-    if (std::string notice = candidate.origin.shell_notice(); !notice.empty()) {
-      checked_.notices.push_back(std::move(notice));
-    }
-    return true;
-  }
-
   void settle(const Parameter& parameter) {
     if (!is_set(parameter.name)) {
       if (parameter.required && !is_set(parameter.unless) && !is_incomplete_ &&
@@ -335,7 +324,10 @@ class Check {
       return;
     }
     const ParameterCandidate& candidate = candidates_.at(parameter.name);
-    if (candidate.origin.file != nullptr && !accept_file_value(parameter, candidate)) {
+    const std::string defect =
+        candidate.origin.file != nullptr ? candidate.origin.defect(given_.rules) : "";
+    if (!defect.empty()) {
+      add_problem(parameter.name, problem_with_source(defect, candidate));
       return;
     }
     ParameterReading reading = read_candidate(parameter, candidate, given_.rules);

@@ -123,7 +123,7 @@ test('values that are not used are neither rejected nor reported', async (t) => 
   assert.deepEqual(saved(), { a: '1', b: '2' });
 });
 
-test('shell syntax in an env file is reported, and stays in the value', async (t) => {
+test('shell syntax in an env file is an error, unless it is in single quotes', async (t) => {
   const rows = [
     ['${OTHER}', /contains \$\{…\}, which is not expanded/],
     ['$OTHER', /contains a \$ reference/],
@@ -135,16 +135,53 @@ test('shell syntax in an env file is reported, and stays in the value', async (t
     ['two\\ words', /contains a backslash/],
     [`'it'\\''s-secret'`, /contains the kind of quote that encloses it/],
     ['"say \\"hi\\""', /contains the kind of quote that encloses it/],
-    ...[`'$2b$10$\\n\${a}'`, `"it's"`, '"C:\\keys"', 'costs-5$', '{"a":1}', 'a=b&c=d'].map((value) => [value]),
+    ['"a","b"', /contains the kind of quote that encloses it/],
+    [`"it's $5"`, /meant literally, use a JSON or YAML file/],
   ];
   const project = new Project(t);
-  const saved = recipe(project, rows.map((_, index) => `v${index} = param.string {}`).join(', '));
-  project.write('.env', rows.map(([value], index) => `v${index}=${value}\n`).join(''));
-  const output = await project.exits(0, 'run', 'r.lua', '-P', '.env');
-  for (const [index, [value, note]] of rows.entries()) {
-    const line = output.split('\n').find((text) => text.includes(`.env:${index + 1}: the value of v${index} `));
-    assert.match(line ?? '', note ?? /^$/, value);
-    assert.equal(saved()[`v${index}`], value.replace(/^(['"])(.*)\1$/, '$2'));
+  const write = (values) => {
+    project.write('.env', values.map((value, index) => `v${index}=${value}\n`).join(''));
+    return recipe(project, values.map((_, index) => `v${index} = param.string {}`).join(', '));
+  };
+  write(rows.map(([value]) => value));
+  const output = await runWith(project, 2, '.env');
+  for (const [index, [value, problem]] of rows.entries()) {
+    assert.match(output.match(new RegExp(` v${index} .*?\\(file .env, line ${index + 1}\\)`))?.[0] ?? output, problem, value);
+  }
+  assert.match(output, /put it in single quotes/);
+  assert.doesNotMatch(output, /OTHER|pass show|secret/);
+
+  const literal = [`'$2b$10$\\n\${a}'`, `"it's"`, '"C:\\keys"', 'costs-5$', '{"a":1}', 'a=b&c=d'];
+  const saved = write(literal);
+  assert.doesNotMatch(await runWith(project, 0, '.env'), /note:|warning:/);
+  assert.deepEqual(Object.values(saved()), literal.map((value) => value.replace(/^(['"])(.*)\1$/, '$2')));
+});
+
+test('an empty file is an error, but a file of comments is not', async (t) => {
+  const project = new Project(t);
+  const saved = recipe(project, 'tag = param.string { default = "v1" }');
+  for (const [file, content] of [['p.env', ''], ['p.env', '\ufeff\r\n'], ['p.yaml', '\n'], ['p.toml', ''], ['p.json', '']]) {
+    project.write(file, content);
+    assert.match(await runWith(project, 2, file), new RegExp(`RB0103.*${file} is empty`));
+  }
+  assert.ok(!project.exists('saved.json'));
+  for (const [file, content] of [['p.env', '# tag=v2\n'], ['p.yaml', '# tag: v2\n'], ['p.toml', '# none'], ['p.json', '{}']]) {
+    project.write(file, content);
+    await runWith(project, 0, file);
+    assert.deepEqual(saved(), { tag: 'v1' });
+  }
+});
+
+test('a byte-order mark, CRLF, UTF-16 and empty lines do not change the values', async (t) => {
+  const project = new Project(t);
+  const saved = recipe(project, 'city = param.string {}, price = param.string {}');
+  const files = { 'p.env': 'city=Zürich\nprice=1,5\n', 'p.yaml': 'city: Zürich\nprice: 1,5\n', 'p.toml': 'city = "Zürich"\nprice = "1,5"\n' };
+  for (const [file, clean] of Object.entries(files)) {
+    for (const encoding of ['utf8', 'utf16le']) {
+      project.write(file, Buffer.from(`\ufeff\r\n${clean.replaceAll('\n', '\r\n\r\n')}`, encoding));
+      await runWith(project, 0, file);
+      assert.deepEqual(saved(), { city: 'Zürich', price: '1,5' });
+    }
   }
 });
 
