@@ -169,7 +169,6 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   if (!options.retry_failed) {
     session.held_failures = held_failures(journal.state());
   }
-  http.warn = [this](const std::string& text) { session.warn("http_request", text); };
   host.answers = options.call_answers;
   host.shared_store = journal.shared_store();
   if (host.shared_store != nullptr) {

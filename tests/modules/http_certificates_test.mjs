@@ -8,9 +8,9 @@ import { test } from 'node:test';
 import { Project, runbook } from '../support/project.mjs';
 
 const UNUSABLE = {
-  'missing.pem': /warning: ignoring SSL_CERT_FILE: .*missing.pem/,
-  'r.lua': /warning: ignoring SSL_CERT_FILE: r.lua contains no PEM certificate/,
-  'malformed.pem': /warning: ignoring SSL_CERT_FILE=malformed.pem: a certificate is malformed/,
+  'missing.pem': /RB0703.*SSL_CERT_FILE was ignored: .*missing.pem/,
+  'r.lua': /RB0703.*SSL_CERT_FILE was ignored: r.lua contains no PEM certificate/,
+  'malformed.pem': /RB0703.*SSL_CERT_FILE=malformed.pem was ignored: a certificate is malformed/,
 };
 
 /** Starts a JSON-RPC server whose self-signed certificate is NAME.pem. */
@@ -55,12 +55,12 @@ test('both variables apply, and ca_file replaces them', async (t) => {
   await project.exits(0, 'run', 'r.lua');
 });
 
-test('an unusable bundle causes a warning, and an empty variable does not', async (t) => {
+test('a TLS error names an unusable bundle, but not an empty variable', async (t) => {
   const project = await prepare(t, { CURL_CA_BUNDLE: '' }, 'http.get(one)');
-  for (const [file, warning] of Object.entries(UNUSABLE)) {
+  for (const [file, cause] of Object.entries(UNUSABLE)) {
     project.env.SSL_CERT_FILE = file;
     const output = await project.exits(1, 'run', 'r.lua', '--fresh');
-    assert.match(output, warning);
+    assert.match(output.replace(/\s+/g, ' '), cause);
     assert.doesNotMatch(output, /CURL_CA_BUNDLE/);
   }
 });
@@ -84,7 +84,6 @@ for (const [malformed, valid] of [['SSL_CERT_FILE', 'CURL_CA_BUNDLE'], ['CURL_CA
   test(`${valid} applies beside a malformed ${malformed}, also to concurrent requests`, async (t) => {
     const project = await prepare(t, { [malformed]: 'malformed.pem', [valid]: 'one.pem' },
       "each('get', { 'a', 'b', 'c' }, { jobs = 3 }, function() http.get(one) end)");
-    const output = await project.exits(0, 'run', 'r.lua');
-    assert.ok(output.includes(`ignoring ${malformed}=malformed.pem`) && !output.includes(valid), output);
+    assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
   });
 }

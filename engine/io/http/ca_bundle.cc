@@ -27,7 +27,7 @@ bool is_valid_pem(const std::string& text) {
 
 }  // namespace
 
-CaBundle::CaBundle(std::function<void(const std::string&)> warn) : warn_(std::move(warn)) {
+CaBundle::CaBundle() {
   read_variable("CURL_CA_BUNDLE");
   read_variable("SSL_CERT_FILE");
   join_sources();
@@ -58,11 +58,11 @@ void CaBundle::read_variable(const char* name) {
   try {
     content = read_file(file);
   } catch (const Error& error) {
-    warn_(fmt::format("ignoring {}: {}", name, error.message));
+    ignored_ += fmt::format("; {} was ignored: {}", name, error.message);
     return;
   }
   if (content.find("CERTIFICATE-----") == std::string::npos) {
-    warn_(fmt::format("ignoring {}: {} contains no PEM certificate", name, file));
+    ignored_ += fmt::format("; {} was ignored: {} contains no PEM certificate", name, file);
     return;
   }
   sources_.push_back({fmt::format("{}={}", name, file), std::move(content)});
@@ -76,7 +76,7 @@ void CaBundle::discard_malformed(const std::string& rejected) {
   const bool is_cause_unknown = std::ranges::all_of(sources_, is_valid_pem, &Source::certificates);
   for (Source& source : std::exchange(sources_, {})) {
     if (is_cause_unknown || !is_valid_pem(source.certificates)) {
-      warn_(fmt::format("ignoring {}: a certificate is malformed", source.name));
+      ignored_ += fmt::format("; {} was ignored: a certificate is malformed", source.name);
     } else {
       sources_.push_back(std::move(source));
     }

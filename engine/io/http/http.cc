@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <optional>
 
-#include "engine/base/log.h"
 #include "engine/base/session_masking.h"
 #include "engine/io/http/ca_bundle.h"
 #include "engine/io/http/http_curl.h"
@@ -167,23 +166,28 @@ struct HttpClient::Impl {
   std::unique_ptr<CaBundle> ca_bundle{};  // read on first use
 
   /// Gives the prepared transfer the environment's bundle. Returns its path; empty if none applies.
-  std::string add_certificates(HttpTransfer& transfer, const HttpRequest& request,
-                               const std::function<void(const std::string&)>& on_warning) {
+  std::string add_certificates(HttpTransfer& transfer, const HttpRequest& request) {
     if (!transfer.is_tls() || !request.ca_file.empty()) {
       return {};
     }
     if (!ca_bundle) {
-      ca_bundle = std::make_unique<CaBundle>(on_warning);
+      ca_bundle = std::make_unique<CaBundle>();
     }
     if (!ca_bundle->path().empty()) {
       transfer.set_ca_bundle(ca_bundle->path());
     }
     return ca_bundle->path();
   }
+
+  /// A bundle only adds certificates, so an unusable one matters only if verification fails.
+  void explain_tls_failure(Error& error, const HttpRequest& request) const {
+    if (error.code == Code::http_tls && request.ca_file.empty() && ca_bundle) {
+      error.message += ca_bundle->ignored();
+    }
+  }
 };
 
-HttpClient::HttpClient(Loop& loop)
-    : warn(log_warning), impl_(std::make_unique<Impl>(Impl{loop, nullptr})) {}
+HttpClient::HttpClient(Loop& loop) : impl_(std::make_unique<Impl>(Impl{loop, nullptr})) {}
 
 HttpClient::~HttpClient() {
   if (impl_->multi) {
@@ -203,7 +207,7 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
   const auto started = clock.steady();
   for (int redirects = 0;;) {
     lease.transfer().prepare(request, request.timeout - since(clock, started));
-    const std::string bundle = impl_->add_certificates(lease.transfer(), request, warn);
+    const std::string bundle = impl_->add_certificates(lease.transfer(), request);
     if (ends_request(*cancel, request)) {
       throw Cancelled(cancel->reason());
     }
@@ -226,7 +230,8 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
     HttpResponse response;
     try {
       response = lease.transfer().finish(request);
-    } catch (const Error& error) {
+    } catch (Error& error) {
+      impl_->explain_tls_failure(error, request);
       log.write("failed: " + error.message);
       throw;
     }

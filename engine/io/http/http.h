@@ -97,8 +97,6 @@ class HttpClient {
 
   /// Set in a dry run. JsonRpcClient then rejects every method that sends or changes something.
   bool is_dry_run = false;
-  /// Reports an unusable CA bundle in the environment. Default: the debug log.
-  std::function<void(const std::string& text)> warn;
 
  private:
   struct Impl;
