@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/json_exchange.h"
 #include "engine/base/parse_budget.h"
@@ -99,7 +100,8 @@ std::string without_quote(std::string reason, std::string_view read) {
 /// of more than 64 bits stays its digits instead of becoming a rounded float.
 class Builder {
  public:
-  Builder(std::string_view text, std::size_t deepest) : text_(text), deepest_(deepest) {}
+  Builder(std::string_view text, std::size_t deepest, bool is_verbatim = false)
+      : text_(text), deepest_(deepest), is_verbatim_(is_verbatim) {}
 
   bool is_at_depth_limit() const { return open_.size() == deepest_; }
 
@@ -109,7 +111,7 @@ class Builder {
   bool number_unsigned(Json::number_unsigned_t value) { return add(value); }
   bool number_float(Json::number_float_t value, const std::string& digits) {
     const bool whole = digits.find_first_not_of("-0123456789") == std::string::npos;
-    return whole ? add(digits) : add(value);
+    return whole ? add(is_verbatim_ ? verbatim_scalar(digits) : Json(digits)) : add(value);
   }
   bool string(std::string& value) { return add(std::move(value)); }
   bool binary(Json::binary_t&) { return false; }  // JSON text has none
@@ -192,6 +194,7 @@ class Builder {
 
   std::string_view text_;
   std::size_t deepest_;
+  bool is_verbatim_;
   Json root_;
   std::vector<Json*> open_;  ///< parents stay put while a child is open: only it grows
   std::string key_;
@@ -292,6 +295,12 @@ Json RawJson::parse() const {
 
 Json parse_json(std::string_view text, std::string_view what) {
   Builder builder(text, kDeepest);
+  Json::sax_parse(text, &builder);
+  return builder.result(what);
+}
+
+Json parse_verbatim_json(std::string_view text, std::string_view what) {
+  Builder builder(text, kDeepest, true);
   Json::sax_parse(text, &builder);
   return builder.result(what);
 }

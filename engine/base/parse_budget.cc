@@ -43,6 +43,8 @@ void ParseBudget::charge_value(const Json& value) {
   if (value.is_string()) {
     bytes += sizeof(std::string) + kAllocationOverhead +
              string_heap_bytes(value.get_ref<const std::string&>());
+  } else if (value.is_binary()) {
+    bytes += sizeof(Json::binary_t) + 2 * kAllocationOverhead + value.get_binary().size();
   } else if (value.is_structured()) {
     bytes += sizeof(Json::object_t) + kAllocationOverhead;
   }

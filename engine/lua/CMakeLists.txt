@@ -4,14 +4,14 @@ runbook_library(runbook_sandbox HOT
           loader.cc markers.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
           sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
           globals/global_names.cc
-  COLD_SOURCES call_hints.cc failed_frame.cc habits.cc local_slots.cc shown_value.cc signatures.cc value_hints.cc
+  COLD_SOURCES call_hints.cc failed_frame.cc habits.cc local_slots.cc shown_value.cc signatures.cc value_hints.cc verbatim_fields.cc
   LINK runbook_module runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
 runbook_warnings(compile_lua)
 runbook_library(runbook_lua HOT
   SOURCES scheduler.cc calls/file_recorder.cc calls/adapter.cc calls/arguments.cc calls/effect_calls.cc
-    calls/secrets/escaped_secrets.cc calls/call_stack.cc calls/incomplete_outputs.cc calls/stream_options.cc calls/secrets/live_credentials.cc
+    calls/secrets/escaped_secrets.cc calls/call_stack.cc calls/stream_options.cc calls/secrets/live_credentials.cc
     calls/live_call.cc calls/secrets/made_secrets.cc calls/outcome.cc calls/secrets/outside.cc calls/passing.cc calls/permissions.cc
     calls/call_inputs.cc calls/primitive.cc calls/live_call_output.cc calls/output_feed.cc
     calls/call_description.cc calls/traced_calls.cc globals/globals.cc globals/step_arguments.cc

@@ -2,8 +2,11 @@
 
 #include <string_view>
 
+#include "engine/base/error.h"
 #include "engine/lua/environment.h"
+#include "engine/lua/error_value.h"
 #include "engine/lua/markers.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
 
@@ -28,7 +31,23 @@ bool shows_nulls(lua_State* L) {
   return !run_hides_them;
 }
 
+/// A result can explain, in its table `unreadable_fields`, why a null field has no value.
+void reject_unreadable_field(lua_State* L) {
+  lua_pushliteral(L, "unreadable_fields");
+  lua_rawget(L, 1);
+  if (lua_istable(L, -1)) {
+    lua_pushvalue(L, 2);
+    lua_rawget(L, -2);
+    if (lua_type(L, -1) == LUA_TSTRING && are_output_reads_checked(L)) {
+      refuse(Code::output_incomplete, lua_tostring(L, -1),
+             "use the response's raw body: result.body, or result.base64 if it is not UTF-8 text");
+    }
+  }
+  lua_settop(L, 2);
+}
+
 int read(lua_State* L) {
+  reject_unreadable_field(L);
   push_absent_field(L);
   return 1;
 }
@@ -52,7 +71,7 @@ void register_nulls(lua_State* L) {
   push_slot(L, kNullsMetatable);
   lua_pushcfunction(L, assign);
   lua_setfield(L, -2, "__newindex");
-  lua_pushcfunction(L, read);
+  lua_pushcfunction(L, guarded<read>);
   lua_setfield(L, -2, "__index");
   lua_pop(L, 1);
 }

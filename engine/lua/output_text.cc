@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <array>
+#include <string>
 #include <string_view>
 
 #include <lua.hpp>
@@ -21,7 +22,7 @@ constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
 constexpr int kUseFlagIndex = 1;  // in the table with the watched fields
 
 char watched_key = 0;     // of the table with the watched fields, in a result
-char listener_key = 0;    // in the registry
+char suspended_key = 0;   // in the registry: the flag of check_output_reads()
 char uncaptured_key = 0;  // in the registry: the results of interactive commands, as weak keys
 
 void push_raw_field(lua_State* L, int table, const char* name) {
@@ -103,6 +104,22 @@ std::string flag_of_stdout(lua_State* L, int result, int table) {
   return {};
 }
 
+/// Returns the same for stderr. A result has one flag for both streams.
+std::string flag_of_stderr(lua_State* L, int result, int table) {
+  const std::string of_stdout = flag_of_stdout(L, result, table);
+  if (of_stdout == kUncaptured) {
+    return kUncaptured;
+  }
+  // The streams have the same limit, so a much shorter one has not reached it.
+  const std::string_view err = raw_string_field(L, table, "stderr");
+  if (has_raw_flag(L, table, "truncated") &&
+      (of_stdout != "truncated" || err.size() > raw_string_field(L, table, "stdout").size() / 2)) {
+    return "truncated";
+  }
+  const bool has_replacement = err.find(kReplacement) != std::string_view::npos;
+  return has_raw_flag(L, table, "replaced") && has_replacement ? "replaced" : "";
+}
+
 void move_watched_fields(lua_State* L, int from, int to) {
   for (const char* name : kWatchedFields) {
     lua_pushstring(L, name);
@@ -153,33 +170,57 @@ bool has_exact_value(lua_State* L, int fields, const std::string& flag) {
   return flag == "replaced" && !value.empty() && value.find(kReplacement) == std::string_view::npos;
 }
 
-void report_access(lua_State* L, int result, int fields, std::string_view key) {
-  lua_pushlightuserdata(L, &listener_key);
-  lua_rawget(L, LUA_REGISTRYINDEX);
-  auto* listener = static_cast<OutputListener*>(lua_touserdata(L, -1));
-  lua_pop(L, 1);
-  const std::string flag = flag_of_stdout(L, result, fields);
-  if (listener == nullptr || flag.empty() || !is_indexed_by_project(L)) {
+/// Notes the test of a flag in the result itself, so that a step can return it with the result.
+void accept_loss(lua_State* L, int result, int fields, std::string_view key) {
+  for (const char* flag : {"truncated", "replaced"}) {
+    if ((key == flag || key == "stdout_state") && has_raw_flag(L, fields, flag)) {
+      lua_pushfstring(L, "%s_accepted", flag);
+      lua_pushboolean(L, 1);
+      lua_rawset(L, result);
+    }
+  }
+}
+
+[[noreturn]] void reject_incomplete_stream(const std::string& flag, bool is_stderr) {
+  if (flag == kUncaptured) {
+    refuse(Code::output_incomplete,
+           "the output of a command with interactive = true is not captured, so it is always empty",
+           "redirect it to a file in the command, and use fs.read");
+  }
+  const bool is_truncated = flag == "truncated";
+  refuse(Code::output_incomplete,
+         fmt::format("the recipe reads {} that {}", is_stderr ? "stderr" : "stdout",
+                     is_truncated ? "was truncated" : "is not UTF-8 text, so bytes were replaced"),
+         fmt::format("{} and use that file instead{}. To accept the loss, test result.{} first",
+                     is_stderr ? "redirect that command's stderr to a file,"
+                               : "give that command stdout_file = PATH",
+                     is_truncated ? ", or set reads = true (64 MiB) if it only reads" : "", flag));
+}
+
+void check_access(lua_State* L, int result, int fields, std::string_view key) {
+  if (key == "truncated" || key == "replaced" || key == "stdout_state") {
+    if (is_indexed_by_project(L)) {
+      accept_loss(L, result, fields, key);
+    }
     return;
   }
-  const bool reads_stdout =
-      key == "stdout" || key == "text" || (key == "stderr" && flag == kUncaptured);
-  if (flag == "redirected") {
-    if (reads_stdout) {
-      refuse(Code::output_incomplete,
-             fmt::format("the result has no {}, because stdout_file received the output", key),
-             "remove this use of the result, or read the file; then runbook resume");
-    }
-  } else if (key == flag || key == "stdout_state") {
-    listener->flag_tested(trimmed_stdout(L, fields));
-  } else if (reads_stdout || (key == "value" && !has_exact_value(L, fields, flag))) {
-    // The listener hashes the output, which a loop must not repeat.
-    if (!has_raw_flag(L, fields, "was_read")) {
-      listener->stdout_read(trimmed_stdout(L, fields), flag, where(L));
-    }
-    lua_pushboolean(L, 1);
-    lua_setfield(L, fields, "was_read");
+  const bool is_stderr = key == "stderr";
+  if (!is_stderr && key != "stdout" && key != "text" && key != "value") {
+    return;
   }
+  const std::string flag =
+      is_stderr ? flag_of_stderr(L, result, fields) : flag_of_stdout(L, result, fields);
+  if (flag.empty() || !are_output_reads_checked(L) || !is_indexed_by_project(L) ||
+      has_raw_flag(L, result, (flag + "_accepted").c_str()) ||
+      (key == "value" && (flag == "redirected" || has_exact_value(L, fields, flag)))) {
+    return;
+  }
+  if (flag == "redirected") {
+    refuse(Code::output_incomplete,
+           fmt::format("the result has no {}, because stdout_file received the output", key),
+           "remove this use of the result, or read the file; then runbook resume");
+  }
+  reject_incomplete_stream(flag, is_stderr);
 }
 
 int output_index(lua_State* L) {
@@ -190,7 +231,7 @@ int output_index(lua_State* L) {
     if (key == "stdout" || key == "text" || key == "value") {
       note_stdout_use(L, 1);
     }
-    report_access(L, 1, fields, key);
+    check_access(L, 1, fields, key);
     push_raw_field(L, fields, key.data());
     if (!lua_isnil(L, -1)) {
       return 1;
@@ -222,16 +263,24 @@ int output_newindex(lua_State* L) {
 
 }  // namespace
 
-void set_output_listener(lua_State* L, OutputListener* listener) {
-  lua_pushlightuserdata(L, &listener_key);
-  lua_pushlightuserdata(L, listener);
+void check_output_reads(lua_State* L, bool* is_suspended) {
+  lua_pushlightuserdata(L, &suspended_key);
+  lua_pushlightuserdata(L, is_suspended);
   lua_rawset(L, LUA_REGISTRYINDEX);
+}
+
+bool are_output_reads_checked(lua_State* L) {
+  lua_pushlightuserdata(L, &suspended_key);
+  lua_rawget(L, LUA_REGISTRYINDEX);
+  const auto* is_suspended = static_cast<const bool*>(lua_touserdata(L, -1));
+  lua_pop(L, 1);
+  return is_suspended != nullptr && !*is_suspended;
 }
 
 void watch_output(lua_State* L, int index) {
   index = absolute(L, index);
   hide_uncaptured_state(L, index);
-  if (!flag_of_stdout(L, index, index).empty()) {
+  if (!flag_of_stdout(L, index, index).empty() || !flag_of_stderr(L, index, index).empty()) {
     start_watching(L, index);
   }
 }

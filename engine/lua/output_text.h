@@ -2,11 +2,9 @@
 // The result of a command in Lua. Its field `text` is stdout without the last newline, like `$(…)`
 // in a shell. It is computed on access, and so neither recorded nor listed.
 //
-// If stdout is incomplete, or a view needs to know of its use, the result is *watched*: the streams
-// and the flags are moved out of the table, so that __index sees which of them the recipe reads.
-
-#include <string>
-#include <string_view>
+// If a stream is incomplete, or a view needs to know of the use of stdout, the result is *watched*:
+// the streams and the flags are moved out of the table, so that __index sees which of them the
+// recipe reads. Reading an incomplete stream fails, unless the recipe has tested the result's flag.
 
 struct lua_State;
 
@@ -15,20 +13,12 @@ namespace runbook::lua {
 /// The `stdout_state` of an interactive command. watch_output() removes it from the result.
 inline constexpr const char* kUncaptured = "uncaptured";
 
-/// Receives the recipe's accesses to watched results. `text` is the result's field of that name.
-class OutputListener {
- public:
-  virtual ~OutputListener() = default;
-  /// `flag` is "truncated", "replaced" or "uncaptured", and `site` is "file:line".
-  virtual void stdout_read(std::string_view text, const std::string& flag,
-                           const std::string& site) = 0;
-  virtual void flag_tested(std::string_view text) = 0;
-};
+/// Makes reading an incomplete stream an error, except while `*is_suspended` is true. The flag must
+/// live until it is replaced. Null turns the check off.
+void check_output_reads(lua_State* L, bool* is_suspended);
+bool are_output_reads_checked(lua_State* L);
 
-/// `listener` may be null. It must live until it is replaced.
-void set_output_listener(lua_State* L, OutputListener* listener);
-
-/// Watches the command result at `index` if its stdout is incomplete.
+/// Watches the command result at `index` if one of its streams is incomplete.
 void watch_output(lua_State* L, int index);
 /// Puts all fields back into the table at `index`, for raw access. Returns whether it was watched.
 bool unwatch_output(lua_State* L, int index);

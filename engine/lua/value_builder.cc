@@ -5,12 +5,14 @@
 #include <cstdint>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
 #include "engine/lua/unknown.h"
+#include "engine/lua/verbatim_fields.h"
 
 namespace runbook::lua {
 namespace {
@@ -62,8 +64,10 @@ void ValueBuilder::walk(const Json& value) {
     case Json::value_t::number_float:
       number_float(value.get<double>(), ".");
       break;
-    case Json::value_t::null:
     case Json::value_t::binary:
+      add_verbatim(verbatim_text(value));
+      break;
+    case Json::value_t::null:
     case Json::value_t::discarded:
       null();
       break;
@@ -95,21 +99,21 @@ bool ValueBuilder::boolean(bool value) {
 
 bool ValueBuilder::number_integer(std::int64_t value) {
   if (value < -kLargestInteger || value > kLargestInteger) {
-    push_view(L_, std::to_string(value));
+    add_verbatim(std::to_string(value));
   } else {
     lua_pushnumber(L_, static_cast<lua_Number>(value));
+    add();
   }
-  add();
   return true;
 }
 
 bool ValueBuilder::number_unsigned(std::uint64_t value) {
   if (value > std::uint64_t{kLargestInteger}) {
-    push_view(L_, std::to_string(value));
+    add_verbatim(std::to_string(value));
   } else {
     lua_pushnumber(L_, static_cast<lua_Number>(value));
+    add();
   }
-  add();
   return true;
 }
 
@@ -229,6 +233,16 @@ void ValueBuilder::open(Kind kind, std::size_t size) {
     lua_createtable(L_, kind == Kind::array ? room : 0, kind == Kind::array ? 0 : room);
   }
   open_.push_back({.kind = kind});
+}
+
+// Only pure functions return the plain form. A recorded value must encode as it did in earlier
+// sessions, because the text may be an argument of a once call.
+void ValueBuilder::add_verbatim(std::string_view text) {
+  push_view(L_, text);
+  if (form_ == Form::plain && !open_.empty()) {
+    note_verbatim_field(L_, open_.back().kind == Kind::array);
+  }
+  add();
 }
 
 void ValueBuilder::add() {

@@ -50,6 +50,7 @@ class ValueBuilder {
   };
   void open(Kind kind, std::size_t size);
   void push_stored_bigint(const std::string& text);
+  void add_verbatim(std::string_view text);
   void add();  ///< puts the value on top into what is open
   [[noreturn]] void refuse(const std::string& why);
 

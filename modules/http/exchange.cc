@@ -73,30 +73,64 @@ bool says_json(const HttpResponse& response) {
   return media == "application/json" || media.ends_with("+json");
 }
 
-/// The body as data. It may not be what was hoped for, but the request was carried out.
-Json decode(Call& call, const std::string& what, const HttpResponse& response, Decode how) {
-  if (how == Decode::text || (how == Decode::if_json && !says_json(response))) {
-    return nullptr;
+/// Replaces a gzip or deflate body with its content. Returns false if that is not possible.
+bool decompress_body(HttpResponse& response, std::size_t max_bytes) {
+  constexpr std::size_t kPiece = 4096;  // expands to 4 MiB at most
+  Decompressor decompressor;
+  std::string content;
+  const auto append = [&content](std::string_view bytes) { content += bytes; };
+  for (std::size_t at = 0; at < response.body.size(); at += kPiece) {
+    if (!decompressor.write(std::string_view(response.body).substr(at, kPiece), append) ||
+        content.size() > max_bytes) {
+      return false;
+    }
+  }
+  if (decompressor.is_complete()) {
+    response.body = std::move(content);
+  }
+  return decompressor.is_complete();
+}
+
+/// Returns why the body is not text, or else why it is not JSON. It never quotes the body.
+std::string body_problem(const HttpResponse& response, const std::string& compression) {
+  if (!compression.empty()) {
+    return fmt::format("the response body has Content-Encoding: {}, and was not decompressed",
+                       compression);
+  }
+  if (!is_utf8(response.body)) {
+    return "the response body is not valid UTF-8";
+  }
+  try {
+    parse_json(response.body, "the response body is not valid JSON");
+  } catch (const Error& error) {
+    return error.message;
+  }
+  return {};
+}
+
+/// Adds `body` and `value`. The request was carried out, so a body that is not what it claims to be
+/// fails only when the recipe reads it, unless the call requires JSON.
+void add_body(Json& result, HttpResponse& response, Decode how, std::size_t max_bytes) {
+  const bool is_json = how == Decode::json || (how == Decode::if_json && says_json(response) &&
+                                               !trimmed(response.body).empty());
+  std::string compression = response.body.empty() ? "" : compression_of(response);
+  if (is_json && !compression.empty() && decompress_body(response, max_bytes)) {
+    compression.clear();
+  }
+  if (is_utf8(response.body)) {
+    result["body"] = response.body;
+  } else {
+    result["base64"] = to_base64(response.body);
+    result["unreadable_fields"]["body"] = body_problem(response, compression);
+  }
+  if (!is_json) {
+    return;
   }
   if (std::optional<Json> value = try_parse_json(response.body)) {
-    return std::move(*value);
+    result["value"] = std::move(*value);
+  } else {
+    result["unreadable_fields"]["value"] = body_problem(response, compression);
   }
-  const std::string compression = response.body.empty() ? "" : compression_of(response);
-  const std::string problem =
-      compression.empty()
-          ? what + ": the response body is not valid JSON"
-          : fmt::format("{}: the server sent Content-Encoding: {}, so the body was not decoded",
-                        what, compression);
-  const std::string hint = "to read it, use http.download with decompress = true";
-  if (how == Decode::if_json) {
-    if (!compression.empty()) {
-      call.warn("compressed_response", fmt::format("{}, and value is nil; {}", problem, hint));
-    }
-    return nullptr;
-  }
-  Error error = compression.empty() ? Error(Code::json_invalid, problem)
-                                    : Error(Code::json_invalid, problem, hint);
-  throw error.with_effect(EffectDone::done);
 }
 
 /// Lets the eth module tell transactions that the run removed from those that the chain lost, as
@@ -114,10 +148,22 @@ void note_chain_reset(Call& call, const HttpResponse& response) {
   }
 }
 
+/// HTTP has traditionally used Latin-1 for header values.
+std::string header_text(const std::string& value) {
+  if (is_utf8(value)) {
+    return value;
+  }
+  std::string text;
+  for (const char byte : value) {
+    append_utf8(text, static_cast<unsigned char>(byte));
+  }
+  return text;
+}
+
 Json headers_of(const HttpResponse& response) {
   Json headers = Json::object();
   for (const auto& [name, value] : response.headers) {
-    const std::string text = is_utf8(value) ? value : body_excerpt(value);
+    const std::string text = header_text(value);
     const auto [entry, is_new] = headers.emplace(name, text);
     if (!is_new) {
       *entry = entry->get<std::string>() + ", " + text;
@@ -137,7 +183,8 @@ Task<Json> exchange(Call& call, std::string method) {
     request.headers.emplace_back("Accept-Encoding", "identity");
   }
   request.may_go_to = [&call](const std::string& url) { call.check_net(url); };
-  const HttpResponse response = co_await call.host().http.send(std::move(request), call.cancel());
+  const std::size_t max_bytes = request.max_bytes;
+  HttpResponse response = co_await call.host().http.send(std::move(request), call.cancel());
   call.log(Stream::err, fmt::format("{}: {}, {} bytes, {} ms", what, response.status,
                                     response.body.size(), response.duration.count()));
   if (!is_expected(response.status, expected)) {
@@ -148,15 +195,12 @@ Task<Json> exchange(Call& call, std::string method) {
                  {"headers", headers_of(response)},
                  {"value", nullptr},
                  {"ms", response.duration.count()}};
-  if (is_utf8(response.body)) {
-    result["body"] = response.body;
-  } else {
-    result["base64"] = to_base64(response.body);
-  }
-  try {
-    result["value"] = decode(call, what, response, how);
-  } catch (const Error& error) {  // what keep asks for may stand anywhere in the body
-    throw Unusable(error, call.keeps() ? Json{{"status", response.status}} : std::move(result));
+  add_body(result, response, how, max_bytes);
+  const std::string problem = string_field(result.value("unreadable_fields", Json()), "value");
+  if (how == Decode::json && !problem.empty()) {
+    // The secret that `keep` selects may be anywhere in the body.
+    throw Unusable(Error(Code::json_invalid, fmt::format("{}: {}", what, problem)),
+                   call.keeps() ? Json{{"status", response.status}} : std::move(result));
   }
   co_return result;
 }

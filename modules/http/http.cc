@@ -137,9 +137,13 @@ Result response() {
   return table_with(
       {{"status", "integer"},
        {"headers", "table<string, string>", "response headers, with lowercase names"},
-       {"body", "string?", "the response body; nil if it is not UTF-8"},
+       {"body", "string?", "the response body; reading it fails if it is not UTF-8"},
        {"base64", "string?", "the response body as base64, if it is not UTF-8"},
-       {"value", "any", "the decoded body, or nil; JSON null fields read as nil (see json.decode)"},
+       {"value", "any",
+        "the decoded body; nil if it is empty or its type is not JSON. Reading it fails if the "
+        "JSON "
+        "is invalid. Null fields read as nil (see json.decode)"},
+       {"unreadable_fields", "table<string, string>?", "why body or value cannot be read"},
        {"ms", "integer", "duration in milliseconds"}});
 }
 

@@ -1,7 +1,7 @@
 // YAML text and values.
 
 #include "engine/base/formats/text_edit.h"
-#include "engine/base/formats/yaml_reader.h"
+#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/formats/yaml_writer.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
@@ -23,11 +23,11 @@ Json encode_all(Call& call) {
 }
 
 Json decode(Call& call) {
-  return parse_yaml(call.text("text"), call.text_or("name", "text"));
+  return parse_verbatim_yaml(call.text("text"), call.text_or("name", "text"));
 }
 
 Json decode_all(Call& call) {
-  return parse_yaml_documents(call.text("text"), call.text_or("name", "text"));
+  return parse_verbatim_yaml_documents(call.text("text"), call.text_or("name", "text"));
 }
 
 Json set_yaml_value(Call& call) {
@@ -47,7 +47,8 @@ const Option kName{"name", Type::string, Required::no, "name of the input, used 
 std::vector<Function> writers() {
   return {{.name = "encode",
            .summary =
-               "Encodes a value as one YAML document. Strings other than plain words are quoted.",
+               "Encodes a value as one YAML document. Strings other than plain words are quoted, "
+               "unless `decode` has read them without quotes into the same field.",
            .options = {positional({"value", Type::data, Required::yes,
                                    "any value that can be recorded in the journal"})},
            .returns = {"string", "YAML text"},

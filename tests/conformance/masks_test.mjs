@@ -76,7 +76,8 @@ test('a mask that an earlier session has read is rejected', async (t) => {
 
 test('a file and stdin reject a mask that the run has read, unless the recipe replaces it', async (t) => {
   const read = "local text = require('json').encode(k:get 'configmap/app')";
-  for (const write of ["require('fs').write('copy', text)", "require('process').sh { 'cat >copy', stdin = text }"]) {
+  for (const write of ["require('fs').write('copy', text)", "require('process').sh { 'cat >copy', stdin = text }",
+    "require('process').run { 'cat', stdin = text, reads = true, stdout_file = 'copy' }"]) {
     const project = projectFor(t, inStep(`${read} ${write}`));
     project.write('live.json', JSON.stringify({ kind: 'ConfigMap', metadata: { name: 'app' }, data: { password: 'correct-horse' } }));
     for (const command of ['plan', 'run']) assert.match(await project.exits(1, command, 'r.lua'), /RB1323[^]*received the text \(redacted\)/);
@@ -85,6 +86,16 @@ test('a file and stdin reject a mask that the run has read, unless the recipe re
     await project.exits(0, 'resume');
     assert.match(project.read('copy'), /"password": ?"\*\*\*"/);
   }
+});
+
+test('a Secret is not deleted after a backup that has only its masks', async (t) => {
+  const project = projectFor(t, `${CLUSTER}
+    step('back up', function() require('fs').write('db.json', require('json').encode(k:get 'secret/db')) end)
+    step('remove', function() k:delete 'secret/db' end)`);
+  project.write('live.json', JSON.stringify({ kind: 'Secret', metadata: { name: 'db' }, data: { password: btoa('correct-horse') } }));
+  project.write('bin/kubectl', project.read('bin/kubectl').replace('configmap/app', 'secret/db'), 0o755);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /RB1323/);
+  assert.deepEqual([project.exists('db.json'), project.lines('commands')], [false, []]);
 });
 
 test('a file accepts the literal text of a run that has read no mask', async (t) => {

@@ -90,15 +90,44 @@ test('a Hardhat task streams its stdout, and a prompt in it is still an error', 
   assert.equal(await project.sh('grep -rl CONTENT .runbook || :'), '');
 });
 
-for (const [returned, used] of [['.stdout', ''], ['', '.stdout']]) {
-  test(`replaced output is recognized after a finished step has returned result${returned}`, async (t) => {
-    const project = create(t, `local dump = step('dump', function() return process.sh [[${BINARY}]]${returned} end)
-      ${inStep(`process.run { 'tee', 'out', stdin = dump${used} }`)}`);
-    assert.match(await run(project, 1), /RB0617/);
-    assert.match(await project.exits(1, 'resume'), /RB0617/);
+test('replaced output cannot be read after a finished step has returned its result', async (t) => {
+  const project = create(t, `local dump = step('dump', function() return process.sh [[${BINARY}]] end)
+    ${inStep(`process.run { 'tee', 'out', stdin = dump.stdout }`)}`);
+  assert.match(await run(project, 1), /RB0617/);
+  assert.match(await project.exits(1, 'resume'), /RB0617/);
+  assert.ok(!project.exists('out'));
+});
+
+const LATIN_1 = String.raw`printf 'caf\351 = 1\n'`;
+for (const [name, read, problem] of [
+  ['Latin-1 stdout that is edited', `process.sh [[${LATIN_1}]].stdout:gsub('1', '2')`, /stdout that is not UTF-8/],
+  ['Latin-1 lines', `process.sh { [[${LATIN_1}]], decode = 'lines' }.value[1]`, /stdout that is not UTF-8/],
+  ['Latin-1 stderr', `process.sh [[${LATIN_1} >&2]].stderr`, /stderr that is not UTF-8/],
+  ['truncated stderr', `tostring(process.sh [[${LONG} >&2; echo ERROR >&2]].stderr:find 'ERROR')`, /stderr that was truncated/],
+  ['stderr that is truncated like stdout', `process.sh [[${LONG}; ${LONG} >&2]].stderr`, /stderr that was truncated/],
+  ['truncated stderr of ssh', `ssh.sh { [[${LONG} >&2]], host = 'db' }.stderr`, /stderr that was truncated/],
+  ['Latin-1 stdout after a test of the other flag', `(function(r) return r.truncated or r.text:upper() end)(process.sh [[${LATIN_1}]])`, /not UTF-8/],
+]) {
+  test(`reading ${name} fails`, async (t) => {
+    const project = create(t, inStep(`fs.write('out', (${read}))`));
+    assert.match(await run(project, 1), new RegExp(`RB0617[^]*${problem.source}`));
     assert.ok(!project.exists('out'));
   });
 }
+
+test('the complete stream of a result can be read, and a tested flag survives a resume', async (t) => {
+  const project = create(t, `local results = step('run', function()
+      local long, latin = process.sh [[${LONG} >&2]], process.sh [[${LATIN_1}]]
+      assert(long.truncated and #long.stderr == 2 ^ 20 and latin.replaced)
+      assert(process.sh [[${LONG}; echo why >&2]].stderr .. process.sh [[${LATIN_1}; echo why >&2]].stderr == 'why\\nwhy\\n')
+      return { latin = latin }
+    end)
+    ${inStep(`fs.write('out', results.latin.text .. fs.read 'online')`)}`);
+  assert.doesNotMatch(await run(project, 1), /RB0617|warning/);
+  project.write('online', '');
+  assert.doesNotMatch(await project.exits(0, 'resume'), /warning/);
+  assert.equal(project.read('out'), 'caf\ufffd = 1');
+});
 
 test('only an untested read of truncated stdout fails', async (t) => {
   const project = create(t, inStep(`process.sh [[${LONG}]]

@@ -2,6 +2,7 @@
 #include <string>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/formats/yaml_writer.h"
 #include "tests/fuzz/target.h"
@@ -16,6 +17,10 @@ extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t siz
   }
   for (const runbook::Json& document : documents) {
     check(runbook::parse_yaml(runbook::dump_yaml(document), "written") == document);
+  }
+  const std::string text(data, data + size);
+  for (const runbook::Json& document : runbook::parse_verbatim_yaml_documents(text, "input")) {
+    check(runbook::parse_verbatim_yaml(runbook::dump_yaml(document), "written") == document);
   }
   return 0;
 }

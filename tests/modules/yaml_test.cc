@@ -7,7 +7,7 @@ using namespace runbook;
 
 TEST_CASE("yaml.decode reads one document, decode_all several", "[yaml]") {
   const PrimitiveTest test;
-  CHECK(test.call(yaml_module(), "decode", {{"text", "on: no\n"}}) == Json{{"on", "no"}});
+  CHECK(test.call(yaml_module(), "decode", {{"text", "on: 'no'\n"}}) == Json{{"on", "no"}});
   const std::string two = "a: 1\n---\nb: 2\n";
   CHECK(test.call(yaml_module(), "decode_all", {{"text", two}}) ==
         Json::array({{{"a", 1}}, {{"b", 2}}}));

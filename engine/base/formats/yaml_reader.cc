@@ -15,6 +15,7 @@
 #include <yaml-cpp/parser.h>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/formats/yaml_input.h"
 #include "engine/base/formats/yaml_question_marks.h"
 #include "engine/base/formats/yaml_quote.h"
@@ -59,8 +60,9 @@ struct AnchoredNode {
 class Reader final : public YAML::EventHandler {
  public:
   /// The first `added` bytes of the text are not part of the input.
-  Reader(std::string_view text, std::size_t added, std::string_view what, YamlRules rules)
-      : text_(text), added_(added), what_(what), rules_(rules) {}
+  Reader(std::string_view text, std::size_t added, std::string_view what, YamlRules rules,
+         bool is_verbatim)
+      : text_(text), added_(added), what_(what), rules_(rules), is_verbatim_(is_verbatim) {}
 
   std::vector<Json> take_documents() { return std::move(documents_); }
   std::size_t count() const { return documents_.size(); }
@@ -94,10 +96,11 @@ class Reader final : public YAML::EventHandler {
       add(mark, found->second.value, found->second.size, 0);
       return;
     }
-    if (!found->second.value.is_string()) {
+    const Json& key = found->second.value;
+    if (!key.is_string() && !key.is_binary()) {
       refuse(mark, "an alias used as a key must refer to a string");
     }
-    set_key(mark, found->second.value.get<std::string>());
+    set_key(mark, key.is_string() ? key.get<std::string>() : verbatim_text(key));
   }
 
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -264,7 +267,8 @@ class Reader final : public YAML::EventHandler {
       if (!value) {
         refuse(mark, fmt::format("{} is not a number that can be recorded", text), Quotes::text);
       }
-      return *value;
+      const bool is_ambiguous = is_verbatim_ && value->is_string() && may_have_other_type(text);
+      return is_ambiguous ? verbatim_scalar(text) : *value;
     }
     const bool fits =
         value && ((tag == fmt::format("{}int", kCoreTag) && value->is_number_integer()) ||
@@ -295,6 +299,7 @@ class Reader final : public YAML::EventHandler {
   std::size_t added_;
   std::string_view what_;
   YamlRules rules_;
+  bool is_verbatim_;
   std::vector<Json> documents_;
   Json document_;
   std::vector<Open> open_;
@@ -312,10 +317,8 @@ void check_last_quote(std::string_view text, const Reader& reader) {
   }
 }
 
-}  // namespace
-
-std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what,
-                                       YamlRules rules) {
+std::vector<Json> read_documents(std::string_view text, std::string_view what, YamlRules rules,
+                                 bool is_verbatim) {
   check_input_size(text, what, Code::yaml_invalid);
   yaml_input::check_bytes(text, what);
   if (text.starts_with("\xef\xbb\xbf")) {
@@ -326,7 +329,7 @@ std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view w
   if (!marker.empty()) {
     text = marked.append(marker).append(text);
   }
-  Reader reader(text, marker.size(), what, rules);
+  Reader reader(text, marker.size(), what, rules, is_verbatim);
   try {
     yaml_input::MeteredBuffer buffer(text_for_yaml_parser(std::string(text)), std::ios::in);
     std::istream stream(&buffer);
@@ -361,14 +364,32 @@ std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view w
   return reader.take_documents();
 }
 
-Json parse_yaml(std::string_view text, std::string_view what) {
-  std::vector<Json> documents = parse_yaml_documents(text, what);
+Json only_document(std::vector<Json> documents, std::string_view what) {
   if (documents.size() > 1) {
     refuse(Code::yaml_invalid,
            fmt::format("{}: found {} documents, but expected one", what, documents.size()),
            "use yaml.decode_all to read multiple documents");
   }
   return documents.empty() ? Json(nullptr) : std::move(documents.front());
+}
+
+}  // namespace
+
+std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what,
+                                       YamlRules rules) {
+  return read_documents(text, what, rules, false);
+}
+
+std::vector<Json> parse_verbatim_yaml_documents(std::string_view text, std::string_view what) {
+  return read_documents(text, what, YamlRules::strict, true);
+}
+
+Json parse_yaml(std::string_view text, std::string_view what) {
+  return only_document(parse_yaml_documents(text, what), what);
+}
+
+Json parse_verbatim_yaml(std::string_view text, std::string_view what) {
+  return only_document(parse_verbatim_yaml_documents(text, what), what);
 }
 
 }  // namespace runbook

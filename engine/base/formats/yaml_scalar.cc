@@ -111,6 +111,16 @@ bool is_not_finite(std::string_view text) {
 
 }  // namespace
 
+bool may_have_other_type(std::string_view text) {
+  if (is_one_of(text, {"y", "Y", "yes", "Yes", "YES", "n", "N", "no", "No", "NO", "on", "On", "ON",
+                       "off", "Off", "OFF"})) {
+    return true;
+  }
+  const std::size_t first_digit = text.find_first_not_of("+-.");
+  return first_digit < text.size() && is_decimal_digit(text[first_digit]) && !text.ends_with(':') &&
+         text.find_first_not_of("0123456789abcdefABCDEFxotTZ_.+-: ") == std::string_view::npos;
+}
+
 std::optional<Json> resolve_plain_scalar(std::string_view text) {
   if (is_one_of(text, {"", "~", "null", "Null", "NULL"})) {
     return Json(nullptr);

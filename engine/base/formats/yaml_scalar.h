@@ -13,4 +13,8 @@ namespace runbook {
 /// digits behind 0x or 0o, or do not fit into an int64. So does what no double can hold: 1e999.
 std::optional<Json> resolve_plain_scalar(std::string_view text);
 
+/// Returns whether another parser may read a plain scalar, which is a string for
+/// resolve_plain_scalar(), as a boolean, a number or a timestamp.
+bool may_have_other_type(std::string_view text);
+
 }  // namespace runbook

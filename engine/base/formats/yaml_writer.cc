@@ -7,6 +7,7 @@
 #include <array>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
@@ -88,6 +89,9 @@ std::string number(const Json& value) {
 }
 
 std::string scalar(const Json& value) {
+  if (value.is_binary()) {
+    return verbatim_text(value);
+  }
   if (value.is_string()) {
     const auto& text = value.get_ref<const std::string&>();
     if (!is_utf8(text)) {

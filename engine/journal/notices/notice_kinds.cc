@@ -14,11 +14,8 @@ constexpr bool kNotInQuiet = false;
 constexpr auto kRows = std::to_array<NoticeKind>({
     // Sessions
     {"changed_context"},
-    {"compressed_response"},
     {"failed_replay"},
     {"failure_outside_steps", printed, kNotInQuiet},
-    {"http_request"},
-    {"incomplete_output"},
     {"invalid_title"},
     {"kept_after_rerun"},
     {"kept_finally"},

@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <deque>
 #include <optional>
 #include <utility>
@@ -14,7 +13,6 @@
 #include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/lua/calls/effect_calls.h"
-#include "engine/lua/calls/incomplete_outputs.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/output_feed.h"
 #include "engine/lua/calls/passing.h"
@@ -28,6 +26,7 @@
 #include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/error_value.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
@@ -61,8 +60,7 @@ struct Adapter::Impl {
         primitives(modules),
         secrets(session, scheduler.state().sources(), std::move(secret_file)),
         effects(scheduler, session, host, primitives, secrets),
-        traced(scheduler, session, host),
-        incomplete(scheduler.state().main(), session, host) {}
+        traced(scheduler, session, host) {}
 
   static int call(lua_State* L);
   static int end_body(lua_State* L);
@@ -92,7 +90,6 @@ struct Adapter::Impl {
   MadeSecrets secrets;
   EffectCalls effects;
   TracedCalls traced;
-  IncompleteOutputs incomplete;
 };
 
 int Adapter::Impl::call(lua_State* L) {
@@ -141,7 +138,7 @@ bool Adapter::Impl::push_dry_run_rule(lua_State* L, const Primitive& primitive,
     return true;
   }
   if (effect == Effect::pure || effect == Effect::read || is_in_executed_body(L) ||
-      (effect == Effect::once && has_unclaimed_call(session.state(), *scheduler.scope().attempt))) {
+      (effect == Effect::once && has_unclaimed_call(session.state(), scheduler.scope()))) {
     return false;
   }
   lua_pushnil(L);
@@ -208,12 +205,8 @@ void Adapter::Impl::check_input(const Primitive& primitive, const Json& options)
   }
   // An earlier version may have finished this call, which is then only replayed.
   const std::vector<std::string> masked = redacted_inputs(session, host, primitive, options);
-  if ((masked.empty() && incomplete.empty()) ||
-      (effect == Effect::once && has_unclaimed_call(session.state(), *scheduler.scope().attempt))) {
-    return;
-  }
-  incomplete.check(primitive.name, options);
-  if (!masked.empty()) {
+  if (!masked.empty() &&
+      (effect != Effect::once || !has_unclaimed_call(session.state(), scheduler.scope()))) {
     reject_redacted_input(primitive, masked.front());
   }
 }
@@ -338,9 +331,13 @@ Task<Json> Adapter::Impl::wait_for(Scope& scope, const Primitive& primitive, Jso
 
 Adapter::Adapter(Scheduler& scheduler, Session& session, Host& host, const ModuleList& modules,
                  std::string secret_file)
-    : impl_(std::make_unique<Impl>(scheduler, session, host, modules, std::move(secret_file))) {}
+    : impl_(std::make_unique<Impl>(scheduler, session, host, modules, std::move(secret_file))) {
+  check_output_reads(scheduler.state().main(), &session.settings.replay_only);
+}
 
-Adapter::~Adapter() = default;
+Adapter::~Adapter() {
+  check_output_reads(impl_->scheduler.state().main(), nullptr);
+}
 
 void Adapter::limit(Permissions permissions) {
   impl_->effects.limit(std::move(permissions));

@@ -9,6 +9,7 @@
 #include "engine/lua/calls/arguments.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/unknown.h"
+#include "engine/lua/verbatim_fields.h"
 
 namespace runbook::lua {
 namespace {
@@ -59,7 +60,12 @@ Json read_value(lua_State* L, int index, const std::string& what, const Function
       lua_type(L, index) == LUA_TSTRING) {
     return text_at(L, index);
   }
-  return to_json(L, index, what, function.takes_tagged ? Form::stored : Form::plain);
+  Json value = to_json(L, index, what, function.takes_tagged ? Form::stored : Form::plain);
+  if (function.compute != nullptr &&
+      (what.starts_with("json.encode") || what.starts_with("yaml.encode"))) {
+    restore_verbatim_fields(L, index, value);
+  }
+  return value;
 }
 
 /// Rejects { "rm", nil, "x" }. Lua may report the length of such a list as 1, which would drop the

@@ -164,4 +164,11 @@ void push_call_result(lua_State* L, Attempt& attempt, const Json& result) {
   }
 }
 
+bool has_unclaimed_call(const RunState& state, const Scope& scope) {
+  const StepState* step = state.find_step(scope.attempt->path);
+  return step != nullptr && std::ranges::any_of(state.calls_of(*step), [&](const CallState* call) {
+           return call->end == CallState::End::ok && !scope.attempt->claimed.contains(call->begun);
+         });
+}
+
 }  // namespace runbook::lua

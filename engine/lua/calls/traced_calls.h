@@ -45,4 +45,8 @@ Task<bool> previews_no_change(Session& session, Host& host, Scope& scope, const 
 /// Pushes the result of the attempt's latest call, and takes Attempt::watched_field.
 void push_call_result(lua_State* L, Attempt& attempt, const Json& result);
 
+/// Returns whether an earlier attempt of the step finished a once call that this attempt has not
+/// made yet. It may belong to a function in Lua, whose body must then run to find it.
+bool has_unclaimed_call(const RunState& state, const Scope& scope);
+
 }  // namespace runbook::lua

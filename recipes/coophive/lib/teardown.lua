@@ -28,7 +28,8 @@ local function is_chain(url)
 end
 
 local function is_solver(url)
-  local body = http.get({ url = url .. '/api/v1/resource_offers?active=true', timeout = '10s' }).body or ''
+  local response = http.get { url = url .. '/api/v1/resource_offers?active=true', timeout = '10s' }
+  local body = response.base64 and '' or response.body or ''
   return body:find '^%[' ~= nil or body:find '^null' ~= nil
 end
 

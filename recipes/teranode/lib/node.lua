@@ -341,7 +341,7 @@ function node.health_page(one, service)
   })
   local body, status = '', (response.detail or {}).status
   if responded then
-    body, status = response.value or response.body or '', response.status
+    body, status = response.value or response.base64 or response.body or '', response.status
   end
   if status and status ~= 200 then
     return body, 'HTTP status ' .. status
