@@ -1,18 +1,6 @@
 -- Beside the primitives: a handle, which is a table of options with the primitives as methods.
 local M, handles = ...
 
--- A job that does not start exists nevertheless, so the call succeeds with a warning.
-for _, name in ipairs { 'create_job', 'replace_job' } do
-  local primitive = M[name]
-  M[name] = function(...)
-    local job = primitive(...)
-    if not situation().dry_run and type(job) == 'table' and job.start_error then
-      log(('warning: job %s was created, but may not be running: %s'):format(job.id, job.start_error))
-    end
-    return job
-  end
-end
-
 --- @class chainlink.NodeOptions
 --- @field url string URL of the node
 --- @field name? string name to show for the node in messages; default: the node's address

@@ -31,15 +31,17 @@ Intent intent_of(Call& call, const Node& node, const JobSpec& spec, const char* 
   return {std::move(intent), {}};
 }
 
-/// Returns the result for a job that was looked up because its request did not return it. The node
-/// records a failure to create the job's services as the job's first error.
-Json recovered_job(const Node& node, const Resource& job) {
-  Json result = job_of(node, job);
-  if (!result.at("errors").empty()) {
-    Json reason = result.at("errors").front().at("description");
-    result["start_error"] = std::move(reason);
+/// Without the node's response, an error of the job may be a failure to start or a later one.
+Task<Outcome> unless_job_has_errors(OutcomeQuery look) {
+  const Outcome outcome = co_await look();
+  if (outcome.kind != Outcome::Kind::done || outcome.value.at("errors").empty()) {
+    co_return outcome;
   }
-  return result;
+  co_return Outcome::cannot_tell(fmt::format(
+      "job {} exists, but may not have started, because it has the error: {}. If it is not "
+      "running, delete it and resume",
+      string_field(outcome.value, "id"),
+      string_field(outcome.value.at("errors").front(), "description")));
 }
 
 /// The node validates one spec at a time for each plugin and contract, and continues to validate
@@ -75,14 +77,32 @@ Task<Json> send_spec(Node& node, SpecRequest send, OutcomeQuery look) {
     call.waits(node.name() + " is still validating an earlier job spec", deadline);
     co_await call.host().loop.sleep(kValidationPause, call.cancel());
     call.waits({}, 0);
-    const Outcome earlier = co_await look();
+    const Outcome earlier = co_await unless_job_has_errors(look);
     if (earlier.kind == Outcome::Kind::done) {
       co_return earlier.value;
     }
   }
 }
 
-/// Sends a spec and returns the job. Throws as settle().
+/// Deletes a job that did not start, which would otherwise block its name and count as created.
+/// Returns the error of the call.
+Task<Error> discard_unstarted(Node& node, std::string id, Error failure) {
+  Error error(Code::chainlink_failed,
+              fmt::format("{} could not start the job: {}", node.name(),
+                          string_field(failure.detail, "said")),
+              "correct the spec or the node's configuration, then runbook resume", failure.detail);
+  try {
+    std::string path = job_path(id);
+    co_await node.remove(std::move(path));
+    error.effect = EffectDone::none;
+  } catch (const Error& deletion) {
+    error.message += fmt::format("; deleting job {} also failed: {}", id, deletion.message);
+    error.effect = EffectDone::unknown;
+  }
+  co_return error;
+}
+
+/// Sends a spec and returns the started job. Throws as settle(), or discard_unstarted().
 Task<Json> submit_spec(Node& node, SpecRequest send, OutcomeQuery look) {
   std::optional<Error> failure;
   try {
@@ -90,12 +110,15 @@ Task<Json> submit_spec(Node& node, SpecRequest send, OutcomeQuery look) {
   } catch (const Error& error) {
     failure = error;
   }
-  Json job = co_await settle(node.call(), *failure, look);
-  // The node stores a job before it starts it: if the job exists, it is the start that failed.
-  if (failure->code == Code::chainlink_failed && failure->detail.value("from_node", false)) {
-    job["start_error"] = failure->detail.at("said");
+  if (failure->code != Code::chainlink_failed || !failure->detail.value("from_node", false)) {
+    OutcomeQuery checked = [look] { return unless_job_has_errors(look); };
+    co_return co_await settle(node.call(), *failure, std::move(checked));
   }
-  co_return job;
+  // The node stores a job before it starts it: if the job exists, it is the start that failed.
+  const Json job = co_await settle(node.call(), *failure, look);
+  std::string id = job.at("id");
+  const Error unstarted = co_await discard_unstarted(node, std::move(id), *failure);
+  throw Error(unstarted);
 }
 
 // What an earlier attempt of this very call has made is for `run` to find.
@@ -114,7 +137,7 @@ Task<Outcome> look_for_job(Call& call, std::string external_id, std::string name
   Node node(call);
   const std::optional<Resource> own = co_await find_job(node, std::move(external_id));
   if (own) {
-    co_return Outcome::done(recovered_job(node, *own));
+    co_return Outcome::done(job_of(node, *own));
   }
   if (!name.empty()) {
     const std::optional<Resource> other = co_await find_job_named(node, std::move(name));
@@ -139,7 +162,7 @@ Task<Outcome> probe_create(Call& call) {
   OutcomeQuery look = [&call, intent] {
     return look_for_job(call, intent.at("external_id"), intent.at("name"));
   };
-  co_return co_await look();
+  co_return co_await unless_job_has_errors(std::move(look));
 }
 
 /// Whether this step has tried it before, with whatever spec.
@@ -175,7 +198,7 @@ Task<Outcome> look_for_replaced(Call& call, Json intent) {
   Node node(call);
   const std::optional<Resource> found = co_await find_job(node, std::move(external_id));
   const bool is_new = found && intent.at("before") != digest_of(*found);
-  co_return is_new ? Outcome::done(recovered_job(node, *found)) : Outcome::not_done();
+  co_return is_new ? Outcome::done(job_of(node, *found)) : Outcome::not_done();
 }
 
 Task<Json> put_or_post(Node& node, std::string id, Json body) {
@@ -227,7 +250,8 @@ Task<Json> replace_job(Call& call) {
 Task<Outcome> probe_replace(Call& call) {
   const Json intent = call.intents().back();
   OutcomeQuery look = [&call, intent] { return look_for_replaced(call, intent); };
-  co_return co_await settle_recorded(call, intent.at("begun"), std::move(look));
+  OutcomeQuery checked = [look] { return unless_job_has_errors(look); };
+  co_return co_await settle_recorded(call, intent.at("begun"), std::move(checked));
 }
 
 Task<Json> delete_job(Call& call) {
@@ -263,31 +287,25 @@ std::vector<Option> spec_options(std::vector<Option> more) {
   return with_connection(std::move(more));
 }
 
-std::vector<Field> new_job_fields() {
-  std::vector<Field> fields = job_fields();
-  fields.push_back({"start_error", "string?",
-                    "why the node stored the job but did not start it; after a lost response, the "
-                    "first error that the node has recorded for the job"});
-  return fields;
-}
-
 Function create_job_declared() {
-  return {.name = "create_job",
-          .effect = Effect::once,  // names are unique, and a job without a name is made twice
-          .summary =
-              "Creates a job at most once. If the node's response is inconclusive, the job is "
-              "looked up by externalJobID and name.",
-          .options = spec_options({}),
-          .returns = table_with(new_job_fields()),
-          .errors = with_connection_errors(
-              {Code::chainlink_name_taken, Code::chainlink_key_missing, Code::chainlink_not_found}),
-          .identity = job_identity,
-          .run = create_job,
-          .prepare = prepare_create,
-          .probe = probe_create,
-          .evidence = Evidence::remote,
-          .describe = describe_create_job,
-          .preview = preview_create_job};
+  return {
+      .name = "create_job",
+      .effect = Effect::once,  // names are unique, and a job without a name is made twice
+      .summary =
+          "Creates a job at most once. If the node's response is inconclusive, the job is "
+          "looked up by externalJobID and name. If the node cannot start the job, it is deleted "
+          "again, and the call fails.",
+      .options = spec_options({}),
+      .returns = table_with(job_fields()),
+      .errors = with_connection_errors(
+          {Code::chainlink_name_taken, Code::chainlink_key_missing, Code::chainlink_not_found}),
+      .identity = job_identity,
+      .run = create_job,
+      .prepare = prepare_create,
+      .probe = probe_create,
+      .evidence = Evidence::remote,
+      .describe = describe_create_job,
+      .preview = preview_create_job};
 }
 
 Function replace_job_declared() {
@@ -298,7 +316,7 @@ Function replace_job_declared() {
           "Replaces the spec of a job at most once. The node deletes the old job before it creates "
           "the new one. If only the deletion took effect, runbook creates the new job.",
       .options = spec_options({{"id", Type::data, Required::yes, "numeric job ID on the node"}}),
-      .returns = table_with(new_job_fields()),
+      .returns = table_with(job_fields()),
       .errors = with_connection_errors(
           {Code::chainlink_name_taken, Code::chainlink_key_missing, Code::chainlink_not_found}),
       .identity = job_identity,

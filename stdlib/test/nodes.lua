@@ -107,7 +107,7 @@ local function new_node(url, options)
   local node = { url = url, options = options, jobs = {}, next_job = 1, replays = {}, called = url, restarts = 0,
     bridges = data.copy(options.bridges or {}), keys = new_keys(url, options) }
   for _, text in ipairs(options.jobs or {}) do
-    M.create_job(node, { toml = text })
+    node_jobs.store(node, { toml = text })
   end
   return node
 end

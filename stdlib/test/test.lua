@@ -258,7 +258,7 @@ end
 --- @field version? string default: 2.14.0
 --- @field commits? boolean false: the metric ocr3_committed_sequence_number does not rise with each read
 --- @field metrics? boolean false: the metrics are not readable
---- @field start_error? string the reason why the node stores jobs but does not start them
+--- @field start_error? string why the node cannot start jobs; create_job and replace_job then fail
 --- @field chain_ids? (string|integer)[] EVM chains that the node has a key for (default: all)
 --- @field balance? string|bigint balance of each EVM key (default: 1 ether)
 --- @field keys? table<string, string> { eth, p2p, csa, ocr2, aptos }: address, peer ID and key IDs (default: generated)

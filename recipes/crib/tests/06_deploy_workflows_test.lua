@@ -57,13 +57,12 @@ crib.test('the write target is named after the chain, and is required for an unk
   assert(at:jobs(5).keystone_workflow.workflow:find('id: write_ethereum-testnet-sepolia@1.0.0', 1, true))
 end)
 
-crib.test('a missing trigger and a job that cannot start are reported', function(at)
+crib.test('a job that cannot start fails the run, and a missing trigger is reported', function(at)
   at.nodes['http://node3'].start_error = 'no such relayer'
-  for _ = 1, 2 do
-    local run = at:run(DEPLOY)
-    crib.says(run, 'no DON provides its trigger, streams-trigger@1.0.0', 'no such relayer')
-    test.equal(run.outputs.nodes_with_problems, 1)
-  end
+  local run = at:run(DEPLOY, {}, 1)
+  crib.says(run, 'no DON provides its trigger, streams-trigger@1.0.0', 'no such relayer')
+  at.nodes['http://node3'].start_error = nil
+  test.equal(at:resume(run).outputs.nodes_with_problems, 0)
 end)
 
 crib.test('the node that is down is named, and a resume puts its workflow there', function(at)

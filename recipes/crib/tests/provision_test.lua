@@ -171,7 +171,9 @@ provision_test('an unknown chain and an old release are rejected before the firs
   crib.says(at:resume(run, { write_target = 'write_mine@1.0.0' }, 2), 'node7 runs Chainlink 2.16.0')
   test.equal(at:sent(), 0)
   at.nodes['http://node7'].version, at.nodes['http://node8'].start_error = 'unset', 'no such relayer'
-  test.equal(at:resume(run, { write_target = 'write_mine@1.0.0' }).outputs.nodes_with_problems, 1)
+  crib.says(at:resume(run, { write_target = 'write_mine@1.0.0' }, 1), 'no such relayer')
+  at.nodes['http://node8'].start_error = nil
+  test.equal(at:resume(run, { write_target = 'write_mine@1.0.0' }).outputs.nodes_with_problems, 0)
   at:move() -- the registry has the ID
   test.equal(done(at:run '06_deploy_workflows').jobs, 0)
 end)

@@ -104,13 +104,6 @@ local function shown(node, job)
   return result
 end
 
--- The result of create_job and replace_job.
-local function created(node, job)
-  local result = shown(node, job)
-  result.start_error = job.start_error and ('failed to create services for job: %s: %s'):format(job.id, job.start_error)
-  return result
-end
-
 local function find_job(node, field, value)
   for _, job in ipairs(node.jobs) do
     if value ~= nil and value ~= '' and (job[field] or job.spec[field]) == value then
@@ -162,6 +155,17 @@ local function remove_job(node, job)
   end
 end
 
+-- Returns a new job, or deletes it and fails if it has not started.
+local function started(node, job)
+  if job.start_error then
+    remove_job(node, job)
+    data.refuse('RB3407', ('%s could not start the job: failed to create services for job: %s: %s')
+      :format(node.called, job.id, job.start_error),
+      "correct the spec or the node's configuration, then runbook resume")
+  end
+  return shown(node, job)
+end
+
 local M = {}
 
 function M.jobs(node, call)
@@ -199,14 +203,18 @@ function M.runs(node, call)
   return runs
 end
 
-function M.create_job(node, call)
+local function store_job(node, call)
   local spec, external_id = read_spec(node, call)
   local other = find_job(node, 'external_id', external_id)
   if other then
     taken(node, other, 'externalJobID')
   end
   check_spec(node, 'POST /v2/jobs', spec)
-  return created(node, add_job(node, 'POST /v2/jobs', spec, external_id))
+  return add_job(node, 'POST /v2/jobs', spec, external_id)
+end
+
+function M.create_job(node, call)
+  return started(node, store_job(node, call))
 end
 
 function M.replace_job(node, call)
@@ -229,7 +237,9 @@ function M.replace_job(node, call)
     refused(node, request, 500, 'CreateJobFailed: context deadline exceeded; the node had already deleted job ' .. id,
       'RB3407')
   end
-  local made, job = pcall(add_job, node, request, spec, external_id, id)
+  local made, job = pcall(function()
+    return started(node, add_job(node, request, spec, external_id, id))
+  end)
   if not made then
     if type(job) == 'table' then
       job.message = ('%s; the node had already deleted job %s'):format(job.message, id)
@@ -237,7 +247,7 @@ function M.replace_job(node, call)
     end
     error(job, 0)
   end
-  return created(node, job)
+  return job
 end
 
 function M.delete_job(node, call)
@@ -251,4 +261,4 @@ function M.delete_job(node, call)
   return result
 end
 
-return { functions = M, start = start_job, refused = refused }
+return { functions = M, store = store_job, start = start_job, refused = refused }

@@ -117,8 +117,11 @@ step('a replaced oracle job commits no rounds until the node restarts', function
   test.equal({ samples()[1].value, nodes.answers.restarts(url) }, { 1, 1 })
 end)
 
-step('a job for an unknown chain is stored but not started', function()
+step('a job for an unknown chain does not start', function()
+  local toml = spec 'boot' .. 'chainID = 5'
   local nodes = nodes_with { [url] = { chain_ids = { 1 } } }
-  assert(nodes.create_job { toml = spec 'boot' .. 'chainID = 5' }.start_error:find 'relayer does not exist')
+  test.failed(nodes.create_job { toml = toml }, 'RB3407', 'relayer does not exist')
+  test.equal(#nodes.jobs {}, 0)
+  nodes = nodes_with { [url] = { chain_ids = { 1 }, jobs = { toml } } }
   test.equal({ #nodes.jobs {}[1].errors, #nodes.jobs { with_errors = true }[1].errors }, { 0, 1 })
 end)

@@ -136,7 +136,7 @@ TEST_CASE_METHOD(Jobs, "An externalJobID that is taken says whose it is", "[chai
 }
 
 TEST_CASE_METHOD(Jobs, "A job that exists all the same after an error is that job", "[chainlink]") {
-  const std::string kind = GENERATE("fail_after", "drop_after", "hang_after");
+  const std::string kind = GENERATE("drop_after", "hang_after");
   node.fault({{"kind", kind}, {"method", "POST"}, {"path", "/v2/jobs"}});
   const Json made = act("create_job", {{"toml", boot_spec()}, {"request_timeout", "3s"}});
   INFO(kind);
@@ -200,7 +200,7 @@ TEST_CASE_METHOD(Jobs, "A job is replaced under its id", "[chainlink]") {
 TEST_CASE_METHOD(Jobs, "A job replaced in spite of an error is replaced, with the same id too",
                  "[chainlink]") {
   act("create_job", {{"toml", boot_spec()}, {"external_id", kId}});
-  node.fault({{"kind", "fail_after"}, {"method", "PUT"}});
+  node.fault({{"kind", "drop_after"}, {"method", "PUT"}});
   const Json options = {
       {"id", 1}, {"toml", boot_spec("Keystone boot", "0x02")}, {"external_id", kId}};
   CHECK(act("replace_job", options).at("contract_id") == "0x02");

@@ -27,17 +27,18 @@ async function startNode(t) {
   const control = async (path, body) =>
     (await fetch(`${project.env.NODE_URL}/stand_in/${path}`, body && { method: 'POST', body: JSON.stringify(body) })).json();
   let runs = 0;
+  const execute = async (status, code, ...command) => {
+    project.write(`recipe${runs}.lua`, `${SETUP}\nstep('call', function() ${code} end)`);
+    const result = await project.runbook(...command);
+    assert.equal(result.code, status, result.output);
+    return result.output;
+  };
   return {
     fault: (fault) => control('faults', fault),
     change: (settings) => control('settings', settings),
     state: () => control('state'),
-    async run(status, code) {
-      const file = `recipe${++runs}.lua`;
-      project.write(file, `${SETUP}\nstep('call', function() ${code} end)`);
-      const result = await project.runbook('run', file);
-      assert.equal(result.code, status, result.output);
-      return result.output;
-    },
+    run: (status, code) => execute(status, code, 'run', `recipe${++runs}.lua`),
+    resume: (status, code) => execute(status, code, 'resume', '@last'),
   };
 }
 
@@ -71,16 +72,23 @@ test('metrics are parsed, or reported as not readable', async (t) => {
     assert(node:metrics { name = 'm', token = secret('token', { env = 'TOKEN' }) }.readable)`);
 });
 
-test('a job that is stored but not started has a start_error and a warning', async (t) => {
+test('a job that does not start fails its call, and a resume creates the corrected job', async (t) => {
+  const node = await startNode(t);
+  assert.match(await node.run(1, `node:create_job { toml = oracle('a', '1337') }`), /RB3407.*could not start the job.*relayer/s);
+  assert.deepEqual((await node.state()).jobs, []);
+  assert.doesNotMatch(await node.resume(0, `node:create_job { toml = oracle 'a' }`), /warning/);
+  const replace = (chain) => `node:replace_job { id = 2, toml = oracle('b', ${chain}) }`;
+  assert.match(await node.run(1, replace("'1337'")), /could not start the job.*already deleted job 2/s);
+  await node.resume(0, replace('nil'));
+  assert.equal((await node.state()).jobs.length, 1);
+});
+
+test('after a lost response, only a job with an error is an unknown outcome', async (t) => {
   const node = await startNode(t);
   await node.fault({ kind: 'drop_after', method: 'POST', path: '/v2/jobs', times: 2 });
-  const output = await node.run(0, `assert(node:create_job { toml = oracle 'lost response' }.start_error == nil)
-    assert(node:create_job { toml = oracle('lost failure', '1337') }.start_error)
-    assert(node:create_job { toml = oracle('created', '1337') }.start_error)
-    assert(node:replace_job { id = 1, toml = oracle('replaced', '1337') }.start_error)
-    assert(#node:jobs()[1].errors == 0 and #node:jobs { with_errors = true }[1].errors == 1)`);
-  assert.equal(output.match(/warning: job \d was created, but .*relayer does not exist/g)?.length, 3, output);
-  assert.equal((await node.state()).counts.jobs_created, 3);
+  assert.doesNotMatch(await node.run(0, `node:create_job { toml = oracle 'a' }`), /warning/);
+  assert.match(await node.run(11, `node:create_job { toml = oracle('b', '1337') }`), /job 2 exists, but may not have started/);
+  await node.run(0, `assert(#node:jobs()[1].errors == 0 and #node:jobs { with_errors = true }[1].errors == 1)`);
 });
 
 test('replace_job keeps the old job if another job has the new name', async (t) => {
