@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "engine/base/text/suggestion.h"
 #include "modules/declaration.h"
@@ -45,18 +46,22 @@ bool removes_stale(const Call& call) {
   return call.text_or("stale", "refuse") == "remove";
 }
 
-/// Returns a warning for each tag that no script has.
-std::vector<std::string> check_tags(const Call& call, const HardhatNetwork& network) {
-  const auto tags = call.options().value("tags", std::vector<std::string>());
-  std::vector<std::string> unknown;
-  for (const std::string& tag : tags) {
-    const bool is_list = tag.find(',') != std::string::npos;
-    if (network.tags && !is_list && std::ranges::count(*network.tags, tag) == 0) {
-      unknown.push_back(fmt::format("no deploy script has the tag \"{}\"{}", tag,
-                                    did_you_mean(tag, *network.tags)));
+/// hardhat-deploy ignores a tag that no script has. It splits its argument at commas.
+void check_tags(const Call& call, const HardhatNetwork& network) {
+  if (!network.tags) {
+    return;
+  }
+  for (const std::string& list : call.options().value("tags", std::vector<std::string>())) {
+    std::istringstream tags(list);
+    for (std::string tag; std::getline(tags, tag, ',');) {
+      if (std::ranges::count(*network.tags, tag) == 0) {
+        refuse(Code::option_invalid,
+               fmt::format("no deploy script has the tag \"{}\"{}", tag,
+                           did_you_mean(tag, *network.tags)),
+               "correct or remove the tag, then runbook resume");
+      }
     }
   }
-  return unknown;
 }
 
 /// Why the folder cannot be of this chain; empty = it may be.
@@ -96,6 +101,7 @@ Task<Intent> prepare(Call& call) {
   check_version(call);
   forget_network(call);
   const HardhatNetwork network = co_await network_of(call);
+  check_tags(call, network);
   Chain chain(call, network.url);
   co_await chain.identify();
   chain.check_id();
@@ -238,7 +244,7 @@ Task<Json> deploy_to(Call& call, HardhatNetwork network) {
   if (!chain.is_chain_of(call.intent())) {
     refuse(Code::chain_mismatch, "the node's chain changed just before the deploy");
   }
-  std::vector<std::string> warnings = check_tags(call, network);
+  std::vector<std::string> warnings;
   if (call.intent().contains("nonces")) {
     const Outcome earlier = co_await examine_folder(call, chain, folder);
     require_nothing_unrecorded(earlier);
@@ -310,7 +316,7 @@ std::vector<Option> deploy_options() {
   return {
       network,
       {"tags", Type::strings, Required::no,
-       "run only the deploy scripts that have one of these tags"},
+       "run only the deploy scripts that have one of these tags; an unknown tag is an error"},
       {"expect", Type::strings, Required::no,
        "names of the deployments that must be on the chain after the deploy; by default, at least "
        "one deployment must exist"},
@@ -354,7 +360,7 @@ Function deploy_function() {
             "deployments keyed by name: { address, transaction_hash, block, args, libraries, new "
             "}. The `new` field is false if an existing deployment was reused"},
            {"warnings", "string[]?",
-            "unknown tags, moved files, and transactions that were left for another signer"},
+            "moved files, and transactions that were left for another signer"},
            {"ms", "integer", "duration in milliseconds"}}),
       .errors = {Code::hardhat_missing, Code::hardhat_config, Code::hardhat_compile_failed,
                  Code::hardhat_unreachable, Code::hardhat_network_unknown, Code::hardhat_compiler,

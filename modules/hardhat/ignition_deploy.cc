@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "engine/base/text/shown_text.h"
+#include "engine/base/text/suggestion.h"
 #include "modules/declaration.h"
 #include "modules/hardhat/ignition_recovery.h"
 #include "modules/hardhat/observed_sends.h"
@@ -59,6 +61,59 @@ void check_ignition_parameters(const Call& call) {
   }
 }
 
+using ParameterNames = std::map<std::string, std::vector<std::string>>;  ///< by module ID
+
+ParameterNames given_parameters(const Call& call, const HardhatNetwork& network) {
+  if (!call.has("parameters")) {
+    return network.parameters.at("file").get<ParameterNames>();
+  }
+  ParameterNames given;
+  const Json parameters = ignition_value(call.options().at("parameters"), 0);
+  for (const auto& module : parameters.items()) {
+    std::vector<std::string>& names = given[module.key()];
+    for (const auto& parameter : module.value().items()) {
+      names.push_back(parameter.key());
+    }
+  }
+  return given;
+}
+
+/// Ignition ignores unknown names, and deploys the defaults. Parameters of other modules are
+/// allowed, because deployments often share one file.
+void check_parameters_are_read(const Call& call, const HardhatNetwork& network) {
+  if (network.parameters.is_null()) {
+    return;
+  }
+  const ParameterNames given = given_parameters(call, network);
+  const auto global = given.find("$global");
+  std::vector<std::string> readers;
+  bool has_match = given.empty();
+  for (const auto& [id, read] : network.parameters.at("read").get<ParameterNames>()) {
+    if (!read.empty()) {
+      readers.push_back(id);
+    }
+    has_match =
+        has_match || given.contains(id) ||
+        (global != given.end() && std::ranges::find_first_of(read, global->second) != read.end());
+    for (const std::string& name : given.contains(id) ? given.at(id) : std::vector<std::string>()) {
+      if (std::ranges::count(read, name) == 0) {
+        refuse(Code::option_invalid,
+               fmt::format("the Ignition module {} does not read the parameter \"{}\"{}", id, name,
+                           did_you_mean(name, read)),
+               "correct or remove the parameter, then runbook resume");
+      }
+    }
+  }
+  if (!has_match && !readers.empty()) {
+    refuse(
+        Code::option_invalid,
+        fmt::format("none of the parameters belongs to a module of {}, which would use its "
+                    "defaults",
+                    call.text("module")),
+        fmt::format("key the parameters by one of these module IDs: {}", fmt::join(readers, ", ")));
+  }
+}
+
 std::vector<std::string> ignition_task(const Call& call) {
   std::vector<std::string> task{"ignition", "deploy", call.text("module")};
   for (const auto& [option, flag] :
@@ -86,6 +141,7 @@ Task<Intent> prepare_ignition(Call& call) {
   check_ignition_parameters(call);
   forget_network(call);
   const HardhatNetwork network = co_await network_of(call);
+  check_parameters_are_read(call, network);
   Chain chain(call, network.url);
   co_await chain.identify();
   chain.check_id();
@@ -252,7 +308,7 @@ std::vector<Option> ignition_options() {
       {"network", Type::string, Required::yes, "network name from hardhat.config"},
       {"parameters", Type::table, Required::no,
        "parameters keyed by module ID, such as { TokenModule = { supply = 1000 } }; values may be "
-       "bigints, but not secrets"},
+       "bigints, but not secrets. A parameter that its module does not read is an error"},
       as_input(
           {"parameters_file", Type::path, Required::no, "JSON or JSON5 file with the parameters"}),
       {"deployment", Type::string, Required::no,

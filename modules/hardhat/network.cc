@@ -70,7 +70,7 @@ Task<Json> cached_network(Call& call) {
   auto& known = call.host().of_session<KnownNetworks>().by_options;
   const std::string key = network_key(call);
   if (!known.contains(key)) {
-    const char* paths = call.has("module") ? "paths" : "deploy";
+    const char* paths = call.has("module") ? "ignition" : "deploy";
     std::string wanted = call.has("tags") ? "tags" : paths;
     Json network = Json::object();
     try {
@@ -117,6 +117,12 @@ Task<Json> read_network(Call& call, std::string wanted) {
   if (call.has("config")) {
     node.env.emplace_back("HARDHAT_CONFIG", call.text("config"));
   }
+  if (wanted == "ignition") {
+    node.env.emplace_back("RUNBOOK_IGNITION_MODULE", call.text("module"));
+    if (call.has("parameters_file")) {
+      node.env.emplace_back("RUNBOOK_IGNITION_PARAMETERS", call.text("parameters_file"));
+    }
+  }
   try {
     const Output ran = co_await run_program(call, std::move(node));
     co_return told(ran.out);
@@ -157,6 +163,7 @@ Task<HardhatNetwork> network_of(Call& call) {
   if (told.contains("tags")) {
     network.tags = told.at("tags").get<std::vector<std::string>>();
   }
+  network.parameters = told.value("parameters", Json());
   co_return network;
 }
 

@@ -14,15 +14,18 @@ struct HardhatNetwork {
   std::vector<std::string> accounts;  ///< that may deploy, in lower case
   std::filesystem::path ignition{}, cache{};
   std::optional<std::vector<std::string>> tags{};  ///< of the deploy scripts, if they were read
+  /// Names of parameters by Ignition module: { read, file }. Null if the module was not loaded.
+  Json parameters = nullptr;
 
   /// Returns the account that deploys; empty if nobody says which of several it is.
   std::string sender() const { return accounts.size() == 1 ? accounts.front() : std::string(); }
 };
 
 /// Loads hardhat.config in a process of its own, and returns its network's URL, accounts and paths.
-/// `wanted` is "paths" for Ignition, "deploy" for hardhat-deploy, or "tags" to add its scripts'
-/// tags. For "nonces" it returns { nonces = { ACCOUNT = { mined, sent } } } or { problem }, and
-/// neither for an in-process network. Throws as run_program(), with no effect.
+/// `wanted` is "ignition" to add the parameters of the call's module, "deploy" for hardhat-deploy,
+/// or "tags" to add its scripts' tags. For "nonces" it returns { nonces = { ACCOUNT = { mined, sent
+/// } } } or { problem }, and neither for an in-process network. Throws as run_program(), with no
+/// effect.
 Task<Json> read_network(Call& call, std::string wanted);
 
 /// Returns the network that the option `network` names. Asks Hardhat for its configuration, which

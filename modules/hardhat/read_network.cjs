@@ -39,9 +39,13 @@ function scriptsIn(file) {
   return fs.readdirSync(file).filter((name) => !ignored.test(name)).flatMap((name) => scriptsIn(path.join(file, name)));
 }
 
+async function loadFile(file) {
+  const loaded = version === '2' ? require(file) : await import(pathToFileURL(file));
+  return loaded.default ?? loaded;
+}
+
 async function tagsOf(file) {
-  const script = version === '2' ? require(file) : await import(pathToFileURL(file));
-  return (script.default ?? script).tags ?? [];
+  return (await loadFile(file)).tags ?? [];
 }
 
 async function readTags(config, scripts) {
@@ -51,6 +55,52 @@ async function readTags(config, scripts) {
     return (await Promise.all(files.map(tagsOf))).flat();
   } catch {
     return undefined; // a script may import what only compiling generates; the deploy reports other errors
+  }
+}
+
+/** Returns a list to which each later call of getParameter adds its result, even if no future uses it. */
+async function observeParameters(builderFile) {
+  const requested = [];
+  const { buildModule } = version === '2' ? require(builderFile) : await import(pathToFileURL(builderFile));
+  buildModule('Runbook', (builder) => {
+    const prototype = Object.getPrototypeOf(builder);
+    const { getParameter } = prototype;
+    prototype.getParameter = function (...args) {
+      requested.push(getParameter.apply(this, args));
+      return requested.at(-1);
+    };
+    return {};
+  });
+  return requested;
+}
+
+/** The futures are searched too, because the configuration may already have loaded a module. */
+function parametersByModule(root, requested) {
+  const read = {};
+  const values = new Set([root, ...requested]);
+  for (const value of values) {
+    if (value.submodules instanceof Set) read[value.id] ??= [];
+    if (value.type === 'MODULE_PARAMETER') (read[value.moduleId] ??= []).push(value.name);
+    for (const part of value instanceof Set ? value : Object.values(value)) {
+      if (part && typeof part === 'object') values.add(part);
+    }
+  }
+  return read;
+}
+
+/** Returns the names that an Ignition module and its submodules read, and those that its parameter file sets. */
+async function readParameters(directory) {
+  try {
+    const builderFile = require.resolve('@nomicfoundation/hardhat-ignition/modules');
+    const requested = await observeParameters(builderFile);
+    const root = await loadFile(path.resolve(process.env.RUNBOOK_IGNITION_MODULE));
+    if (!(root.submodules instanceof Set)) return undefined;
+    const name = process.env.RUNBOOK_IGNITION_PARAMETERS ?? path.join(directory, `${root.id}.config.json`);
+    const content = fs.existsSync(name) ? createRequire(builderFile)('json5').parse(fs.readFileSync(name, 'utf8')) : {};
+    const file = Object.fromEntries(Object.entries(content).map(([id, values]) => [id, Object.keys(values ?? {})]));
+    return { read: parametersByModule(root, requested), file };
+  } catch {
+    return undefined; // a module may import what only compiling generates; the deploy reports other errors
   }
 }
 
@@ -71,8 +121,9 @@ async function read() {
   }
   const { artifacts, ignition, cache } = config.paths;
   const tags = wanted === 'tags' ? await readTags(config, scripts) : undefined;
+  const parameters = wanted === 'ignition' ? await readParameters(ignition) : undefined;
   const accounts = sender ? [] : await provider.request({ method: 'eth_accounts' });
-  return { url, accounts, deployments, artifacts, ignition, cache, tags };
+  return { url, accounts, deployments, artifacts, ignition, cache, tags, parameters };
 }
 
 read().then((network) => process.stdout.write(`\n@network ${JSON.stringify(network)}\n`, () => process.exit()));

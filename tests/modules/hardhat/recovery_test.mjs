@@ -145,13 +145,15 @@ scenario('proxies and clones match their implementation, and stale files are kep
   assert.ok(project.exists('deployments/n/.stale-1/Logic.json'));
 });
 
-scenario('unknown tags and transactions for another signer are reported', [2], `hardhat.deploy { network = 'n', tags = { 'sale', 'x' } }`,
-  async (project) => {
+scenario('an unknown tag is rejected, and a transaction for another signer is reported', [2],
+  `hardhat.deploy { network = 'n', tags = { 'sale,sales' } }`, async (project) => {
     project.deployScript(`await deploy('Box', { from, contract: box });
       await catchUnknownSigner(rawTx({ from: '${PAYEE}', to: from }));`);
-    await project.expect(0, /warning: no deploy script has the tag "x".*warning: .*another signer/);
+    await project.expect(1, /RB0306.*no deploy script has the tag "sales".*did you mean sale/);
+    assert.equal((await project.totals()).sent, 0);
+    project.recipe(`hardhat.deploy { network = 'n', tags = { 'sale' } }`);
+    await project.expect(0, /warning: .*another signer/);
     project.recipe(`hardhat.deploy { network = 'n', tags = { 'sales' } }`);
-    await project.expect(0, /warning: .*did you mean sale/);
     project.write('deploy/2.js', `if (!process.argv.includes('deploy')) require('./generated-by-compiling');
       module.exports = Object.assign(async () => {}, { tags: ['sales'] });`);
     await project.expect(0);
@@ -292,3 +294,23 @@ scenario('an empty table is an empty list for Ignition', [2],
     await project.expect(0);
     assert.equal((await project.totals()).sent, 1);
   });
+
+const ignite = (options) => `hardhat.ignition_deploy { 'ignition/modules/Sale.js', network = 'n', ${options} }`;
+
+scenario('an Ignition parameter that nothing reads is rejected before any transaction', [2, 3], ignite(''), async (project) => {
+  const source = project.read('ignition/modules/Sale.js');
+  project.write('ignition/modules/Sale.js', source.replace("m.getParameter('amount')", "m.getParameter('amount', 100n)")
+    .replace('return { proxy }', "m.getParameter('unused', 0); return { proxy }"));
+  project.write('other.json5', `{ SaleModule: { amount: 3 }, $global: { owner: 1 } } // no module matches`);
+  for (const [options, pattern] of [
+    ['parameters = { Sale = { amounts = 3 } }', /module Sale does not read the parameter "amounts".*did you mean amount/],
+    [`parameters_file = 'other.json5'`, /none of the parameters belongs to a module.*Sale/],
+  ]) {
+    project.recipe(ignite(options));
+    await project.expect(1, pattern);
+  }
+  assert.equal((await project.totals()).sent, 0);
+  project.recipe(ignite(`parameters = { Sale = { unused = 1 }, Other = { cap = 1 }, ['$global'] = { amount = bigint(3), owner = 1 } }`));
+  assert.doesNotMatch(await project.expect(0), /warning/);
+  assert.deepEqual(await project.totals(), COMPLETE);
+});

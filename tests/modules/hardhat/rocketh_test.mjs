@@ -9,10 +9,12 @@ const BOTH = `await deploy('A'); await deploy('B');`;
 
 scenario('a pending deployment is saved, in the configured directory', [3], `hardhat.deploy { network = 'n', tags = { 'sale', 'sael' } }`, async (project) => {
   writeRockethProject(project, BOTH, 'records');
+  await project.expect(1, /no deploy script has the tag "sael"/);
+  project.recipe(`hardhat.deploy { network = 'n', tags = { 'sale' } }`);
   project.fail(/getTransactionReceipt/, 1, 'kill');
   await project.expect(null);
   assert.ok(project.exists('records/n/.pending_transactions.json'));
-  await project.expect(0, /no deploy script has the tag "sael"/);
+  await project.expect(0);
   assert.deepEqual(await project.totals(), { sent: 2, paid: 0 });
 });
 
