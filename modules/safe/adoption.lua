@@ -8,6 +8,7 @@ local records = require 'runbook.safe.records'
 --- @class safe.Duplicate
 --- @field record safe.Record
 --- @field text string describes it for the operator
+--- @field choice? string the answer that adopts it; default: the ID of its run
 
 local function has_same_purpose(record)
   local own = handles.run_purpose()
@@ -63,32 +64,18 @@ local function decline(open, record, status)
   end
 end
 
--- Whether another run of the recipe has queued other calls after it. In "pause, unpause, pause", the first pause cannot
--- stand for the second.
-local function is_followed(open, record)
-  local proposal, recipe = record.proposal, handles.run_purpose().recipe
-  for _, other in pairs(open) do
-    local later = other.proposal
-    if proposal.nonce and later.nonce and later.nonce > proposal.nonce and later.id ~= proposal.id
-      and not record.paths[later.run] and other.purpose and other.purpose.recipe == recipe then
-      return true
-    end
-  end
-  return false
-end
-
 -- Returns what to do with another run's record: 'adopt', 'ask', 'remove' or 'ignore'.
-local function verdict(open, record, status)
+local function verdict(record, status)
   local is_decided = status.state == 'executed' or status.is_nonce_used
   local is_published = next(record.publishers) ~= nil
   if status.state == 'rejected' or status.state == 'failed' or status.state == 'replaced' and not is_published then
     return 'remove'
   elseif is_own(record) then
     return 'adopt'
-  elseif not is_decided and (not record.purpose or has_same_purpose(record)) and not is_followed(open, record) then
-    return 'adopt'
   elseif is_decided or is_published then
     return 'ask'
+  elseif not record.purpose or has_same_purpose(record) then
+    return 'adopt' -- the owners have never seen it, so this run supersedes it
   end
   return 'ignore'
 end
@@ -96,6 +83,18 @@ end
 local function was_declined(record)
   local is_declined = (record.declined or {})[handles.run_purpose().recipe]
   return is_declined and not is_own(record) and (record.proposal.execution or not has_same_purpose(record))
+end
+
+--- Describes an equal transaction in the service's queue that no run of this store has recorded.
+--- @param proposal safe.Proposal has that transaction's nonce and hash
+--- @return safe.Duplicate
+function adoption.queued_duplicate(proposal)
+  local queued, origin = handles.over(proposal, { token = proposal.hash }), proposal.found.origin
+  local source = origin and origin ~= '' and (' Its origin is %s.'):format(origin) or ''
+  return {
+    record = { proposal = queued, paths = {}, publishers = { queue = true } },
+    choice = proposal.hash, text = ('%s is in the queue.%s'):format(publication.title(proposal), source),
+  }
 end
 
 --- Returns the record to adopt, if there is one, and those about which the operator must decide before anything new
@@ -124,7 +123,7 @@ function adoption.choose(account, open, proposal, options)
     if not was_declined(record) then
       status = examine(account, open, record, proposal.calls)
     end
-    local action = status and verdict(open, record, status)
+    local action = status and verdict(record, status)
     if action == 'remove' then
       records.remove(open, record.proposal)
     elseif status and (options.declined or {})[record.proposal.token] then

@@ -25,18 +25,22 @@ local function checksum_input(value)
   return ('{["%s"]%s,}'):format(table.concat(keys, '","'), table.concat(parts, ','))
 end
 
+local function transactions_of(calls)
+  local transactions = {}
+  for position, call in ipairs(calls) do
+    transactions[position] = { to = call.to, value = call.value, data = call.data }
+  end
+  return transactions
+end
+
 --- Returns the file's content. Without the checksum, the app would warn the owners that the file was modified.
 --- @param proposal safe.Proposal
 --- @param name string
 --- @return string
 function builder_file.content(proposal, name)
-  local transactions = {}
-  for position, call in ipairs(proposal.calls) do
-    transactions[position] = { to = call.to, value = call.value, data = call.data }
-  end
   local batch = {
     version = '1.0', chainId = tostring(proposal.chain_id), createdAt = math.floor(now() * 1000),
-    transactions = transactions,
+    transactions = transactions_of(proposal.calls),
     meta = { name = NULL, createdFromSafeAddress = proposal.safe }, -- the checksum does not cover the name
   }
   batch.meta = handles.over(batch.meta, {
@@ -44,6 +48,16 @@ function builder_file.content(proposal, name)
     checksum = eth.keccak256(checksum_input(batch)),
   })
   return json.encode(batch) .. '\n'
+end
+
+--- Returns whether a file's content has exactly these calls.
+--- @param content string
+--- @param calls table[] encoded calls
+--- @return boolean
+function builder_file.has_calls(content, calls)
+  local is_json, batch = pcall(json.decode, content)
+  return is_json and type(batch) == 'table'
+    and json.encode { batch.transactions } == json.encode { transactions_of(calls) }
 end
 
 return builder_file

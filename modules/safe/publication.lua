@@ -80,6 +80,25 @@ function publication.is_needed(account, proposal)
   return not is_queued
 end
 
+--- Fails if the proposal's file still contains another proposal that the owners have not executed.
+--- @param account safe.Account
+--- @param proposal safe.Proposal
+--- @param path string the proposal's group of steps, which may replace its own file
+function publication.require_free_file(account, proposal, path)
+  for _, record in pairs(proposal.file and records.read(proposal).open or {}) do
+    local other = record.proposal
+    if other.file == proposal.file and other.id ~= proposal.id and next(record.publishers) and not other.execution
+      and record.paths[run_id()] ~= path and records.is_same_chain(other, proposal)
+      and fs.exists(other.file) and builder_file.has_calls(fs.read(other.file), other.calls)
+      and publication.is_needed(account, other) then
+      handles.refuse('RB1072', ('%s contains other calls of run %s, which the owners have not executed')
+        :format(other.file, other.run),
+        'wait for their execution, or move that file away, then runbook resume. To use another file, set the file '
+        .. 'option of propose, then: ' .. publication.rerun_command(path))
+    end
+  end
+end
+
 -- From now on, cancel, rewind and --fresh warn of the proposal. They do not read the chain.
 local function open_request(proposal)
   local remedy = proposal.file and 'Tell the owners if they must not import it.'
@@ -151,6 +170,7 @@ function publication.publish(account, options)
   end
   warn_of_revert(account, proposal.calls)
   if proposal.file then
+    publication.require_free_file(account, proposal, options.path or step_path())
     local content = builder_file.content(proposal, options.name)
     deliver(account, options, fs.write, { path = proposal.file, content = content, parents = true })
   else

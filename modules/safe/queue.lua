@@ -45,12 +45,13 @@ local function is_published_by_other(others, hash)
   return record ~= nil and next(record.publishers) ~= nil
 end
 
--- Returns the nonce, and the queued transaction with the same calls if no other run has recorded it.
-local function choose_nonce(proposal, queued, others, wanted)
-  local nonce = proposal.first_nonce
+-- Returns the nonce, and the queued transaction with the same calls if no other run has recorded it, and the operator
+-- has not declined it.
+local function choose_nonce(proposal, queued, others, options)
+  local nonce, wanted, declined = proposal.first_nonce, options.nonce, options.declined or {}
   for _, entry in ipairs(queued) do
     local is_equal = entry.hash == hash_at(proposal, entry.nonce)
-    if is_equal and not entry.is_executed and not record_with(others, entry.hash) then
+    if is_equal and not entry.is_executed and not record_with(others, entry.hash) and not declined[entry.hash] then
       return entry.nonce, entry
     end
     nonce = math.max(nonce, entry.nonce + 1)
@@ -79,8 +80,9 @@ local function first_gap(proposal, queued)
   return nonce < proposal.nonce and nonce or nil
 end
 
-local function place_in_service(account, proposal, others, wanted)
+local function place_in_service(account, proposal, others, options)
   contracts.check_proposer(account)
+  local wanted = options.nonce
   if wanted and wanted < proposal.first_nonce then
     handles.refuse('RB0306',
       ("propose: nonce %d is already used; the Safe's next nonce is %d"):format(wanted, proposal.first_nonce))
@@ -88,7 +90,7 @@ local function place_in_service(account, proposal, others, wanted)
     proposal.nonce = proposal.first_nonce -- reading the service would make the rest of the plan uncertain
   else
     local queued = service.queue(account, proposal.first_nonce)
-    local nonce, found = choose_nonce(proposal, queued, others, wanted)
+    local nonce, found = choose_nonce(proposal, queued, others, options)
     proposal.nonce, proposal.found = nonce, found and { origin = found.origin }
     proposal.gap = first_gap(proposal, queued)
   end
@@ -113,8 +115,8 @@ end
 --- @param account safe.Account
 --- @param proposal safe.Proposal
 --- @param all safe.Records
---- @param wanted? integer the nonce that the recipe has asked for
-function queue.place(account, proposal, all, wanted)
+--- @param options safe.reserve.Options
+function queue.place(account, proposal, all, options)
   local others = {}
   for _, record in pairs(all.open) do
     if records.is_same_chain(record.proposal, proposal) then
@@ -124,7 +126,7 @@ function queue.place(account, proposal, all, wanted)
   proposal.block = current_block(account, proposal, all.seen)
   proposal.first_nonce = contracts.nonce(account, proposal.block)
   if not proposal.file then
-    place_in_service(account, proposal, others, wanted)
+    place_in_service(account, proposal, others, options)
   end
   for _, record in ipairs(others) do
     local other = record.proposal

@@ -6,7 +6,7 @@ local json, state = require 'json', require 'runbook.state'
 --- @class safe.Record
 --- @field proposal safe.Proposal
 --- @field paths table<string, string> the group of steps that waits for it, by run
---- @field publishers table<string, true> the runs that may have delivered it to the owners
+--- @field publishers table<string, true> the runs that may have delivered it to the owners, or `queue`
 --- @field purpose? { recipe: string, once_for: string } absent in records of version 0.2.0
 --- @field declined? table<string, true> the recipes for which an operator chose a new proposal instead of this one
 --- @field taken? table<string, true> the hashes of executions that have satisfied other proposals with the same calls

@@ -62,11 +62,12 @@ local function report_adoption(adopted, status, wanted)
   if status.state == 'executed' then
     warn_of_execution(adopted, status.transaction)
     return
+  elseif adopted.found then
+    log(('adopted %s from the queue'):format(title))
   elseif adopted.run == run_id() then
     log(('continuing with %s, which this run reserved earlier'):format(title))
   else
-    handles.warn('safe adoption',
-      ('adopted the proposal of run %s, which has the same calls: %s'):format(adopted.run, title))
+    log(('adopted the proposal of run %s, which has the same calls: %s'):format(adopted.run, title))
   end
   if not agree(adopted, wanted, { 'file', 'safe_tx_gas', wanted.nonce and 'nonce' }) then
     handles.warn('safe options', ('the owners may already have %s, so it keeps its delivery, nonce and safe_tx_gas. To '
@@ -74,35 +75,17 @@ local function report_adoption(adopted, status, wanted)
   end
 end
 
--- For a proposal that was in the service's queue, but not in the project state.
-local function report_found(proposal)
-  local title, run = publication.title(proposal), (proposal.found.origin or ''):match '^runbook ([%w-]+)$'
-  if run then
-    handles.warn('safe adoption', ('adopted %s of run %s, which this store has no record of. Without a shared store, a '
-      .. 'run that starts after the execution proposes the calls again.'):format(title, run))
-  else
-    handles.warn('safe adoption', ('adopted %s, which has the same calls and was already in the queue. If it has '
-      .. 'another purpose, the calls must be proposed again after it has executed.'):format(title))
-  end
-end
-
-local function warn_of_overwrite(open, proposal)
-  for _, record in pairs(open) do
-    local other = record.proposal
-    if proposal.file and other.file == proposal.file and other.id ~= proposal.id and next(record.publishers)
-      and not other.execution then
-      handles.warn('safe file', ('%s now has these calls instead of those of run %s. If the owners have not imported '
-        .. 'those, rerun that proposal after this one has executed.'):format(proposal.file, other.run))
-    end
-  end
+-- Whether an equal transaction in the queue may have another purpose. The option `nonce` identifies one.
+local function is_foreign(proposal, options)
+  return proposal.found and proposal.found.origin ~= 'runbook ' .. run_id() and proposal.nonce ~= options.nonce
 end
 
 -- Returns a record for the draft. An unpublished `reserved` is replaced, unless the draft is the same transaction.
-local function new_record(account, proposal, all, reserved, wanted)
+local function new_record(account, proposal, all, reserved, options)
   if reserved then
     records.remove(all.open, reserved.proposal)
   end
-  queue.place(account, proposal, all, wanted)
+  queue.place(account, proposal, all, options)
   if reserved and agree(reserved.proposal, proposal, { 'file', proposal.file and 'first_nonce' or 'hash' }) then
     return reserved
   end
@@ -144,8 +127,12 @@ function reservation.reserve(account, options)
         record = nil
         return false
       end
-      warn_of_overwrite(open, proposal)
-      record = new_record(account, proposal, all, record, options.nonce)
+      publication.require_free_file(account, proposal, path)
+      record = new_record(account, proposal, all, record, options)
+      if is_foreign(proposal, options) then
+        record, duplicates = nil, { adoption.queued_duplicate(proposal) }
+        return false
+      end
       claim(record, path, executions)
     end
     record.purpose = record.purpose or handles.run_purpose()
@@ -157,8 +144,6 @@ function reservation.reserve(account, options)
     return { duplicates = duplicates }
   elseif record.proposal.token ~= proposal.token then
     report_adoption(record.proposal, status, handles.over(proposal, { nonce = options.nonce }))
-  elseif record.proposal.found then
-    report_found(record.proposal)
   end
   return record.proposal
 end

@@ -162,8 +162,9 @@ Account.__index = Account
 --- @field nonce? integer the Safe nonce, to compete with a queued transaction; default: the end of the queue
 
 --- Proposes one call or an atomic batch, and waits until the chain has executed it. An unattended run exits with code
---- 10 while it waits. If another run has proposed the same calls for the same purpose, that proposal is adopted;
---- otherwise the operator decides. This is a group of steps, so call it outside steps.
+--- 10 while it waits. If a run with the same recipe and --once-for value has proposed the same calls, that proposal is
+--- adopted. About any other equal proposal, the operator decides.
+--- This is a group of steps, so call it outside steps.
 --- Errors: RB1071 · RB1072 · RB1073 · RB1074 · RB1075 · RB1206
 --- ```lua
 --- local eth, safe = require 'eth', require 'safe'

@@ -77,14 +77,22 @@ local function reserve_step(flow, name, decisions)
   end)
 end
 
+local RECORDED = 'Another run has proposed the same calls. Choose `new` to propose them again, so that they are made '
+  .. "once more. Choose that run's ID if its proposal is meant to count for this run too."
+local QUEUED = "The Safe's queue already has the same calls. Choose `new` to propose them again, so that they are made "
+  .. "once more. Choose that transaction's hash if it is meant to count for this run too."
+
+local function choice_of(duplicate)
+  return duplicate.choice or duplicate.record.proposal.run
+end
+
 local function ask_about_duplicates(round, duplicates)
   local choices, lines = { 'new' }, {}
   for position, duplicate in ipairs(duplicates) do
-    choices[position + 1], lines[position] = duplicate.record.proposal.run, duplicate.text
+    choices[position + 1], lines[position] = choice_of(duplicate), duplicate.text
   end
   return ask('duplicate ' .. round, { proposal = param.enum(choices) }, {
-    text = 'Another run has proposed the same calls. Choose `new` to propose them again, so that they are made once '
-      .. "more. Choose that run's ID if its proposal is meant to count for this run too.",
+    text = duplicates[1].choice and QUEUED or RECORDED,
     show = { proposals = lines },
   })
 end
@@ -102,7 +110,7 @@ local function reserve(flow)
     for _, duplicate in ipairs(result.duplicates) do
       if choice == 'new' then
         decisions.declined = handles.over(decisions.declined or {}, { [duplicate.record.proposal.token] = true })
-      elseif choice == duplicate.record.proposal.run then
+      elseif choice == choice_of(duplicate) then
         decisions.adopt = duplicate.record
       end
     end

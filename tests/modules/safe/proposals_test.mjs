@@ -27,7 +27,7 @@ safeTest('rewind, --rerun, --fresh and cancel warn, and the same calls are adopt
   assert.match(await project.expect(0, 'rewind', '@last', '--to', 'change/reserve', '--yes'), STILL_OPEN);
   await project.resume(10);
   assert.match(await project.resume(10, '--rerun', 'change'), STILL_OPEN);
-  assert.match(await project.run(10, '--fresh'), STILL_OPEN);
+  assert.match(await project.run(10, '--fresh', '--answer', `change/duplicate 1.proposal=${first}`), STILL_OPEN);
   assert.match(await project.expect(0, 'cancel', '@last'), STILL_OPEN);
   await project.execute();
   await project.run(10, '--fresh');
@@ -75,6 +75,7 @@ safeTest('a reservation that was never published is superseded, and a published 
   service.delegates.push(delegate);
   project.recipe({ file: 'recipe.lua/batch.json' });
   await project.run(1, '--fresh');
+  const second = (await project.lastRun()).run;
   project.recipe({ file: 'batch.json' });
   assert.match(await project.resume(11), /the code of "change\/reserve" has changed/);
   assert.match(await project.resume(1, '--reuse', 'change/reserve'), /file, nonce or safe_tx_gas has changed/);
@@ -82,7 +83,8 @@ safeTest('a reservation that was never published is superseded, and a published 
   assert.equal(JSON.parse(project.read('batch.json')).transactions.length, 1);
   project.recipe();
   assert.match(await project.expect(1, 'resume', first), /RB1072.*superseded/);
-  assert.match(await project.expect(10, 'resume', first, '--rerun', 'change'), /warning: .*batch\.json, so it keeps its delivery/);
+  const adopt = ['--answer', `change/duplicate 1.proposal=${second}`];
+  assert.match(await project.expect(10, 'resume', first, '--rerun', 'change', ...adopt), /warning: .*batch\.json, so it keeps its delivery/);
   assert.deepEqual(project.nonces(), []);
 });
 
@@ -168,7 +170,7 @@ safeTest('a proposal joins the end of the queue, where a run with another store 
   await waitUntil(() => /no transaction with nonce 1,/.test(session.output), { seconds: 30, process: session });
   acceptPost();
   assert.match((await session.ended).output.replace(/\s+/g, ' '), /\(nonce 11\); nonce 0 must execute first/);
-  assert.match(await project.run(10, '--state', 'other'), /warning: adopted .*\(nonce 11\) of run .*Without a shared store/);
+  assert.match(await project.run(10, '--state', 'other'), /queue already has the same calls.*\(nonce 11\).*origin is runbook/);
   assert.equal(service.posts, 1);
   project.recipe({ calls: BATCH, options: 'nonce = 11' });
   assert.match(await project.run(10, '--fresh'), /has other calls, and may still execute.*only one of the two can execute/);

@@ -49,13 +49,13 @@ for (const [delivery, file] of [['the service', undefined], ['a file', 'batch.js
     assert.equal(await project.count(), 2);
   });
 
-  safeTest(`${delivery}: a cancelled run's proposal is adopted while it is open, but not after its execution`, async (project) => {
+  safeTest(`${delivery}: a cancelled run's proposal is adopted only after a question`, async (project) => {
     project.recipe({ file });
     await project.run(10);
     const first = (await project.lastRun()).run;
     await project.expect(0, 'cancel', '@last');
-    await project.run(10);
-    assert.match(await project.expect(0, 'status', '@last'), new RegExp(`adopted the proposal of run ${first}`));
+    assert.match(await project.run(10), ASKS);
+    assert.doesNotMatch(await project.resume(10, ...answer(first)), /warning/);
     await execute(project);
     await project.expect(0, 'cancel', '@last');
     assert.match(await project.run(10), ASKS);
@@ -65,6 +65,15 @@ for (const [delivery, file] of [['the service', undefined], ['a file', 'batch.js
     assert.equal(await project.count(), 2);
   });
 }
+
+safeTest('a run with the same --once-for value adopts an open proposal without a question', async (project, safe, service) => {
+  await project.run(10, '--once-for', 'may');
+  await project.expect(0, 'cancel', '@last');
+  assert.doesNotMatch(await project.run(10, ...month('may')), /warning|Another run/);
+  await project.execute();
+  await project.resume(0);
+  assert.equal(service.posts, 1);
+});
 
 const OTHER_CALL = `{ 'add(uint256)', { 8 }, to = '${COUNTER}' }`;
 
@@ -78,11 +87,21 @@ safeTest('an open proposal is not adopted after the recipe has queued other call
   assert.deepEqual(project.nonces(), [0, 1, 2]);
 });
 
-safeTest("replacing another open proposal's file is a warning", async (project) => {
-  project.recipe({ file: 'batch.json' });
+safeTest("another run's file is replaced only after its execution, or after it was moved away", async (project) => {
+  const edit = (calls) => project.recipe({ file: 'batch.json', calls });
+  edit();
   await project.run(10);
-  project.recipe({ file: 'batch.json', calls: OTHER_CALL });
-  assert.match(await project.run(10, '--fresh'), /batch\.json now has these calls instead of those of run/);
+  const content = project.read('batch.json');
+  edit(OTHER_CALL);
+  assert.match(await project.run(1, '--fresh'), /RB1072.*batch\.json contains other calls of run/);
+  assert.equal(project.read('batch.json'), content);
+  await project.sh('mv batch.json first.json');
+  assert.match(await project.resume(10), /the owners must execute/);
+  edit(OTHER_CALL.replace('8', '9'));
+  assert.match(await project.resume(10, '--rerun', 'change'), /the owners must execute/);
+  await project.executeFile();
+  edit(OTHER_CALL.replace('8', '10'));
+  assert.match(await project.run(10, '--fresh'), /the owners must execute/);
 });
 
 safeTest('owners who sign after a timeout do not satisfy the next run', async (project) => {
@@ -165,13 +184,36 @@ safeTest('the nonce option cannot make two proposals one transaction', async (pr
   assert.match(await project.expect(1, 'run', 'bonus.lua', ...answer('new')), /the same calls with nonce 0/);
 });
 
-safeTest('an equal transaction that an owner has queued is adopted with a warning', async (project, safe, service) => {
-  const data = viem.encodeFunctionData({ abi: viem.parseAbi(['function add(uint256)']), args: [7] });
-  await service.add(safeTx({ to: COUNTER, data, nonce: 0 }));
-  await project.run(10);
-  assert.match(await project.expect(0, 'status', '@last'), /adopted .* was already in the queue/);
+const QUEUED = /queue already has the same calls.*Safe proposal (0x\w+) \(nonce 0\) is in the queue/;
+const queueCall = (service) => service.add(safeTx({
+  to: COUNTER, nonce: 0, data: viem.encodeFunctionData({ abi: viem.parseAbi(['function add(uint256)']), args: [7] }),
+}));
+
+safeTest("an owner's equal transaction counts only if the operator chooses it, even after its execution", async (project, safe, service) => {
+  await queueCall(service);
+  const [, hash] = QUEUED.exec(await project.run(10));
   await project.execute();
-  assert.match(await project.resume(0), /warning: change\/reserve: adopted/);
+  await project.resume(0, ...answer(hash));
+  assert.deepEqual([service.posts, await project.count()], [0, 1]);
+});
+
+safeTest("an owner's equal transaction does not satisfy a new proposal", async (project, safe, service) => {
+  await queueCall(service);
+  assert.match(await project.run(10), QUEUED);
+  assert.doesNotMatch(await project.resume(10, ...answer('new')), /warning/);
+  await safe.execute(service.all[0]);
+  await project.resume(10);
+  await project.execute();
+  await project.resume(0);
+  assert.equal(await project.count(), 2);
+});
+
+safeTest('the nonce option selects an equal queued transaction without a question', async (project, safe, service) => {
+  await queueCall(service);
+  project.recipe({ options: 'nonce = 0' });
+  assert.doesNotMatch(await project.run(10), /warning|already has/);
+  await project.execute();
+  await project.resume(0);
   assert.equal(service.posts, 0);
 });
 

@@ -134,8 +134,10 @@ test('the contract release example', async (t) => {
 
   await t.test('a new run continues a cancelled release', async () => {
     await project.expect(10, 'run', ...release());
+    const first = (await project.lastRun()).run;
     await project.expect(0, 'cancel', '@last');
-    await project.expect(10, 'run', ...release());
+    assert.match(await project.expect(10, 'run', ...release()), /Another run has proposed the same calls/);
+    await project.resume(10, '--answer', `upgrade the proxy/duplicate 1.proposal=${first}`);
     assert.deepEqual(service.all[0].confirmations, []);
     await control.execute();
     const [, address] = /implementation: (0x\w+)/.exec(await project.resume(0));

@@ -63,10 +63,10 @@ safeTest('a file resumes after a review', async (project, safe) => {
   await project.resume(0);
 });
 
-safeTest('an old record is adopted with a warning while it is open', async (project, safe, service) => {
+safeTest('an old record is adopted while it is open', async (project, safe, service) => {
   const first = await released(project, 10, 'run', 'recipe.lua', '--once-for', 'january');
   await project.expect(0, 'cancel', first);
-  assert.match(await project.run(10, '--once-for', 'january', '--fresh'), new RegExp(`warning: adopted the proposal of run ${first}`));
+  assert.match(await project.run(10, '--once-for', 'january', '--fresh'), /the owners must execute/);
   await project.execute();
   await project.resume(0);
   assert.equal(service.posts, 1);
