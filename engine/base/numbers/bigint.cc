@@ -111,6 +111,12 @@ Bigint Bigint::parse(std::string_view text, unsigned decimals) {
   const std::size_t point = std::min(digits.find('.'), digits.size());
   const std::string_view whole = digits.substr(0, point);
   std::string_view part = digits.substr(std::min(point + 1, digits.size()));
+  if (digits.find(',') != std::string_view::npos && consists_of(digits, "0123456789.,")) {
+    refuse(Code::bigint_invalid,
+           fmt::format("{:?} contains a comma: use a decimal point instead of a decimal comma, and "
+                       "no thousands separators",
+                       text.substr(0, 100)));
+  }
   if (!consists_of(whole, kDecimal) || (point < digits.size() && !consists_of(part, kDecimal))) {
     refuse_text(text, text.find_first_of("eE") != std::string_view::npos &&
                               consists_of(digits, "0123456789.eE+-")
