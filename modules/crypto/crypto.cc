@@ -5,6 +5,7 @@
 #include "engine/base/id.h"
 #include "engine/base/numbers/keccak.h"
 #include "modules/declaration.h"
+#include "modules/hashed_bytes.h"
 #include "modules/modules.h"
 
 namespace runbook::crypto {
@@ -30,7 +31,7 @@ Json sha256_function(Call& call) {
 }
 
 Json keccak256_function(Call& call) {
-  return "0x" + to_hex(keccak256(data_option(call)));
+  return "0x" + to_hex(keccak256(hashed_bytes(call, "data")));
 }
 
 Json hmac_sha256_function(Call& call) {
@@ -91,9 +92,9 @@ std::vector<Function> hashes() {
        .compute = sha256_function},
       {.name = "keccak256",
        .summary = "Computes a Keccak-256 hash, as used by Ethereum.",
-       .options = {kData, kHex},
+       .options = {kData, hex_choice_option()},
        .returns = {"string", "0x and 64 hex digits"},
-       .errors = {Code::encoding_invalid},
+       .errors = {Code::encoding_invalid, Code::option_invalid},
        .reveals = true,
        .result_public = true,
        .compute = keccak256_function},

@@ -196,6 +196,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/tool.h",
                                      "modules/passed_command.h",
                                      "modules/streams.h",
+                                     "modules/hashed_bytes.h",
                                      "modules/hcl.h",
                                      "modules/masks.h",
                                      "modules/input_text.h",

@@ -1,7 +1,6 @@
 // request_signature: signs typed data with the sender of a handle.
 #include <fmt/format.h>
 
-#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/options.h"
 #include "modules/eth/sending/options.h"
@@ -33,11 +32,6 @@ Task<Json> request_signature(Call& call) {
   const Account account = co_await account_of(call);
   const Json& typed_data = call.options().at("typed_data");
   const Digest digest = digest_for_chain(typed_data, chain.identity);
-  for (const std::string& name : unsigned_domain_fields(typed_data)) {
-    call.warn(
-        "unsigned domain field",
-        fmt::format("domain.{} is not signed: EIP712Domain does not declare it", one_line(name)));
-  }
   Signature signature;
   if (account.key != nullptr) {
     signature = account.key->sign(digest);

@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 
 #include "engine/base/numbers/keccak.h"
-#include "engine/base/text/shown_text.h"
 #include "modules/eth/keys/key.h"
 #include "modules/eth/signing/typed_data.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/word.h"
+#include "modules/hashed_bytes.h"
 
 namespace runbook::eth {
 
@@ -17,8 +17,7 @@ const Option kKey{"key", Type::secret, Required::yes,
 
 /// Returns what is signed of a personal message (EIP-191, version 0x45).
 Digest message_hash(Call& call) {
-  const std::string text = call.text("message");
-  const std::string message = call.flag("hex") ? from_hex(text) : text;
+  const std::string message = hashed_bytes(call, "message");
   return keccak256(
       fmt::format("\x19"
                   "Ethereum Signed Message:\n{}{}",
@@ -36,29 +35,20 @@ Json sign_message(Call& call) {
 
 Json sign_typed_data(Call& call) {
   const PrivateKey key = PrivateKey::parse(call.text("key"));
-  const Json& typed_data = call.options().at("typed_data");
-  const Digest digest = typed_data_hash(typed_data);
-  for (const std::string& name : unsigned_domain_fields(typed_data)) {
-    call.warn(
-        "unsigned domain field",
-        fmt::format("domain.{} is not signed: EIP712Domain does not declare it", one_line(name)));
-  }
-  return signature_text(key, digest);
+  return signature_text(key, typed_data_hash(call.options().at("typed_data")));
 }
 
 Function sign_message_declared() {
-  return {
-      .name = "sign_message",
-      .summary = "Signs a personal message (EIP-191), like personal_sign in a wallet.",
-      .options = {kKey,
-                  {"message", Type::bytes, Required::yes, "message to sign (any bytes)"},
-                  {"hex", Type::boolean, Required::no,
-                   "if true, the message is given as a hex string and is decoded before signing"}},
-      .returns = {"string", "signature: 0x and 130 hex digits"},
-      .errors = {Code::encoding_invalid, Code::option_invalid},
-      .reveals = true,
-      .result_public = true,
-      .compute = sign_message};
+  return {.name = "sign_message",
+          .summary = "Signs a personal message (EIP-191), like personal_sign in a wallet.",
+          .options = {kKey,
+                      {"message", Type::bytes, Required::yes, "message to sign (any bytes)"},
+                      hex_choice_option()},
+          .returns = {"string", "signature: 0x and 130 hex digits"},
+          .errors = {Code::encoding_invalid, Code::option_invalid},
+          .reveals = true,
+          .result_public = true,
+          .compute = sign_message};
 }
 
 Function sign_typed_data_declared() {
@@ -99,8 +89,7 @@ Function recover_declared() {
       .options = {{"signature", Type::string, Required::yes,
                    "65 bytes as hex, or 64 in compact form (EIP-2098)"},
                   {"message", Type::bytes, Required::no, "the personal message that was signed"},
-                  {"hex", Type::boolean, Required::no,
-                   "if true, the message is given as a hex string and is decoded first"},
+                  hex_choice_option(),
                   {"typed_data", Type::data, Required::no,
                    "the signed typed data, as in eth.sign_typed_data; an alternative to the "
                    "message option"},

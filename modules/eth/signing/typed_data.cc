@@ -21,8 +21,7 @@ constexpr const char* kDomain = "EIP712Domain";
 /// Hashes values by the structs of one typed data.
 class Hasher {
  public:
-  Hasher(const Json& types, const Json& domain)
-      : structs_(types, domain), declares_domain_(types.contains(kDomain)) {}
+  Hasher(const Json& types, const Json& domain) : structs_(types, domain) {}
 
   std::string hash(const std::string& type, const Json& value, const std::string& place,
                    unsigned depth) {
@@ -31,9 +30,7 @@ class Hasher {
       refuse(Code::abi_invalid, fmt::format("typed data: unknown type {}", type));
     }
     check_fields(*fields, type, value, place);
-    if (type != kDomain || !declares_domain_) {
-      refuse_unsigned(*fields, type, value, place);
-    }
+    refuse_unsigned(*fields, type, value, place);
     std::string encoded = structs_.hash(type);
     for (const TypedField& field : *fields) {
       encoded += word(field.type, value.at(field.name), place + "." + field.name, depth);
@@ -58,11 +55,12 @@ class Hasher {
 
   static void refuse_unsigned(const TypedFields& fields, const std::string& type, const Json& value,
                               const std::string& place) {
-    for (const auto& [name, ignored] : value.items()) {
-      if (std::ranges::find(fields, name, &TypedField::name) == fields.end()) {
-        refuse(Code::abi_value_invalid,
-               fmt::format("{}.{} is not a field of {}, so it would not be signed", place, name,
-                           type));
+    for (const auto& [name, member] : value.items()) {
+      if (!member.is_null() && std::ranges::find(fields, name, &TypedField::name) == fields.end()) {
+        refuse(
+            Code::abi_value_invalid,
+            fmt::format("{}.{} is not a field of {}, so it would not be signed", place, name, type),
+            fmt::format("declare it in types.{}, or remove it", type));
       }
     }
   }
@@ -133,7 +131,6 @@ class Hasher {
   }
 
   TypedStructs structs_;
-  const bool declares_domain_;
 };
 
 Json read_typed_data(const Json& option) {
@@ -188,20 +185,6 @@ Digest typed_data_hash(const Json& option) {
     bytes += hasher.hash(primary, typed_data["message"], "message", 0);
   }
   return keccak256(bytes);
-}
-
-std::vector<std::string> unsigned_domain_fields(const Json& option) {
-  const Json typed_data = read_typed_data(option);
-  const Json& domain = typed_data.at("domain");
-  const TypedStructs structs(typed_data.at("types"), domain);
-  const TypedFields& declared = *structs.find(kDomain);
-  std::vector<std::string> names;
-  for (const auto& [name, ignored] : domain.items()) {
-    if (std::ranges::find(declared, name, &TypedField::name) == declared.end()) {
-      names.push_back(name);
-    }
-  }
-  return names;
 }
 
 Json portable_typed_data(const Json& option) {

@@ -1,8 +1,6 @@
 #pragma once
 // Typed data (EIP-712): messages with fields, which a wallet shows before it signs them.
 
-#include <vector>
-
 #include "engine/base/json.h"
 #include "engine/base/numbers/hash.h"
 
@@ -11,14 +9,11 @@ namespace runbook::eth {
 /// Returns the digest that is signed. `typed_data` is { types, primaryType, domain, message } as
 /// eth_signTypedData_v4 takes it, or its JSON as text. Without EIP712Domain in `types`, the fields
 /// of the domain declare it. Throws Error(Code::abi_value_invalid) for a field that is missing, and
-/// for one that its type lacks, because it would only look signed (but see below); as word_of() for
+/// for one that its type lacks, because it would only look signed; as word_of() for
 /// a value that does not fit; Error(Code::abi_invalid) for an unknown type; and as parse_json().
 Digest typed_data_hash(const Json& typed_data);
-/// Returns the names of the domain's fields that a declared EIP712Domain lacks. They are no error:
-/// as in wallets, they are not signed. REQUIRES: typed_data_hash() has taken the same data.
-std::vector<std::string> unsigned_domain_fields(const Json& typed_data);
-/// Returns the same data in the form that other programs expect: EIP712Domain is declared, integers
-/// are decimal strings, and unsigned fields are removed. REQUIRES: typed_data_hash() accepts it.
+/// Returns the same data in the form that other programs expect: EIP712Domain is declared, and
+/// integers are decimal strings. REQUIRES: typed_data_hash() accepts it.
 Json portable_typed_data(const Json& option);
 
 }  // namespace runbook::eth

@@ -6,6 +6,7 @@
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
 #include "modules/eth/values/word.h"
+#include "modules/hashed_bytes.h"
 
 namespace runbook::eth {
 
@@ -14,8 +15,7 @@ namespace {
 constexpr std::string_view kCreate2 = "eth.create2_address";
 
 Json keccak256_function(Call& call) {
-  const std::string data = call.text("data");
-  return "0x" + to_hex(keccak256(call.flag("hex") ? from_hex(data) : data));
+  return "0x" + to_hex(keccak256(hashed_bytes(call, "data")));
 }
 
 Json to_checksum_address(Call& call) {
@@ -55,10 +55,9 @@ Function keccak256_declared() {
   return {.name = "keccak256",
           .summary = "Returns the Keccak-256 hash of the data.",
           .options = {positional({"data", Type::bytes, Required::yes, "data to hash (any bytes)"}),
-                      {"hex", Type::boolean, Required::no,
-                       "if true, the data is given as a hex string and is decoded before hashing"}},
+                      hex_choice_option()},
           .returns = {"string", "0x and 64 hex digits"},
-          .errors = {Code::encoding_invalid},
+          .errors = {Code::encoding_invalid, Code::option_invalid},
           .reveals = true,
           .result_public = true,
           .compute = keccak256_function};

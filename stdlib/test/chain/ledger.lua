@@ -23,7 +23,7 @@ local function add_contract(ledger, address, name, functions, code)
     name = name,
     functions = functions or {},
     state = data.copy(functions and functions.state or {}),
-    code = code or '0x60806040' .. eth.keccak256(name or address):sub(3),
+    code = code or '0x60806040' .. eth.keccak256({ name or address, hex = false }):sub(3),
   }
 end
 

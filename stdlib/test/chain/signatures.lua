@@ -154,7 +154,7 @@ function M.log(text, arguments)
     if not parameter.indexed then
       types[#types + 1], values[#values + 1] = parameter.type, value
     elseif parameter.type == 'string' then
-      topics[#topics + 1] = eth.keccak256(value)
+      topics[#topics + 1] = eth.keccak256 { value, hex = false }
     else
       topics[#topics + 1] = eth.encode_arguments { types = { parameter.type }, values = { value } }
     end

@@ -148,7 +148,7 @@ TEST_CASE("The example of EIP-712 is signed as it says", "[eth]") {
   refused(Code::abi_invalid, "unknown type Letter");
 }
 
-TEST_CASE("A field of the domain that its type does not declare is not signed", "[eth]") {
+TEST_CASE("A field of the domain that its type does not declare is rejected", "[eth]") {
   Json typed = {{"types",
                  {{"EIP712Domain", {{{"name", "name"}, {"type", "string"}}}},
                   {"Mail", {{{"name", "text"}, {"type", "string"}}}}}},
@@ -160,11 +160,9 @@ TEST_CASE("A field of the domain that its type does not declare is not signed", 
   };
   const Json signature = signed_by();
   typed["domain"]["chainId"] = 1;
-  CHECK(signed_by() == signature);
-  CHECK(unsigned_domain_fields(typed) == std::vector<std::string>{"chainId"});
+  CHECK_THROWS_WITH(signed_by(), ContainsSubstring("domain.chainId is not a field"));
   typed["types"].erase("EIP712Domain");
   CHECK(signed_by() != signature);
-  CHECK(unsigned_domain_fields(typed).empty());
 }
 
 TEST_CASE("Typed data is signed as ethers signs it, and its signer recovered", "[eth]") {

@@ -24,14 +24,3 @@ test('a plan warns if the balance does not cover all payments', async (t) => {
   const chain = await newChain(t);
   assert.match(await chain.project.exits(0, 'plan', chain.recipe(`{ ${PAY}, ${PAY} }`)), /Warning: it is short of 2,?000/);
 });
-
-test('a domain field that the signature does not cover causes a warning', async (t) => {
-  const chain = await newChain(t);
-  const typed = (extra) => `{ primaryType = 'Mail', domain = { name = 'Post', ${extra} }, message = { name = 'hello' },
-    types = { EIP712Domain = { { name = 'name', type = 'string' } }, Mail = { { name = 'name', type = 'string' } } } }`;
-  for (const call of ['chain:sign_typed_data(DATA)', `require('eth').sign_typed_data { key = '${'1'.repeat(64)}', typed_data = DATA }`]) {
-    const sign = (extra) => chain.project.exits(0, 'run', chain.recipe(call.replace('DATA', typed(extra))));
-    assert.match(await sign("version = '1'"), /warning: .*domain.version is not signed/);
-    assert.doesNotMatch(await sign(''), /is not signed/);
-  }
-});

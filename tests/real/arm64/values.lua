@@ -19,6 +19,6 @@ output {
   keys = keys,
   json = json.encode { numbers, map },
   yaml = yaml.encode(map),
-  hash = eth.keccak256('0x80ff'),
+  hash = eth.keccak256 { '0x80ff', hex = false },
   caught = tostring(select(2, pcall(json.decode, '{'))),
 }
