@@ -78,7 +78,7 @@ end
 --- @param which? integer|bigint|string|table block number, hash or tag; default: the latest block
 --- @return eth.block.Result? block
 function Chain.block(chain, which)
-  return M.block(over(reading(chain), type(which) == 'table' and which or { block = which }))
+  return M.block(given(reading(chain), type(which) == 'table' and which or { block = which }))
 end
 
 -- As the sender would see it.
@@ -170,7 +170,7 @@ local function contract_of(chain, abi, address, options)
       return chain:logs(given(more, first, ...))
     end,
     with = function(_, more)
-      return contract_of(chain, abi, address, over(options, more))
+      return contract_of(chain, abi, address, given(options, more))
     end,
   })
 end

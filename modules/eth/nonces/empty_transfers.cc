@@ -143,13 +143,13 @@ Task<TransactionIntent> AccountNonces::empty_transfer(std::uint64_t nonce) {
 
 Task<std::optional<Fees>> AccountNonces::raised(Fees offered, std::uint64_t gas) {
   const FeeData market = co_await client_.fee_data(call_.cancel());
-  const FeeLimits limits = fee_limits_of(call_);
+  const FeeLimits limits = empty_transfer_limits(fee_limits_of(call_));
   co_return bumped_fees(offered, market, Bigint(static_cast<std::int64_t>(gas)), limits);
 }
 
 Task<void> AccountNonces::keep_signed(TransactionIntent& empty, Fees fees) {
   require_state_key(call_.host().shared_store, "a signed transaction");
-  fees = limited_fees(fees, empty.gas, fee_limits_of(call_));  // for the message
+  fees = limited_fees(fees, empty.gas, empty_transfer_limits(fee_limits_of(call_)));
   if (account_->key == nullptr) {
     call_.announce(fmt::format(
         "asking the signer for a zero-value transfer to its own address, to {} nonce {} ({})",

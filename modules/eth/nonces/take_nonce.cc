@@ -6,6 +6,7 @@
 
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/chain_instance.h"
+#include "modules/eth/transactions/handle_fees.h"
 #include "modules/eth/transactions/signer.h"
 #include "modules/eth/values/address.h"
 
@@ -56,7 +57,10 @@ Task<void> lead(Call& call, KnownChain chain, std::shared_ptr<SenderQueue> queue
   AccountNonces nonces(call, chain, sender, account);
   co_await nonces.read();
   std::optional<UnwantedNonce> unwanted = nonces.first_unwanted();
-  if (unwanted) {
+  if (unwanted && is_outbid_only_by_voiding(unwanted->offered, fee_limits_of(call))) {
+    unwanted.reset();
+    co_await nonces.void_unwanted(std::nullopt);
+  } else if (unwanted) {
     co_await nonces.void_unwanted(unwanted->nonce);
   }
   co_await nonces.send_again(*queue, std::numeric_limits<std::uint64_t>::max());

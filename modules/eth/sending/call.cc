@@ -40,7 +40,7 @@ struct Place {
 /// wants on the chain in `intent`.
 Task<TransactionIntent> signed_intent(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
                                       Account account, TransactionIntent intent) {
-  const FeeLimits limits = read_fee_limits(call.options().value("fees", Json()));
+  const FeeLimits limits = fee_limits_of(call);
   const Bigint gas(static_cast<std::int64_t>(intent.gas));
   FeeData market = co_await chain.client.fee_data(call.cancel());
   first_fees(market, gas, limits);  // refused before a nonce is taken
@@ -53,6 +53,7 @@ Task<TransactionIntent> signed_intent(Call& call, KnownChain chain, SenderQueue:
     Fees fees = first_fees(market, gas, limits);
     if (ticket.offered()) {  // as much again where no more is allowed: a node may have lost the old
       fees = bumped_fees(*ticket.offered(), market, gas, limits).value_or(*ticket.offered());
+      fees = limited_fees(std::move(fees), intent.gas, limits);
     }
     Alternative alternative =
         co_await signed_alternative(call, account, chain.client, intent, fees, call.cancel());
@@ -102,7 +103,9 @@ Task<TransactionIntent> signed_or_adopted(Call& call, KnownChain chain, SenderQu
       break;
     }
     const TransactionIntent& old = replaced.pending.front();
-    if (share_one_nonce(replaced.pending, intent.sender)) {
+    const bool must_void = !does_the_same(old, intent) &&
+                           is_outbid_only_by_voiding(old.newest().fees, fee_limits_of(call));
+    if (!must_void && share_one_nonce(replaced.pending, intent.sender)) {
       const bool has_nonce = co_await retake_nonce(call, chain, ticket, intent.sender, old.nonce);
       if (has_nonce) {
         break;
@@ -197,7 +200,10 @@ Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Tick
   TransactionIntent intent = intent_of_request(request, chain, account.address);
   co_await bind_to_url(call, chain.client, intent);
   intent.own = call.own_bytes();
-  intent.fees_from = fee_source(call);
+  record_fee_source(call, intent);
+  if (request.is_remainder && intent.instance.empty()) {
+    intent.instance = co_await chain_instance(call, chain.client);
+  }
   intent = co_await signed_or_adopted(call, chain, ticket, account, std::move(intent), request);
   Intent prepared{.data = intent_json(intent),
                   .resource = account_resource(intent.chain, intent.sender)};

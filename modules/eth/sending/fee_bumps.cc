@@ -109,8 +109,7 @@ Task<std::optional<Alternative>> TransactionWatch::higher(TransactionIntent tran
   const std::optional<Fees> fees = bumped_fees(transaction.newest().fees, market, gas, limits);
   is_limited_ = !fees;
   if (!fees) {
-    say("not mined, and fees.max_fee or fees.max_spend prevents a higher fee" +
-        recorded_limit_note(call_));
+    say("not mined, and the fees option prevents a higher fee" + recorded_limit_note(call_));
     co_return std::nullopt;
   }
   require_state_key(call_.host().shared_store, "a signed transaction");

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "engine/base/log.h"
 #include "engine/io/rpc/node_answer.h"
 #include "modules/eth/chain/current_state.h"
 #include "modules/eth/chain/read.h"
@@ -16,6 +18,15 @@
 namespace runbook::eth {
 
 namespace {
+
+constexpr std::uint64_t kPlainTransferGas = 21'000;
+/// The client repeats a read after an unrecognized error, which may mean "unsupported" here.
+constexpr std::chrono::milliseconds kAccessListTimeout{5'000};
+
+/// The URLs at which eth_createAccessList has not worked in this session.
+struct NodesWithoutAccessLists {
+  std::set<std::string> urls;
+};
 
 std::string reason_of(const Json& error) {
   const Json message = error.value("message", Json());
@@ -98,14 +109,8 @@ std::string estimation_hint(const std::string& reason) {
   return "if the transaction is correct, set its gas limit: gas = 100000";
 }
 
-}  // namespace
-
-Task<std::uint64_t> gas_for(Call& call, ChainClient& client, const TransactionIntent& intent,
-                            const TransactionRequest& request) {
-  const std::optional<std::uint64_t> given = count_option(call.options(), "gas");
-  if (given) {
-    co_return *given;
-  }
+Task<std::uint64_t> estimated_gas(Call& call, ChainClient& client, const TransactionIntent& intent,
+                                  const TransactionRequest& request) {
   const Json result = co_await estimate(call, client, intent);
   if (!result.is_number()) {
     if (revert_data(result)) {
@@ -117,8 +122,95 @@ Task<std::uint64_t> gas_for(Call& call, ChainClient& client, const TransactionIn
            fmt::format("{}: gas estimation failed: {}", request.subject, reason),
            estimation_hint(reason));
   }
+  co_return result.get<std::uint64_t>();
+}
+
+JsonRpcCall access_list_request(const TransactionIntent& intent) {
+  return {"eth_createAccessList", Json::array({node_transaction(intent), "pending"})};
+}
+
+/// Returns the gas that a successful execution without a limit has used, or 0.
+std::uint64_t unlimited_gas_in(const JsonRpcAnswer& answer) {
+  const std::string& used = string_field(answer.result, "gasUsed");
+  const bool has_failed = !string_field(answer.result, "error").empty();
+  return has_failed || !used.starts_with("0x") ? 0 : node_number(used);
+}
+
+Task<void> cancel_after_timeout(Loop& loop, CancelPtr request) {
+  try {
+    co_await loop.sleep(kAccessListTimeout, request);
+  } catch (const Cancelled&) {
+    co_return;
+  }
+  request->request(CancelReason::sibling);
+}
+
+/// Returns the gas that the transaction uses without a limit, or 0 if the node does not tell.
+Task<std::uint64_t> unlimited_gas(Call& call, ChainClient& client,
+                                  const TransactionIntent& intent) {
+  std::set<std::string>& without = call.host().of_session<NodesWithoutAccessLists>().urls;
+  if (without.contains(client.endpoint().url)) {
+    co_return 0;
+  }
+  const CancelPtr request = call.cancel()->child();
+  call.host().loop.spawn(cancel_after_timeout(call.host().loop, request));
+  JsonRpcCall read = access_list_request(intent);
+  std::uint64_t used = 0;
+  bool is_supported = false;
+  try {
+    const JsonRpcAnswer answer = co_await client.ask(read.method, std::move(read.params), request);
+    used = unlimited_gas_in(answer);
+    is_supported = answer.error.is_null() || revert_data(answer.error).has_value() ||
+                   reports_low_balance(answer.error);
+  } catch (const Cancelled&) {
+    if (call.cancel()->requested()) {
+      throw;
+    }
+  } catch (const Error& error) {  // a gateway may reject an unknown method with an HTTP status
+    log_debug(error.message);
+  }
+  request->request(CancelReason::sibling);
+  if (!is_supported) {
+    without.insert(client.endpoint().url);
+  }
+  co_return used;
+}
+
+}  // namespace
+
+// A node estimates the lowest limit at which the transaction succeeds. If a contract ignores the
+// failure of an inner call, that limit starves the call.
+Task<std::uint64_t> gas_for(Call& call, ChainClient& client, const TransactionIntent& intent,
+                            const TransactionRequest& request) {
+  const std::optional<std::uint64_t> given = count_option(call.options(), "gas");
+  if (given) {
+    co_return *given;
+  }
+  std::uint64_t estimated = co_await estimated_gas(call, client, intent, request);
   const Head head = co_await client.recent_head(call.cancel());
-  co_return gas_of(result.get<std::uint64_t>(), head.gas_limit);
+  std::uint64_t limit = gas_of(estimated, head.gas_limit);
+  if (estimated <= kPlainTransferGas) {  // no code has run
+    co_return limit;
+  }
+  std::uint64_t used = co_await unlimited_gas(call, client, intent);
+  if (used > limit) {  // the two responses may describe different states, so ask again
+    estimated = co_await estimated_gas(call, client, intent, request);
+    limit = gas_of(estimated, head.gas_limit);
+    JsonRpcCall read = access_list_request(intent);
+    const JsonRpcAnswer answer = co_await ask_current(call, client, std::move(read));
+    used = unlimited_gas_in(answer);
+  }
+  if (used > limit) {
+    refuse(
+        Code::transaction_refused,
+        fmt::format("{}: the node estimates {} gas, but the transaction uses {} without a limit. "
+                    "An inner call would run out of gas, and the contract would ignore that",
+                    request.subject, estimated, used),
+        fmt::format("if the call should need that much, set gas = {}, then runbook resume\n"
+                    "otherwise an inner call fails at any limit, as a repeated CREATE2 does",
+                    gas_of(used, head.gas_limit)));
+  }
+  co_return limit;
 }
 
 }  // namespace runbook::eth

@@ -22,7 +22,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kReceiverPatience{60'000};
 constexpr std::chrono::milliseconds kLookAgain{500};
-constexpr std::chrono::seconds kLastPaymentPatience{10};
 
 struct TopUp {
   std::string to;  ///< 20 bytes
@@ -44,8 +43,9 @@ TopUp top_up_of(Call& call) {
 
 /// What the receiver has at one moment, and what is on its way to it from this store.
 struct Funds {
-  Bigint sure;      ///< the balance, and what belongs to somebody
-  Bigint unwanted;  ///< nobody wants it any more, and it may still happen
+  Bigint sure;          ///< the balance, and what belongs to somebody
+  Bigint unwanted;      ///< nobody wants it any more, and it may still happen
+  std::string missing;  ///< describes a finished payment to it that the node lacks; mostly empty
 };
 
 Task<std::set<std::string>> senders_of(Call& call, ChainIdentity chain) {
@@ -59,49 +59,33 @@ Task<std::set<std::string>> senders_of(Call& call, ChainIdentity chain) {
   co_return senders;
 }
 
-/// The transactions that wait_for_last_payment() has handled in this session.
-struct AwaitedPayments {
-  std::set<std::string> hashes;
-};
-
-/// Another run may have paid a moment ago, in a block that a lagging replica lacks. The wait is
-/// short, because a chain that was created again never gets that payment.
-Task<void> wait_for_last_payment(Call& call, KnownChain chain, std::string sender) {
-  const std::optional<SignedNonce> last = co_await call.payment_before(
-      account_resource(chain.identity, sender), std::numeric_limits<std::int64_t>::max());
-  const Json signed_with = last ? parse_json(last->intent, "a signed transaction") : Json();
-  if (!signed_with.contains("alternatives") || last->run == call.host().run_id) {
-    co_return;
-  }
-  const SignedTransactions paid{SignedTransactions::State::paid, last->run, last->call, last->step,
-                                read_intent(signed_with)};
-  std::set<std::string>& awaited = call.host().of_session<AwaitedPayments>().hashes;
-  if (awaited.contains(paid.intent.newest().hash) || is_for_other_url(call, chain.client, paid)) {
-    co_return;
-  }
-  Clock& clock = call.host().loop.clock();
-  const auto deadline = clock.steady() + kLastPaymentPatience;
-  const std::vector<JsonRpcCall> calls = {
-      {"eth_getTransactionCount", Json::array({"0x" + to_hex(sender), "latest"})}};
-  for (;;) {
-    const std::vector<Json> count = co_await chain.client.read_at_head(calls, call.cancel());
-    if (node_number(count.front()) > last->nonce) {
-      break;
+/// Describes a finished payment of another run to `to` that a lagging replica lacks, or returns an
+/// empty string. `above_count` are the sender's rows whose nonces the node reports as unused.
+Task<std::string> missing_payment(Call& call, ChainClient& client, const AccountNonces& nonces,
+                                  std::vector<SignedNonce> above_count, std::string to) {
+  for (const SignedNonce& row : above_count) {
+    const Json signed_with = parse_json(row.intent, "a signed transaction");
+    if (row.state != SignedNonce::State::paid || row.run == call.host().run_id ||
+        !signed_with.contains("alternatives")) {
+      continue;
     }
-    if (clock.steady() >= deadline) {
-      call.warn("lagging_node",
-                fmt::format("{} does not have the last payment of run {} ({}), so the balance "
-                            "may be outdated",
-                            chain.client.shown_url(), last->run, intent_text(paid.intent)));
-      break;
+    const SignedTransactions paid{SignedTransactions::State::paid, row.run, row.call, row.step,
+                                  read_intent(signed_with)};
+    const bool is_counted = nonces.paid_with(row.nonce, paid.intent.newest().hash) != nullptr;
+    if (is_counted || paid.intent.to != to || paid.intent.value == Bigint() ||
+        is_for_other_url(call, client, paid)) {
+      continue;
     }
-    const bool was_shortened = co_await ends_before(call, chain.client, paid.intent.head + 1);
-    if (was_shortened) {
-      break;
+    const Json development = co_await development_metadata(call, client);
+    if (development.is_object()) {
+      break;  // it has no replicas, so its chain was reset
     }
-    co_await chain.client.tick(kLookAgain, call.cancel());
+    const std::string instance = co_await chain_instance(call, client);
+    if (!are_different_chains(paid.intent.instance, instance)) {
+      co_return fmt::format("the payment of run {} ({})", row.run, intent_text(paid.intent));
+    }
   }
-  awaited.insert(paid.intent.newest().hash);
+  co_return std::string();
 }
 
 /// The store first, then the balance and the counts of one block: what was mined by then has
@@ -115,7 +99,6 @@ Task<Funds> read_funds(Call& call, KnownChain chain, std::string to) {
   std::vector<std::unique_ptr<AccountNonces>> signed_by;
   std::vector<JsonRpcCall> calls = {{"eth_getBalance", Json::array({"0x" + to_hex(to), "latest"})}};
   for (const std::string& sender : senders) {
-    co_await wait_for_last_payment(call, chain, sender);
     signed_by.push_back(std::make_unique<AccountNonces>(call, chain, sender, std::nullopt));
     co_await signed_by.back()->read();
     co_await signed_by.back()->check_incoming(to);
@@ -123,13 +106,48 @@ Task<Funds> read_funds(Call& call, KnownChain chain, std::string to) {
   }
   const std::vector<Json> found =
       co_await chain.client.read_at_head(std::move(calls), call.cancel());
-  Funds funds{.sure = node_quantity(found[0]), .unwanted = {}};
-  for (std::size_t i = 0; i < signed_by.size(); ++i) {
-    const IncomingEther incoming = signed_by[i]->incoming(to, node_number(found[i + 1]));
+  Funds funds{.sure = node_quantity(found[0]), .unwanted = {}, .missing = {}};
+  std::size_t position = 0;
+  for (const std::string& sender : senders) {
+    const AccountNonces& nonces = *signed_by[position++];
+    const std::uint64_t count = node_number(found[position]);
+    const IncomingEther incoming = nonces.incoming(to, count);
     funds.sure = funds.sure + incoming.wanted;
     funds.unwanted = funds.unwanted + incoming.unwanted;
+    if (funds.missing.empty()) {
+      std::string account = account_resource(chain.identity, sender);
+      std::vector<SignedNonce> rows = co_await call.signed_nonces(std::move(account), count);
+      funds.missing = co_await missing_payment(call, chain.client, nonces, std::move(rows), to);
+    }
   }
   co_return funds;
+}
+
+/// Waits for a lagging node as long as the option `patience` allows. The receiver is leased then.
+Task<Funds> current_funds(Call& call, KnownChain chain, TopUp wanted) {
+  Clock& clock = call.host().loop.clock();
+  const auto deadline = clock.steady() + call.duration_or("patience", kReceiverPatience);
+  for (;;) {
+    std::string lease = "received/" + account_resource(chain.identity, wanted.to);
+    co_await lease_account(call, chain.client, std::move(lease), kReceiverPatience);
+    const Funds funds = co_await read_funds(call, chain, wanted.to);
+    if (funds.missing.empty() || funds.sure >= wanted.below) {
+      co_return funds;
+    }
+    if (clock.steady() >= deadline) {
+      const std::string to = checksum_address(wanted.to);
+      throw Error(Code::jsonrpc_error,
+                  fmt::format("{} does not have {}, so a top-up could pay {} twice",
+                              chain.client.shown_url(), funds.missing, to),
+                  fmt::format("when the node has caught up: runbook resume\n"
+                              "if its chain was reset, first fund {} with a transfer",
+                              to))
+          .with_transient()
+          .with_effect(EffectDone::none);
+    }
+    call.give_back_leases();
+    co_await chain.client.tick(kLookAgain, call.cancel());
+  }
 }
 
 /// A payment that this call replaces must not count as funds, because the run voids it.
@@ -148,9 +166,7 @@ Task<void> stop_if_replacing(Call& call, KnownChain chain, TopUp wanted) {
 Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {
   const auto deadline = call.host().loop.clock().steady() + kReceiverPatience;
   for (bool is_first = true;; is_first = false) {
-    std::string lease = "received/" + account_resource(chain.identity, wanted.to);
-    co_await lease_account(call, chain.client, std::move(lease), kReceiverPatience);
-    const Funds funds = co_await read_funds(call, chain, wanted.to);
+    const Funds funds = co_await current_funds(call, chain, wanted);
     const bool is_settled = funds.unwanted == Bigint() || funds.sure >= wanted.below;
     if (is_settled) {
       co_return funds.sure;

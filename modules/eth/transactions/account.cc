@@ -11,7 +11,6 @@
 #include "engine/base/numbers/keccak.h"
 #include "modules/eth/keys/keystore.h"
 #include "modules/eth/keys/secret_option.h"
-#include "modules/eth/transactions/handle_fees.h"
 #include "modules/eth/transactions/signer.h"
 #include "modules/eth/transactions/signer_option.h"
 #include "modules/eth/values/address.h"
@@ -133,7 +132,6 @@ SignedTransaction signed_transaction(const PrivateKey& key, const Transaction& t
 
 Task<Alternative> signed_alternative(Call& call, Account account, ChainClient& client,
                                      TransactionIntent intent, Fees fees, CancelPtr cancel) {
-  fees = limited_fees(std::move(fees), intent.gas, fee_limits_of(call));
   Alternative alternative{.raw = {}, .hash = {}, .fees = fees};
   if (account.key != nullptr) {
     alternative.raw =

@@ -34,9 +34,9 @@ struct SignedTransaction {
 /// Returns the transaction signed with the key. `own` is as PrivateKey::sign() takes it.
 SignedTransaction signed_transaction(const PrivateKey& key, const Transaction& transaction,
                                      std::string_view own);
-/// Returns the intent's transaction signed with these fees, but never with more than
-/// fee_limits_of() allows. It has no bytes and no hash if the node keeps the account and cannot
-/// sign without sending. Throws as request_transaction().
+/// Returns the intent's transaction signed with these fees. It has no bytes and no hash if the node
+/// keeps the account and cannot sign without sending. Throws as request_transaction().
+/// REQUIRES: the fees are within fee_limits_of().
 Task<Alternative> signed_alternative(Call& call, Account account, ChainClient& client,
                                      TransactionIntent intent, Fees fees, CancelPtr cancel);
 

@@ -31,8 +31,24 @@ Bigint tip_of(const FeeData& market) {
   return std::max(market.gas_price - *market.base_fee, Bigint(0));
 }
 
-/// What a gas may cost: nothing if there is no limit.
+/// Nodes compute eth_gasPrice in the same way.
+Bigint suggested_price(const FeeData& market) {
+  return market.base_fee ? *market.base_fee + tip_of(market) : market.gas_price;
+}
+
+bool outbids(const Bigint& fee, const Bigint& before) {
+  return fee >= rounded_up(before, kTenths, 10) && fee > before;
+}
+
+bool is_capped_by_gas_price(const FeeLimits& limits) {
+  return limits.gas_price && !limits.max_fee && !limits.max_spend;
+}
+
+/// Returns the highest allowed price per gas, or nullopt if there is no limit.
 std::optional<Bigint> most_per_gas(const Bigint& gas, const FeeLimits& limits) {
+  if (is_capped_by_gas_price(limits)) {
+    return limits.gas_price;
+  }
   std::optional<Bigint> most = limits.max_fee;
   if (limits.max_spend && gas > Bigint(0)) {
     const Bigint share = *limits.max_spend / gas;
@@ -46,7 +62,8 @@ std::optional<Bigint> most_per_gas(const Bigint& gas, const FeeLimits& limits) {
       Code::fee_limit,
       fmt::format(
           "the gas price is {} gwei, but the fees option allows only {} gwei at a gas limit of {}",
-          needed.text_in(kGweiDecimals), most.text_in(kGweiDecimals), gas.text()));
+          needed.text_in(kGweiDecimals), most.text_in(kGweiDecimals), gas.text()),
+      "raise the limit in the fees option, or wait for lower fees, then runbook resume");
 }
 
 }  // namespace
@@ -80,7 +97,19 @@ FeeLimits lower_limits(FeeLimits limits, const FeeLimits& other) {
   };
   lower(limits.max_fee, other.max_fee);
   lower(limits.max_spend, other.max_spend);
+  if (!limits.max_priority_fee) {  // which replaces a handle's gas_price
+    lower(limits.gas_price, other.gas_price);
+  }
   return limits;
+}
+
+FeeLimits empty_transfer_limits(FeeLimits limits) {
+  limits.gas_price.reset();
+  return limits;
+}
+
+bool is_outbid_only_by_voiding(const Fees& old, const FeeLimits& limits) {
+  return is_capped_by_gas_price(limits) && !outbids(*limits.gas_price, old.most());
 }
 
 Fees limited_fees(Fees fees, std::uint64_t gas, const FeeLimits& limits) {
@@ -102,7 +131,7 @@ Fees first_fees(const FeeData& market, const Bigint& gas, const FeeLimits& limit
   Bigint needed;
   if (limits.gas_price || !market.base_fee) {
     fees.gas_price = limits.gas_price ? *limits.gas_price : market.gas_price;
-    needed = *fees.gas_price;
+    needed = std::max(*fees.gas_price, market.base_fee.value_or(Bigint()));
   } else {
     fees.max_priority_fee = limits.max_priority_fee ? *limits.max_priority_fee : tip_of(market);
     needed = *market.base_fee + fees.max_priority_fee;
@@ -122,22 +151,18 @@ std::optional<Fees> bumped_fees(const Fees& old, const FeeData& market, const Bi
                                 const FeeLimits& limits) {
   const std::optional<Bigint> most = most_per_gas(gas, limits);
   const auto capped = [&](const Bigint& wanted) { return most ? std::min(wanted, *most) : wanted; };
-  const auto is_enough = [](const Bigint& fee, const Bigint& before) {
-    return fee >= rounded_up(before, kTenths, 10) && fee > before;
-  };
   Fees fees;
   if (old.gas_price) {
-    const Bigint asked = market.base_fee ? *market.base_fee * Bigint(2) : market.gas_price;
-    fees.gas_price = capped(std::max(bumped(*old.gas_price), asked));
-    return is_enough(*fees.gas_price, *old.gas_price) ? std::optional(fees) : std::nullopt;
+    fees.gas_price = capped(std::max(bumped(*old.gas_price), suggested_price(market)));
+    return outbids(*fees.gas_price, *old.gas_price) ? std::optional(fees) : std::nullopt;
   }
   const Bigint tip = std::max(bumped(old.max_priority_fee),
                               market.base_fee && market.tip ? *market.tip : Bigint(0));
   const Bigint base = market.base_fee ? *market.base_fee : Bigint(0);
   fees.max_fee = capped(std::max(bumped(old.max_fee), base * Bigint(2) + tip));
   fees.max_priority_fee = std::min(tip, fees.max_fee);
-  const bool enough = is_enough(fees.max_fee, old.max_fee) &&
-                      is_enough(fees.max_priority_fee, old.max_priority_fee);
+  const bool enough =
+      outbids(fees.max_fee, old.max_fee) && outbids(fees.max_priority_fee, old.max_priority_fee);
   return enough ? std::optional(fees) : std::nullopt;
 }
 

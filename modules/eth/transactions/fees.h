@@ -22,24 +22,29 @@ struct FeeLimits {
   std::optional<Bigint> max_fee;           ///< the most for each gas
   std::optional<Bigint> max_spend;         ///< the most for all gas of a transaction
   std::optional<Bigint> max_priority_fee;  ///< what is offered first
-  std::optional<Bigint> gas_price;         ///< what is offered first
+  std::optional<Bigint> gas_price;         ///< offered first; also the most, without the first two
 };
 /// Returns the option's limits, none if it is no table. Throws Error(Code::option_invalid) for an
 /// unknown field and a negative number, Error(Code::bigint_invalid) for what is no number.
 FeeLimits read_fee_limits(const Json& fees);
-/// Returns `limits` with the max_fee and max_spend of `other` where those are lower.
+/// Returns `limits` with the max_fee, max_spend and gas_price of `other` where those are lower.
 FeeLimits lower_limits(FeeLimits limits, const FeeLimits& other);
-/// Returns the fees, lowered as far as max_fee and max_spend require for so much gas.
+/// Returns the limits for an empty transfer. It must outbid a payment at its gas_price, so only
+/// max_fee and max_spend apply.
+FeeLimits empty_transfer_limits(FeeLimits limits);
+/// Returns whether gas_price keeps a payment from outbidding `old`, which an empty transfer could.
+bool is_outbid_only_by_voiding(const Fees& old, const FeeLimits& limits);
+/// Returns the fees, lowered as far as the limits require for so much gas.
 Fees limited_fees(Fees fees, std::uint64_t gas, const FeeLimits& limits);
 
 /// Returns what a new transaction offers that may use so much gas: the `gas_price` of the limits,
 /// or the market's if the chain has no base fee; else twice the base fee and the tip, which the
 /// limits may say, or less if max_fee or max_spend ask for it. Throws Error(Code::fee_limit),
-/// effect none, if they are below that price, or below base fee and tip.
+/// effect none, if the limits are below that price or the base fee, or below base fee and tip.
 Fees first_fees(const FeeData& market, const Bigint& gas, const FeeLimits& limits);
-/// Returns what the replacement of a transaction offers: an eighth more than `old`, or about what a
-/// new one would offer if that is more. Returns nullopt if the limits allow less than a tenth more,
-/// which is what nodes want of a replacement.
+/// Returns what the replacement of a transaction offers: an eighth more than `old`, or what the
+/// node suggests if that is more. Returns nullopt if the limits allow less than a tenth more, which
+/// is what nodes require of a replacement.
 std::optional<Fees> bumped_fees(const Fees& old, const FeeData& market, const Bigint& gas,
                                 const FeeLimits& limits);
 /// The most gas of one transaction on chains that have such a limit (EIP-7825).

@@ -36,6 +36,21 @@ FeeSource recorded_fee_source(const Call& call) {
   return source == FeeSource::unknown && fees_option(call).is_null() ? FeeSource::handle : source;
 }
 
+/// Returns the fields of the handle's `current` fees that the call has not overridden.
+Json inherited_fees(const Call& call, const Json& current) {
+  const Json own = fees_option(call);
+  const Json earlier = call.intents().empty() ? Json() : call.intent().value("handle_fees", Json());
+  Json inherited = Json::object();
+  if (own.is_object() && earlier.is_object() && current.is_object()) {
+    for (const auto& [name, value] : current.items()) {
+      if (own.value(name, Json()) == earlier.value(name, Json())) {
+        inherited[name] = value;
+      }
+    }
+  }
+  return inherited;
+}
+
 void warn_once(Call& call, const std::string& text) {
   if (call.host().of_session<HandleFees>().warnings.insert(text).second) {
     call.warn("fee limit", text);
@@ -53,11 +68,19 @@ void note_resumed_handle(Call& call) {
   call.host().of_session<HandleFees>().resumed[handle_name(call)] = fees_option(call);
 }
 
-FeeSource fee_source(Call& call) {
+void record_fee_source(Call& call, TransactionIntent& intent) {
   const auto& created = call.host().of_session<HandleFees>().created;
   const auto handle = created.find(handle_name(call));
-  return handle != created.end() && handle->second == url_and_fees(call) ? FeeSource::handle
-                                                                         : FeeSource::call;
+  intent.fees_from = FeeSource::call;
+  if (handle == created.end() || handle->second.front() != call.text("url")) {
+    return;
+  }
+  const Json& fees = handle->second.back();
+  if (fees == fees_option(call)) {
+    intent.fees_from = FeeSource::handle;
+  } else {
+    intent.handle_fees = fees.is_object() ? fees : Json::object();
+  }
 }
 
 std::string recorded_limit_note(Call& call) {
@@ -76,8 +99,11 @@ FeeLimits fee_limits_of(Call& call) {
   const auto& resumed = call.host().of_session<HandleFees>().resumed;
   const auto handle = resumed.find(handle_name(call));
   const FeeSource source = recorded_fee_source(call);
-  if (source == FeeSource::call || handle == resumed.end()) {
+  if (handle == resumed.end()) {
     return own;
+  }
+  if (source == FeeSource::call) {  // never raised: the call may have set an equal limit itself
+    return lower_limits(own, read_fee_limits(inherited_fees(call, handle->second)));
   }
   const FeeLimits current = read_fee_limits(handle->second);
   return source == FeeSource::handle ? current : lower_limits(own, current);
@@ -94,7 +120,7 @@ void warn_if_above_limits(Call& call, const TransactionIntent& intent) {
 }
 
 void warn_of_limited_transfer(Call& call, const TransactionIntent& empty) {
-  warn_once(call, fmt::format("fees.max_fee or fees.max_spend prevents a higher fee for the "
+  warn_once(call, fmt::format("the fees option prevents a higher fee for the "
                               "zero-value transfer with {}{}",
                               intent_text(empty), recorded_limit_note(call)));
 }

@@ -13,8 +13,8 @@ void note_handle(Call& call);
 /// probes unless the interrupted step itself creates the handle.
 void note_resumed_handle(Call& call);
 
-/// Returns whether the call has the fees of its handle or its own. REQUIRES: in prepare.
-FeeSource fee_source(Call& call);
+/// Records in the intent which of the call's fees come from its handle. REQUIRES: in prepare.
+void record_fee_source(Call& call, TransactionIntent& intent);
 /// Returns the sentence that follows a report of a limit: how to raise it, if a plain resume would
 /// not apply an edit. Otherwise empty.
 std::string recorded_limit_note(Call& call);

@@ -87,6 +87,8 @@ Json intent_json(const TransactionIntent& intent) {
   }
   if (!intent.host.empty()) {
     json["host"] = intent.host;
+  }
+  if (!intent.instance.empty()) {
     json["instance"] = intent.instance;
   }
   if (!intent.handle.empty()) {
@@ -106,6 +108,9 @@ Json intent_json(const TransactionIntent& intent) {
   }
   if (intent.fees_from != FeeSource::unknown) {
     json["fees_from"] = intent.fees_from == FeeSource::handle ? "handle" : "call";
+  }
+  if (!intent.handle_fees.is_null()) {
+    json["handle_fees"] = intent.handle_fees;
   }
   for (const TransactionIntent& filler : intent.fillers) {
     json["fillers"].push_back(intent_json(filler));
@@ -137,6 +142,7 @@ TransactionIntent read_intent(const Json& json) {
   intent.reason = json.value("reason", "");
   intent.name = json.value("name", "");
   intent.fees_from = read_fee_source(json);
+  intent.handle_fees = json.value("handle_fees", Json());
   intent.node = json.value("node", "");
   intent.path = json.value("path", "");
   intent.host = json.value("host", "");

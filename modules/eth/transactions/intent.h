@@ -39,12 +39,15 @@ struct TransactionIntent {
   std::string node;  ///< through which it was sent: "http://127.0.0.1:8545/…"
   std::string path;  ///< ChainClient::path_digest() of that URL; empty in older stores
   /// In a shared store, for a loopback URL: the name of the host, and chain_instance() of its node.
+  /// A top-up always has the instance.
   std::string host, instance;
   std::string handle;        ///< name of the eth.chain that made it; empty without one
   std::uint64_t resets = 0;  ///< count_chain_resets() of the node when it was signed
   std::string own;           ///< Call::own_bytes(), so that no other call signs the same
   std::string name{};        ///< of a named deployment
   FeeSource fees_from = FeeSource::unknown;
+  Json handle_fees =
+      nullptr;  ///< with FeeSource::call: the fees that its handle had, if it has one
   /// Only in older stores: transfers of nothing that take lower nonces, which nobody else had.
   std::vector<TransactionIntent> fillers;
 
@@ -53,8 +56,8 @@ struct TransactionIntent {
 };
 
 /// Returns { chain_id, genesis, sender, nonce, to, value, data, gas, head, alternatives, text },
-/// and of { node, path, host, instance, handle, resets, own, name, reason, fees_from, fillers }
-/// those that are set. REQUIRES: it is signed.
+/// and of { node, path, host, instance, handle, resets, own, name, reason, fees_from,
+/// handle_fees, fillers } those that are set. REQUIRES: it is signed.
 Json intent_json(const TransactionIntent& intent);
 /// Returns the intent that intent_json() has written. Throws Error(Code::jsonrpc_invalid) if there
 /// are no alternatives in it: then it is that of another kind of call.

@@ -21,12 +21,15 @@ export class Chain {
   #recipes = 0;
   /** Functions that answer in place of the node, by method. */
   overrides = {};
+  /** Functions that return an error in place of the node, by method. */
+  errors = {};
 
   /** Starts anvil at `node`. `url` is a proxy that hides its instance ID, so that it counts as a live chain. */
   static async start(project) {
     const chain = Object.assign(new Chain(), { project, node: (await start(project)).url });
     const answer = async ({ id, method, params = [] }) => {
       if (chain.overrides[method]) return { jsonrpc: '2.0', id, result: await chain.overrides[method](...params) };
+      if (chain.errors[method]) return { jsonrpc: '2.0', id, error: chain.errors[method]() };
       if (/^(hardhat|anvil)_/.test(method)) return { jsonrpc: '2.0', id, error: { code: -32601, message: 'unknown method' } };
       const body = JSON.stringify({ jsonrpc: '2.0', id, method, params });
       return (await fetch(chain.node, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json();

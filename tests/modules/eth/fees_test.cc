@@ -52,8 +52,8 @@ TEST_CASE("What is offered at first is less where a limit asks for it, while the
   CHECK(first_fees(market_of(10, 2), kGas, read_fee_limits({{"max_priority_fee", "1 gwei"}})) ==
         fees_of(21, 1));
   const Fees legacy =
-      first_fees(market_of(10, 2), kGas, read_fee_limits({{"gas_price", "7 gwei"}}));
-  CHECK(legacy.gas_price == gwei(7));
+      first_fees(market_of(10, 2), kGas, read_fee_limits({{"gas_price", "17 gwei"}}));
+  CHECK(legacy.gas_price == gwei(17));
 }
 
 TEST_CASE("Below what a gas costs now nothing is offered, and both amounts are named", "[eth]") {

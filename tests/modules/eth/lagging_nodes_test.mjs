@@ -150,6 +150,36 @@ test('top_up does not pay again if a replica lacks the payment of the previous r
   assert.equal(Number(await chain.rpc('eth_getBalance', PAYEE, 'latest')), 5000);
 });
 
+test('top_up fails only while a lagging replica lacks a payment to its recipient', async (t) => {
+  const chain = await newChain(t);
+  await chain.rpc('evm_mine');
+  const replica = await stalledReplica(chain);
+  const topUp = (to, options = '') => `chain:top_up { to = '${to}', target = 5000, patience = '1s', ${options} }`;
+  await chain.run(topUp(PAYEE));
+  chain.node = replica.url;
+  await chain.fails(topUp(PAYEE), /does not have the payment of run .*twice/s);
+  for (const harmless of [topUp(BOB), topUp(PAYEE, 'below = 0')]) {
+    const ended = await chain.begin(harmless).ended;
+    assert.equal(resultOf(ended).sent, false);
+    assert.doesNotMatch(ended.output, /warning/);
+  }
+  await replica.catchUp();
+  assert.equal((await chain.run(topUp(PAYEE))).sent, false);
+  assert.equal(Number(await chain.rpc('eth_getBalance', PAYEE, 'latest')), 5000);
+});
+
+test('top_up pays again on a chain that was created again from the same genesis block', async (t) => {
+  const chain = await newChain(t);
+  const snapshot = await chain.rpc('evm_snapshot');
+  await chain.rpc('evm_mine');
+  const topUp = `chain:top_up { to = '${PAYEE}', target = 5000 }`;
+  await chain.run(topUp);
+  await chain.rpc('evm_revert', snapshot);
+  const ended = await chain.begin(topUp).ended;
+  assert.equal(resultOf(ended).sent, true);
+  assert.doesNotMatch(ended.output, /warning/);
+});
+
 test('a reused deployment raises the bound', async (t) => {
   const chain = await newChain(t);
   await chain.rpc('evm_mine');

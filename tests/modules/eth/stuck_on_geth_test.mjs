@@ -7,15 +7,17 @@ import { rpc } from '../../conformance/systems/eth.mjs';
 import { freePort } from '../../support/ports.mjs';
 import { cache } from '../../support/project.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { ETHER, SENDER, StuckProject, UNCLEAR, hex, pay, sendData } from './stuck_project.mjs';
+import { testFeeCaps } from './fee_caps.mjs';
+import { ETHER, GWEI, SENDER, StuckProject, UNCLEAR, hex, pay, sendData } from './stuck_project.mjs';
 
 /** Starts a geth that mines a block for each transaction or withdrawal, and funds the sender. */
-async function startGeth(project) {
+async function startGeth(project, ...flags) {
   const port = await freePort();
   const url = `http://127.0.0.1:${port}`;
   const [from] = await project.serve([
     join(cache, 'bin/geth'), '--dev', '--datadir', project.path('geth'), '--gcmode', 'full', '--http', '--http.port', `${port}`,
     '--http.api', 'eth,dev', '--ipcdisable', '--port', '0', '--authrpc.port', '0', '--nodiscover', '--verbosity', '2',
+    ...flags,
   ], () => rpc(url, 'eth_accounts').catch(() => false));
   await rpc(url, 'eth_sendTransaction', { from, to: SENDER, value: hex(10n * ETHER) });
   await waitUntil(async () => Number(await rpc(url, 'eth_getBalance', SENDER, 'latest')) > 0);
@@ -33,6 +35,15 @@ async function mine(project, blocks) {
     return await head() >= last;
   });
 }
+
+// Its pool accepts any tip, but its blocks contain only transactions that pay 50 gwei.
+testFeeCaps('geth', async (t, recipe) => {
+  const project = await StuckProject.create(t, (one) => startGeth(one, '--dev.period', '1', '--miner.gasprice', `${50n * GWEI}`));
+  project.recipe(...recipe);
+  await project.interrupt();
+  assert.equal(Number(await project.rpc('eth_getTransactionCount', SENDER, 'pending')), 1, 'the payment is in the pool');
+  return project;
+});
 
 test('a cancel finishes after geth has pruned the state of its empty transfer', async (t) => {
   const project = await StuckProject.create(t, startGeth);

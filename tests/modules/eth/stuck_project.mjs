@@ -10,6 +10,7 @@ export const GWEI = 10n ** 9n;
 export const ETHER = 10n ** 18n;
 /** An error that proves nothing. */
 export const UNCLEAR = { code: -32603, message: 'internal error' };
+export const PREVENTS = /the fees option prevents a higher fee/;
 export const hex = (number) => `0x${number.toString(16)}`;
 
 /** A step that pays one ether, with further options of the call. */
@@ -19,16 +20,18 @@ export const pay = (options = '') => `step('pay', function() chain:transfer { to
 export const sendData = (gas) =>
   `step('pay', function() chain:send { to = '${PAYEE}', value = 7, data = '0x' .. string.rep('ab', 1000), gas = ${gas} } end)`;
 
-/** Reads the first fields of a signed EIP-1559 transaction. */
+/** Reads the first fields of a signed legacy or EIP-1559 transaction. */
 function decode(raw) {
   const bytes = Buffer.from(raw.slice(2), 'hex');
-  let at = 2 + bytes[1] - 0xf7; // after the type and the length of the list
+  const isLegacy = bytes[0] !== 2;
+  let at = isLegacy ? 1 + bytes[0] - 0xf7 : 2 + bytes[1] - 0xf7; // after the type and the length of the list
   const next = () => {
     const length = bytes[at] < 0x80 ? 1 : bytes[at++] - 0x80;
     at += length;
     return BigInt(`0x0${bytes.toString('hex', at - length, at)}`);
   };
-  const [, nonce, , maxFee, gas, to] = Array.from({ length: 6 }, next);
+  const fields = Array.from({ length: isLegacy ? 4 : 6 }, next);
+  const [nonce, maxFee, gas, to] = isLegacy ? fields : [fields[1], ...fields.slice(3)];
   return { raw, nonce, maxFee, gas, isEmpty: to === BigInt(SENDER) };
 }
 

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { start } from '../../conformance/systems/eth.mjs';
-import { ETHER, GWEI, PAYEE, SENDER, StuckProject, UNCLEAR, hex, pay, sendData } from './stuck_project.mjs';
+import { testFeeCaps } from './fee_caps.mjs';
+import { ETHER, GWEI, PAYEE, PREVENTS, SENDER, StuckProject, UNCLEAR, hex, pay, sendData } from './stuck_project.mjs';
 
 const CANNOT_WITHDRAW = /a lower limit cannot withdraw a signed transaction, which can still be mined/;
-const PREVENTS = /fees.max_fee or fees.max_spend prevents a higher fee/;
 const cap = (gwei) => `fees = { max_fee = eth.gwei(${gwei}) }`;
 
 const onAnvil = (t, ...flags) => StuckProject.create(t, (project) => start(project, ...flags));
@@ -42,6 +42,54 @@ function resumeUntilLimited(project) {
     return PREVENTS.test(output);
   }, 'resume');
 }
+
+testFeeCaps('anvil', async (t, recipe) => {
+  const project = await onAnvil(t, '--no-mining');
+  project.recipe(...recipe);
+  await project.interrupt();
+  await setBaseFee(project, 50n);
+  project.intercept = ({ method }, response) => {
+    if (method === 'eth_sendRawTransaction' && response.result) project.rpc('evm_mine').catch(() => {});
+    return response;
+  };
+  return project;
+}, (project) => setBaseFee(project, 50n));
+
+test('a gas_price below the base fee fails before anything is signed', async (t) => {
+  const project = await onAnvil(t);
+  await setBaseFee(project, 50n);
+  project.recipe(pay(), 'fees = { gas_price = eth.gwei(2) }');
+  assert.match(await project.exits(1, 'run', 'r.lua'), /RB1013.*50 gwei.*2 gwei/s);
+  assert.deepEqual(project.sent, []);
+  project.recipe(pay(), 'fees = { gas_price = eth.gwei(50) }');
+  assert.doesNotMatch(await project.exits(0, 'resume'), /warning/);
+  await assertPaidOnce(project);
+});
+
+test('top_up and contract objects keep the limit of the handle', async (t) => {
+  const project = await onAnvil(t);
+  await project.rpc('anvil_setCode', PAYEE, '0x00');
+  await setBaseFee(project, 50n);
+  const tip = '{ fees = { max_priority_fee = 1 } }';
+  const contract = `chain:contract({ 'f()' }, '${PAYEE}')`;
+  for (const [call, handle] of [
+    [`chain:top_up { to = '${PAYEE}', target = 5, fees = { max_priority_fee = 1 } }`, cap(10)],
+    [`${contract}:with(${tip}).send:f()`, cap(10)],
+    [`${contract}:with({ ${cap(10)} }):with(${tip}).send:f()`, ''],
+  ]) {
+    project.recipe(`step('pay', function() ${call} end)`, handle);
+    assert.match(await project.exits(1, 'run', 'r.lua', '--fresh'), /RB1013/, call);
+  }
+  assert.deepEqual(project.sent, []);
+});
+
+test('a limit that was added to the handle also applies to a call that sets only the tip', async (t) => {
+  const call = pay('fees = { max_priority_fee = eth.gwei(1) }');
+  const project = await stuck(t, [call]);
+  project.recipe(call, cap(10));
+  await resumeUntilLimited(project);
+  assertLaterOffersAtMost(project, 10n * GWEI);
+});
 
 test('a resume obeys a fee limit that was added to the handle', async (t) => {
   const project = await stuck(t, [pay()]);
