@@ -105,7 +105,7 @@ local function run(options, name, script, more)
   local call = handles.over(more, words)
   local is_done, result
   if options.host then
-    is_done, result = pcall(ssh.run, handles.over(options.host.options, call))
+    is_done, result = pcall(ssh.run, handles.given(options.host.options, call))
   else
     is_done, result = pcall(process.run, call)
   end

@@ -3,6 +3,84 @@
 
 local name_prefix, host = ... -- the prefix is that of a called recipe, and empty in the run's own recipe
 
+--- @param value any
+--- @return boolean
+local function is_map(value)
+  return type(value) == 'table' and #value == 0
+end
+
+--- @param value any
+--- @return boolean
+local function is_list(value)
+  if type(value) ~= 'table' then
+    return false
+  end
+  local count = 0
+  for _ in pairs(value) do
+    count = count + 1
+  end
+  return count == #value
+end
+
+--- Returns a function that merges one level of two maps. Any other value replaces, so that the primitive rejects it.
+--- @param setting_of fun(key: any): any an entry of the call replaces the handle's entries for the same setting
+--- @return fun(of_handle: any, of_call: any): any
+local function merging_by(setting_of)
+  return function(of_handle, of_call)
+    if not is_map(of_handle) or not is_map(of_call) then
+      return of_call
+    end
+    local merged, is_replaced = {}, {}
+    for key, value in pairs(of_call) do
+      merged[key], is_replaced[setting_of(key)] = value, true
+    end
+    for key, value in pairs(of_handle) do
+      if not is_replaced[setting_of(key)] then
+        merged[key] = value
+      end
+    end
+    return merged
+  end
+end
+
+--- Returns the handle's files, followed by the call's. A file in both lists has only its place in the call's.
+--- @param of_handle any
+--- @param of_call any
+--- @return any
+local function append_files(of_handle, of_call)
+  if not is_list(of_handle) or not is_list(of_call) then
+    return of_call
+  end
+  local files, is_repeated = {}, {}
+  for _, file in ipairs(of_call) do
+    is_repeated[file] = true
+  end
+  for _, file in ipairs(of_handle) do
+    files[#files + 1] = not is_repeated[file] and file or nil
+  end
+  for _, file in ipairs(of_call) do
+    files[#files + 1] = file
+  end
+  return files
+end
+
+local merge_map = merging_by(function(key)
+  return key
+end)
+
+--- How a call's value is combined with its handle's, by option. Any other option of the call replaces the handle's.
+--- @type table<string, fun(of_handle: any, of_call: any): any>
+local COMBINE = {
+  backend = merge_map, env = merge_map, logins = merge_map, vars = merge_map,
+  backend_files = append_files, files = append_files, var_files = append_files,
+  headers = merging_by(function(name)
+    return tostring(name):lower()
+  end),
+  fees = merging_by(function(name)
+    return name == 'gas_price' and 'max_priority_fee' or name -- each sets the price, for its type of transaction
+  end),
+}
+
 --- @param declared table<string, table<string, true>> the options of each primitive
 --- @param in_lua table<string, string[]> parameters by position of those whose body is Lua; "" is the table of options
 --- @param module_name string
@@ -125,14 +203,20 @@ return function(declared, in_lua, module_name)
     return selected
   end
 
-  --- What a method was given, over the options of its handle: one table, or values by position.
+  --- Combines the options of a handle with the arguments of a method: one table, or values by position.
   --- @param options table
   --- @return table
   function M.given(options, first, ...)
-    if type(first) == 'table' and select('#', ...) == 0 then
-      return M.over(options, first)
+    if type(first) ~= 'table' or select('#', ...) > 0 then
+      return M.over(options, { first, ... })
     end
-    return M.over(options, { first, ... })
+    local both = M.over(options, first)
+    for name in pairs(options) do
+      if COMBINE[name] and first[name] ~= nil then
+        both[name] = COMBINE[name](options[name], first[name])
+      end
+    end
+    return both
   end
 
   --- The options of a handle. Those of one that `with` has made are looked up each time: when a run goes on, the first
@@ -140,7 +224,7 @@ return function(declared, in_lua, module_name)
   --- @param handle table
   --- @return table
   local function options_of(handle)
-    return handle.of and M.over(options_of(handle.of), handle.options) or handle.options
+    return handle.of and M.given(options_of(handle.of), handle.options) or handle.options
   end
 
   --- The same handle, but for some options.
@@ -175,7 +259,7 @@ return function(declared, in_lua, module_name)
           end
           local values, count, last = { ... }, select('#', ...), #(in_lua[name] or {})
           if last > 1 and last == count and in_lua[name][last] == '' and type(values[last]) == 'table' then
-            own, count = M.over(own, values[last]), count - 1 -- as in a call without a handle
+            own, count = M.given(own, values[last]), count - 1 -- as in a call without a handle
           end
           return functions[name](M.given(own, unpack(values, 1, count)))
         end
