@@ -1,11 +1,12 @@
--- The settings that select a tool's target, but that its module does not follow. Each is reported before the first call
--- that it would have affected. docs/targets.md lists them.
+-- The settings that a tool follows, but its module does not. Each stops a run before the first call that it would have
+-- affected. docs/targets.md lists them.
 local host = ...
 
 --- @class tool_settings.Call
 --- @field tool string the name of the module
 --- @field name string the name of the primitive
 --- @field takes table<string, true> the options of the primitive
+--- @field arguments any[] as the recipe has passed them
 --- @field options table the options that the recipe has set
 --- @field env table its option `env`
 --- @field variables table<string, string> runbook's own non-empty environment variables
@@ -82,14 +83,24 @@ function Call:compare_default(variable, option, default)
   end
 end
 
---- Warns of the inherited variables whose names match. Their values may be secret, and are not shown.
---- @param pattern string
+--- Asks for confirmation if the variable is inherited. Its value may be secret, and is not shown.
+--- @param variable string
 --- @param hint string
---- @param asks? fun(value: string): boolean whether the value needs a confirmation
-function Call:ignores(pattern, hint, asks)
-  for name, value in pairs(self.variables) do
-    if name:find(pattern) and self:inherited(name) then
-      host.report_setting(('%s: runbook ignores %s'):format(self.tool, name), hint, asks ~= nil and asks(value))
+function Call:ignores(variable, hint)
+  if self:inherited(variable) then
+    host.report_setting(('%s: runbook ignores %s'):format(self.tool, variable), hint, true)
+  end
+end
+
+--- Like `ignores`, for a variable with command-line flags. It passes if all of them are harmless.
+--- @param variable string
+--- @param harmless table<string, true>
+--- @param examples string options that replace such flags
+function Call:ignores_flags(variable, harmless, examples)
+  for flag in (self:inherited(variable) or ''):gmatch '%S+' do
+    if not harmless[flag:gsub('^%-%-', '-')] then
+      return self:ignores(variable,
+        ('use options such as %s and unset the variable, or pass it in the env option'):format(examples))
     end
   end
 end
@@ -109,21 +120,39 @@ local function configuration(format, file)
   return {}
 end
 
+local function as_table(value)
+  return type(value) == 'table' and value or {}
+end
+
 --- @type table<string, fun(call: tool_settings.Call)>
 local checks = {}
 
-local function selects_state_or_values(flags)
-  for _, flag in ipairs { '-var', '-backend-config', '-state', '-target', '-exclude' } do
-    if flags:find(flag, 1, true) then
-      return true
-    end
+-- These affect only the presentation, or prompts that runbook never shows.
+local HARMLESS_TERRAFORM_FLAGS = {
+  ['-auto-approve'] = true, ['-compact-warnings'] = true, ['-concise'] = true, ['-input=false'] = true,
+  ['-no-color'] = true,
+}
+
+--- Returns the terraform commands that a call stands for, as the names of TF_CLI_ARGS_* spell them.
+--- @param call tool_settings.Call
+--- @return string[]
+local function terraform_commands(call)
+  if call.name == 'run' then
+    local words = as_table(call.options.argv or call.options[1] and call.options or call.arguments)
+    local command = tostring(words[1]):gsub('-', '_')
+    return { 'init', command, command .. '_' .. tostring(words[2]):gsub('-', '_') }
+  elseif call.name == 'destroy' or call.name == 'apply' and not call.options.plan then
+    return { 'init', 'plan', call.name }
   end
-  return false
+  return { 'init', call.name == 'unlock' and 'force_unlock' or call.name }
 end
 
 function checks.terraform(call)
-  call:ignores('^TF_CLI_ARGS', 'use options such as var_files and backend, and unset the variable',
-    selects_state_or_values)
+  local examples = 'var_files, backend_files and args'
+  call:ignores_flags('TF_CLI_ARGS', HARMLESS_TERRAFORM_FLAGS, examples)
+  for _, command in ipairs(terraform_commands(call)) do
+    call:ignores_flags('TF_CLI_ARGS_' .. command, HARMLESS_TERRAFORM_FLAGS, examples)
+  end
   if not call:omits 'workspace' then
     return
   end
@@ -184,8 +213,12 @@ function checks.helm(call)
     local server = call.variables.HELM_KUBEAPISERVER:gsub('//.*@', '//')
     call:compare('HELM_KUBEAPISERVER', 'server', server, cluster_of(call).server, hint)
   end
-  call:ignores('^HELM_KUBEAS', hint)
-  call:ignores('^HELM_KUBETOKEN$', hint)
+  for _, suffix in ipairs { 'ASUSER', 'ASGROUPS', 'TOKEN', 'CAFILE', 'TLS_SERVER_NAME' } do
+    call:ignores('HELM_KUBE' .. suffix, hint)
+  end
+  if call.variables.HELM_KUBEINSECURE_SKIP_TLS_VERIFY ~= 'false' then -- the default, which helm exports to its plugins
+    call:ignores('HELM_KUBEINSECURE_SKIP_TLS_VERIFY', hint)
+  end
 end
 
 local nomad_regions = {} -- by address
@@ -208,12 +241,6 @@ function checks.nomad(call)
   end
   if call.variables.NOMAD_REGION and call:omits 'region' and type(call.options.address) == 'string' then
     call:compare_default('NOMAD_REGION', 'region', only_region(call))
-  end
-  if call.takes.variables then
-    for name in pairs(type(call.options.variables) == 'table' and call.options.variables or {}) do
-      call.variables['NOMAD_VAR_' .. name] = nil
-    end
-    call:ignores('^NOMAD_VAR_', 'pass its value in the variables option')
   end
 end
 
@@ -239,30 +266,44 @@ function checks.minikube(call)
   end
 end
 
+local HARMLESS_DEVSPACE_FLAGS = { ['-debug'] = true, ['-no-colors'] = true, ['-no-warn'] = true, ['-silent'] = true }
+
 function checks.devspace(call)
   call:compare_default('DEVSPACE_CONFIG', 'config', 'devspace.yaml')
-  call:ignores('^DEVSPACE.*_FLAGS$', 'use options such as namespace and profiles, and unset the variable')
+  local own = call.options.pipeline and 'RUN-PIPELINE' or call.name:upper()
+  local may_run_any = call.name == 'run' or call.name == 'command' -- a command of devspace.yaml may start devspace
+  for variable in pairs(call.variables) do
+    local command = variable:match '^DEVSPACE_(.+)_FLAGS$'
+    if variable == 'DEVSPACE_FLAGS' or command and (command == own or may_run_any) then
+      call:ignores_flags(variable, HARMLESS_DEVSPACE_FLAGS, 'namespace and profiles')
+    end
+  end
 end
 
 function checks.hardhat(call)
   call:compare_default('HARDHAT_NETWORK', 'network')
   call:compare_default('HARDHAT_CONFIG', 'config')
   if call.takes.config then
-    call:ignores('^DOTENV_CONFIG_PATH$', "pass that file's variables in the env option, and unset the variable")
+    call:ignores('DOTENV_CONFIG_PATH', "pass that file's variables in the env option, and unset the variable")
   end
 end
+
+local SOPS_VARIABLES = {
+  'SOPS_KMS_ARN', 'SOPS_AGE_RECIPIENTS', 'SOPS_PGP_FP', 'SOPS_GCP_KMS_IDS', 'SOPS_AZURE_KEYVAULT_URLS',
+  'SOPS_VAULT_URIS', 'SOPS_HUAWEICLOUD_KMS_IDS', 'SOPS_CONFIG',
+}
 
 function checks.sops(call)
-  if call.name == 'encrypt' and call:omits 'kms' and call:omits 'age' then
-    for _, suffix in ipairs { 'KMS_ARN', 'AGE_RECIPIENTS', 'PGP_FP', 'GCP_KMS_IDS', 'AZURE_KEYVAULT_URLS', 'VAULT_URIS',
-                              'HUAWEICLOUD_KMS_IDS', 'CONFIG' } do
-      call:ignores('^SOPS_' .. suffix .. '$', 'pass it in the env option, or unset it')
+  if call.name ~= 'encrypt' then
+    return
+  elseif #call.arguments == 2 then -- the last argument is the data
+    call.options, call.env = {}, {}
+  end
+  if call:omits 'kms' and call:omits 'age' and call.options.recipients ~= 'file' then
+    for _, variable in ipairs(SOPS_VARIABLES) do
+      call:ignores(variable, 'pass it in the env option, or unset it')
     end
   end
-end
-
-local function as_table(value)
-  return type(value) == 'table' and value or {}
 end
 
 --- Makes each primitive of a module check the tool's settings first.
@@ -281,7 +322,7 @@ return function(tool, module, declared)
       if variables then
         local options = as_table((select(-1, nil, ...)))
         checks[tool](setmetatable({
-          tool = tool, name = name, takes = takes, options = options, env = as_table(options.env),
+          tool = tool, name = name, takes = takes, arguments = { ... }, options = options, env = as_table(options.env),
           variables = variables, unchecked = unchecked,
         }, Call))
       end

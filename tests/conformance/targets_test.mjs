@@ -33,26 +33,31 @@ const targetsOf = async (project) => JSON.parse((await project.runbook('status',
 // Each row has a variable, a call that ignores it, and the option that makes the recipe explicit.
 const SETTINGS = [
   ['TF_WORKSPACE', 'terraform.connect {', `workspace = 'default'`],
-  ['TF_CLI_ARGS_apply', 'terraform.connect {', 'env = { TF_CLI_ARGS_apply = false }'],
+  ['TF_CLI_ARGS', 'terraform.connect {', 'env = { TF_CLI_ARGS = false }'],
+  ['TF_CLI_ARGS_plan', 'terraform.apply {', `env = { TF_CLI_ARGS_plan = env 'TF_CLI_ARGS_plan' }`],
+  ['TF_CLI_ARGS_state_replace_provider', `terraform.run { 'state', 'replace-provider',`],
   ['HELM_KUBECONTEXT', 'helm.cluster {', `context = 'test'`],
   ['HELM_NAMESPACE', 'helm.cluster {', `namespace = 'shop'`],
   ['HELM_KUBEAPISERVER', 'helm.cluster {'],
-  ['HELM_KUBEASUSER', 'helm.cluster {'],
+  ...['ASUSER', 'ASGROUPS', 'TOKEN', 'CAFILE', 'TLS_SERVER_NAME', 'INSECURE_SKIP_TLS_VERIFY'].map((name) => [`HELM_KUBE${name}`, 'helm.cluster {']),
   ['NOMAD_NAMESPACE', `nomad.job { 'web', address = address,`, `namespace = 'shop'`],
   ['NOMAD_REGION', `nomad.job { 'web', address = address,`, `region = 'eu'`],
   ['VAULT_NAMESPACE', 'vault.server { address = address,', `namespace = 'shop'`],
   ['CONSUL_PARTITION', 'consul.cluster { address = address,'],
   ['MINIKUBE_PROFILE', 'minikube.delete {', `profile = 'minikube'`],
   ['DEVSPACE_CONFIG', 'devspace.project {', `config = 'devspace.yaml'`],
-  ['DEVSPACE_DEPLOY_FLAGS', 'devspace.project {', 'env = { DEVSPACE_DEPLOY_FLAGS = false }'],
+  ['DEVSPACE_FLAGS', 'devspace.project {'],
+  ['DEVSPACE_DEPLOY_FLAGS', 'devspace.deploy {', 'env = { DEVSPACE_DEPLOY_FLAGS = false }'],
+  ['DEVSPACE_RUN-PIPELINE_FLAGS', `devspace.deploy { pipeline = 'release',`],
+  ['DEVSPACE_BUILD_FLAGS', `devspace.command { 'build',`],
   ['HARDHAT_NETWORK', `hardhat.task { 'pay',`, `network = 'localhost'`],
   ['HARDHAT_CONFIG', 'hardhat.compile {', `config = 'hardhat.config.js'`],
   ['SOPS_AGE_RECIPIENTS', `sops.encrypt { 'out.json', '{}',`, `age = 'age1x'`],
+  ['SOPS_CONFIG', `sops.encrypt { 'out.json', '{}',`, `recipients = 'file'`],
+  ['DOTENV_CONFIG_PATH', 'hardhat.compile {'],
 ];
-/** The other settings stop an unattended run. */
-const ONLY_WARN = ['TF_CLI_ARGS_apply', 'HELM_KUBEASUSER', 'DEVSPACE_DEPLOY_FLAGS', 'SOPS_AGE_RECIPIENTS'];
 
-test('each ignored setting is reported once, unless the recipe sets the option', async (t) => {
+test('each ignored setting stops the run, unless the recipe sets the option', async (t) => {
   const address = await serve(t, '["eu","us"]');
   async function reports(code, variable, call) {
     const project = projectWith(t, `local address = '${address}'
@@ -62,9 +67,29 @@ test('each ignored setting is reported once, unless the recipe sets the option',
     return (await project.exits(code, 'run', 'r.lua', '-o', 'quiet')).split('\n').filter((line) => line.includes(variable));
   }
   for (const [variable, call, option] of SETTINGS) {
-    assert.equal((await reports(ONLY_WARN.includes(variable) ? 0 : 12, variable, call)).length, 1, variable);
+    assert.equal((await reports(12, variable, call)).length, 1, variable);
     if (option) assert.deepEqual(await reports(0, variable, `${call} ${option}`), []);
   }
+});
+
+test('a setting that would not change the result passes silently', async (t) => {
+  const project = projectWith(t, `require('helm').cluster {}
+    step('call', function() pcall(require('terraform').plan, {}); pcall(require('devspace').purge, {}) end)`, {
+    TF_CLI_ARGS: '-no-color --compact-warnings',
+    TF_CLI_ARGS_plan: '-input=false',
+    TF_CLI_ARGS_fmt: '-recursive',
+    TF_CLI_ARGS_apply: '-parallelism=1',
+    HELM_KUBEINSECURE_SKIP_TLS_VERIFY: 'false',
+    DEVSPACE_FLAGS: '--no-colors',
+    DEVSPACE_DEV_FLAGS: '--skip-build',
+    SOPS_AGE_RECIPIENTS: 'age1x',
+  });
+  assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning|ignores/);
+});
+
+test('the data of sops.encrypt is not taken for its options', async (t) => {
+  const project = projectWith(t, `step('call', function() require('sops').encrypt('out.json', { age = '42' }) end)`, { SOPS_AGE_RECIPIENTS: 'age1x' });
+  assert.match(await project.exits(12, 'run', 'r.lua'), /RB1233.*SOPS_AGE_RECIPIENTS/);
 });
 
 test('a plan names both values, and never prints flags or tokens', async (t) => {
