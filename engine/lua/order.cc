@@ -10,6 +10,7 @@
 
 #include "engine/base/error.h"
 #include "engine/lua/error_value.h"
+#include "engine/lua/incomplete_table.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
@@ -59,6 +60,7 @@ Key key_at(lua_State* L, int index) {
 void prepare_table(lua_State* L) {
   luaL_checktype(L, 1, LUA_TTABLE);
   fill(L, 1);
+  require_complete_table(L, 1);
   if (push_viewed(L, 1)) {
     lua_replace(L, 1);
   }

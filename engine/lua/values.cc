@@ -8,6 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/text/utf8.h"
 #include "engine/lua/bigint.h"
+#include "engine/lua/incomplete_table.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
@@ -162,6 +163,7 @@ class Reader {
     }
     luaL_checkstack(L_, 6, "value");
     parse_lazy(L_, index);
+    require_complete_table(L_, index);
     const bool was_watched = unwatch_output(L_, index);
     const int top = lua_gettop(L_);
     if (push_viewed(L_, index)) {

@@ -4,9 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/command_text.h"
 #include "engine/base/fs/file.h"
-#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/terraform/apply_intent.h"
 #include "modules/terraform/apply_probe.h"
@@ -44,35 +42,6 @@ constexpr const char* kScript =
     "echo $status >>\"$0\"; exit $status";
 
 // --- what is applied -----------------------------------------------------------------------------
-
-[[noreturn]] void reject_other_workspace(const SavedPlan& plan) {
-  const std::string step = shell_word(plan.step());
-  refuse(
-      Code::option_invalid,
-      fmt::format("the plan {} was created for a different directory, backend or workspace",
-                  plan.id()),
-      fmt::format("if the project was moved or copied, plan again (earlier approvals are kept): "
-                  "{}\nto plan again and review the new plan at its approval gate: {}\nif the "
-                  "project was not moved or copied, call apply on the workspace that made the plan",
-                  command_text("resume", {"@last"}, "--rerun " + step),
-                  command_text("rewind", {"@last"}, "--to " + step)));
-}
-
-SavedPlan get_plan(Call& call) {
-  const std::string id = call.text("plan");
-  const auto plan = find_plan(call, id);
-  if (!plan) {
-    refuse(Code::terraform_plan_gone, fmt::format("this run has no saved plan {}", id));
-  }
-  if (plan->end() == "0") {
-    reject_plan(Code::terraform_plan_gone, fmt::format("the plan {} has already been applied", id),
-                *plan);
-  }
-  if (plan->about.at("workspace") != workspace_key(call)) {
-    reject_other_workspace(*plan);
-  }
-  return *plan;
-}
 
 /// A plan freezes abspath(), path.cwd and variables, so it could read or write the old checkout.
 Task<void> refuse_former_paths(Call& call, const SavedPlan& plan) {
@@ -183,6 +152,7 @@ Task<Intent> prepare_saved(Call& call) {
                 asked);
   }
   co_await refuse_former_paths(call, asked);
+  co_await require_planned_inputs(call, asked);
   if (is_same) {
     co_return intent_of(call, asked, &asked);
   }
@@ -236,6 +206,12 @@ Error partial(Call& call, const Progress& progress, const std::string& printed,
   return error;
 }
 
+/// With remote execution, a run without changes ends with its plan, which cannot be applied.
+bool is_refused_as_empty(const SavedPlan& plan, const Error& error) {
+  return plan.shown().at("empty") == true &&
+         error.message.find("Saved plan has no changes") != std::string::npos;
+}
+
 /// Returns Warnings::summary().
 Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
   Progress progress(plan.shown().at("changes"));
@@ -277,7 +253,7 @@ Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
   if (!has_recorded_lineage(call) && !plan.was_killed()) {
     co_await update_lineage(call);  // the first apply creates the state
   }
-  if (!failure) {
+  if (!failure || is_refused_as_empty(plan, *failure)) {
     co_return warnings.summary();
   }
   if (plan.was_killed()) {
@@ -317,6 +293,9 @@ Json apply_identity(Call& call) {
   for (const char* key : {"cwd", "workspace", "backend", "args"}) {
     same[key] = call.options().value(key, Json());
   }
+  if (!backend_files(call).empty()) {
+    same["backend_files"] = backend_files(call);
+  }
   return same;
 }
 
@@ -336,7 +315,7 @@ Result applied() {
 
 const Option kArgumentsOption{"args", Type::strings, Required::no,
                               "extra arguments for terraform plan, such as \"-target=ADDRESS\"; "
-                              "used only if no saved plan is given"};
+                              "a saved plan must have been created with them"};
 
 Option may_lose(Required required) {
   return {"may_lose", Type::strings, required,
@@ -363,6 +342,9 @@ Function apply_function() {
               {{"plan", Type::string, Required::no, "id of a saved plan"},
                {"approved", Type::table, Required::no,
                 "the approval record (approver, plan and time), added by infra:approve()"},
+               {"from_handle", Type::table, Required::no,
+                "the handle's part of `vars` and `var_files`, added by infra:apply(); the rest "
+                "must agree with a saved plan"},
                may_lose(Required::no),
                kArgumentsOption}),
           .returns = applied(),

@@ -13,6 +13,7 @@
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/preview.h"
 #include "modules/terraform/state_file.h"
+#include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {
 
@@ -51,6 +52,19 @@ bool may_have_created(const SavedPlan& plan, const std::string& address) {
   return (action == "create" || action == "replace") && !plan.end().empty() &&
          (!std::filesystem::exists(record) ||
           parse_json(read_file(record), record.string()).contains(address));
+}
+
+[[noreturn]] void reject_other_workspace(const SavedPlan& plan) {
+  const std::string step = shell_word(plan.step());
+  refuse(
+      Code::option_invalid,
+      fmt::format("the plan {} was created for a different directory, backend or workspace",
+                  plan.id()),
+      fmt::format("if the project was moved or copied, plan again (earlier approvals are kept): "
+                  "{}\nto plan again and review the new plan at its approval gate: {}\nif the "
+                  "project was not moved or copied, call apply on the workspace that made the plan",
+                  command_text("resume", {"@last"}, "--rerun " + step),
+                  command_text("rewind", {"@last"}, "--to " + step)));
 }
 
 }  // namespace
@@ -116,6 +130,22 @@ Error needs_new_plan(Error error, const SavedPlan& plan) {
 
 void reject_plan(Code code, std::string message, const SavedPlan& plan) {
   throw needs_new_plan(Error(code, std::move(message)).with_effect(EffectDone::none), plan);
+}
+
+SavedPlan get_plan(Call& call) {
+  const std::string id = call.text("plan");
+  const auto plan = find_plan(call, id);
+  if (!plan) {
+    refuse(Code::terraform_plan_gone, fmt::format("this run has no saved plan {}", id));
+  }
+  if (plan->end() == "0") {
+    reject_plan(Code::terraform_plan_gone, fmt::format("the plan {} has already been applied", id),
+                *plan);
+  }
+  if (plan->about.at("workspace") != workspace_key(call)) {
+    reject_other_workspace(*plan);
+  }
+  return *plan;
 }
 
 Json diffs_for_approval(Call& call, const Json& plan) {

@@ -21,6 +21,10 @@ Error needs_new_plan(Error error, const SavedPlan& plan);
 /// Throws such an error, before any change.
 [[noreturn]] void reject_plan(Code code, std::string message, const SavedPlan& plan);
 
+/// Returns the plan that the option `plan` names. Throws if it is missing, has been applied, or
+/// belongs to another workspace. REQUIRES: make_ready().
+SavedPlan get_plan(Call& call);
+
 /// Returns { diffs, omitted_diffs }, as `plan` declares them. `plan` is the result of show_plan().
 Json diffs_for_approval(Call& call, const Json& plan);
 

@@ -16,7 +16,7 @@ namespace {
 
 /// By switch_key().
 struct SeenBackends {
-  std::map<std::string, std::string> digests;  ///< of the backend block at the latest use
+  std::map<std::string, std::string> digests;  ///< of the configuration at its latest use
   std::map<std::string, std::string> targets;  ///< that the session's first handle has reported
 };
 
@@ -29,7 +29,7 @@ std::string deletion_key(Call& call, const std::string& workspace) {
 }
 
 std::string backend_block_digest(Call& call) {
-  return to_hex(sha256(read_configuration(folder_of(call)).backend));
+  return to_hex(sha256(read_configuration(folder_of(call)).backend + backend_file_contents(call)));
 }
 
 }  // namespace
@@ -42,19 +42,21 @@ Task<void> watch_backend_block(Call& call) {
   const std::string digest = backend_block_digest(call);
   auto& session = call.host().of_session<SeenBackends>();
   const std::string seen = std::exchange(session.digests[key], digest);
-  Json record = call.recall(Memory::run, key);
-  if (seen.empty() && record.is_object() && record.at("block") != digest) {
-    call.warn("lost_backend_edit",
-              fmt::format(
-                  "the run has edited the backend block in {}, but that edit is gone. Later steps "
-                  "use the block as it is now",
-                  folder_of(call).string()));
-  }
   if (seen.empty() || seen == digest || !session.targets.contains(key)) {
     co_return;
   }
-  record = {{"first", session.targets.at(key)}, {"block", digest}};
+  Json record{{"first", session.targets.at(key)}, {"block", digest}};
   co_await call.remember(Memory::run, key, std::move(record));
+}
+
+Task<void> forget_harmless_edit(Call& call) {
+  const std::string key = switch_key(call);
+  const Json record = call.recall(Memory::run, key);
+  if (record.is_object() && record.at("first") == backend_of(call) &&
+      record.at("block") == backend_block_digest(call)) {
+    const Json nothing;
+    co_await call.remember(Memory::run, key, nothing);
+  }
 }
 
 Task<Json> delete_workspace(Call& call, std::string workspace, Task<Json> command) {
@@ -86,7 +88,14 @@ Task<BackendTarget> backend_as_target(Call& call) {
   if (record.is_null() || record.at("block") != backend_block_digest(call)) {
     co_await initialise_backend(call);
     target.backend = backend_of(call);
-    target.other_state = co_await lineage_difference(call);
+    if (record.is_object() && record.at("first") == target.backend) {
+      target.other_state = fmt::format(
+          "the run has edited the backend configuration in {}, but that edit is gone, so the "
+          "remaining steps would use the former backend \"{}\"",
+          folder_of(call).string(), target.backend);
+    } else {
+      target.other_state = co_await lineage_difference(call);
+    }
   }
   call.host().of_session<SeenBackends>().targets.try_emplace(key, target.backend);
   co_return target;

@@ -8,9 +8,13 @@
 
 namespace runbook::terraform {
 
-/// Call it before each use of the directory. Records a backend block that has changed since the
-/// previous use in this session.
+/// Call it before each use of the directory. Records a backend block or backend file that has
+/// changed since the previous use in this session.
 Task<void> watch_backend_block(Call& call);
+
+/// Forgets the run's edit if it has left the state in its place, as new credentials do. REQUIRES:
+/// terraform has just read the state, which proves that backend_of() is current.
+Task<void> forget_harmless_edit(Call& call);
 
 /// Awaits a command that deletes a workspace, and records that unless it has certainly failed.
 /// REQUIRES: make_ready().
@@ -18,7 +22,7 @@ Task<Json> delete_workspace(Call& call, std::string workspace, Task<Json> comman
 
 struct BackendTarget {
   std::string backend;
-  std::string other_state;  ///< lineage_difference()
+  std::string other_state;  ///< lineage_difference(), or that the run's edit of the backend is gone
 };
 
 /// Initializes the directory, and returns backend_of(). If the run itself has written the present

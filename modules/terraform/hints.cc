@@ -42,6 +42,20 @@ void explain_variable_backend(Call& call, Error& error) {
       shell_word(record.string()));
 }
 
+/// Without the recipe's backend flags, the suggested init would prompt for the settings.
+void add_backend_flags(const Call& call, Error& error) {
+  constexpr std::string_view kFlag = " -migrate-state";
+  const std::size_t at = error.hint.find(kFlag);
+  if (at == std::string::npos) {
+    return;
+  }
+  std::string flags;
+  for (const std::string& flag : backend_flags(call)) {
+    flags += " " + shell_word(flag);
+  }
+  error.hint.insert(at + kFlag.size(), flags);
+}
+
 bool contains_empty_object(const Json& value) {
   return value.is_structured() && ((value.is_object() && value.empty()) ||
                                    std::any_of(value.begin(), value.end(), contains_empty_object));
@@ -72,6 +86,7 @@ void refine_error(Call& call, Error& error) {
     explain_own_lock(call, error);
   } else if (error.code == Code::terraform_backend) {
     explain_variable_backend(call, error);
+    add_backend_flags(call, error);
   } else if (error.code == Code::terraform_config) {
     explain_empty_table(call, error);
   }

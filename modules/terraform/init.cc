@@ -102,9 +102,23 @@ Task<tool::Output> run_sandboxed_init(Call& call, std::string workspace,
   co_return co_await run_init(call, std::move(workspace), std::move(words));
 }
 
+void require_backend_files(Call& call) {
+  for (const std::string& file : backend_files(call)) {
+    std::error_code unreadable;  // terraform reports that
+    if (!fs::exists(folder_of(call) / file, unreadable) && !unreadable) {
+      refuse(Code::terraform_config,
+             fmt::format("the backend file {} does not exist",
+                         (folder_of(call) / file).lexically_normal().string()),
+             "create the file, or correct the backend_files option (paths are relative to the cwd "
+             "option); then runbook resume");
+    }
+  }
+}
+
 /// Runs init. Returns false if `tolerates_absence` and the backend has no such workspace; the
 /// backend is configured by then, so its workspaces can be listed.
 Task<bool> init_in(Call& call, std::string workspace, bool tolerates_absence) {
+  require_backend_files(call);
   std::vector<std::string> words{"init", "-input=false", "-no-color"};
   const std::vector<std::string> settings = backend_flags(call);
   words.insert(words.end(), settings.begin(), settings.end());
@@ -113,10 +127,14 @@ Task<bool> init_in(Call& call, std::string workspace, bool tolerates_absence) {
   if (ran.exit != 0 && !(tolerates_absence && lacks_workspace(ran.err))) {
     throw tool_of(call).diagnose({call.text("program") + " init", ran.out, ran.err, ran.exit});
   }
-  if (!backend_options(call).empty() && !has_backend_record(call)) {
+  if (!settings.empty() && !has_backend_record(call)) {
+    const char* option = backend_options(call).empty() ? "backend_files" : "backend";
     refuse(Code::terraform_backend,  // terraform only warns, and keeps the state in the folder
-           "the recipe sets the backend option, but the .tf files have no backend block",
-           "add a block such as terraform { backend \"s3\" {} }, or remove the backend option");
+           fmt::format("the recipe sets the {} option, but the .tf files have no backend block",
+                       option),
+           fmt::format(
+               "add a block such as terraform {{ backend \"s3\" {{}} }}, or remove the {} option",
+               option));
   }
   co_return ran.exit == 0;
 }
@@ -177,7 +195,7 @@ Task<void> initialise_in_dry_run(Call& call) {
 }
 
 struct Initialised {
-  /// By program, data directory and workspace: a digest of the variables that init was given.
+  /// By program, data directory and workspace: a digest of init's variables and backend files.
   std::map<std::string, std::string> variables;
 };
 
@@ -185,6 +203,14 @@ struct Initialised {
 
 std::vector<std::string> backend_flags(const Call& call) {
   std::vector<std::string> words;
+  for (const std::string& file : backend_files(call)) {
+    if (file.find('=') != std::string::npos) {
+      refuse(Code::option_invalid,
+             "backend_files: terraform takes a path that contains \"=\" for a setting",
+             "rename the file; to pass a setting, use backend = { key = … }");
+    }
+    words.push_back("-backend-config=" + file);
+  }
   for (const auto& [key, value] : backend_options(call).items()) {
     if (value.is_structured()) {
       refuse(Code::option_invalid,
@@ -229,7 +255,8 @@ Task<void> initialise_once(Call& call) {
                                       data_folder(call).string(), call.text("workspace"));
   const std::vector<std::string> init{"init"};
   const Variables variables = co_await variables_for(call, init);
-  const std::string digest = to_hex(sha256(Json(variables.files).dump() + variables.assignments));
+  const std::string digest = to_hex(
+      sha256(Json(variables.files).dump() + variables.assignments + backend_file_contents(call)));
   auto& done = call.host().of_session<Initialised>().variables;
   if (!done.contains(key) || done.at(key) != digest) {
     co_await initialise(call);

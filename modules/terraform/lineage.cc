@@ -23,6 +23,9 @@ std::string lineage_key(Call& call) {
       key += fmt::format("\n{}={}", name, text);
     }
   }
+  for (const std::string& file : backend_files(call)) {
+    key += "\n" + file;
+  }
   return key;
 }
 

@@ -11,6 +11,7 @@
 #include "engine/store/shared_store.h"
 #include "modules/declaration.h"
 #include "modules/terraform/approval.h"
+#include "modules/terraform/backend_switch.h"
 #include "modules/terraform/diagnosis.h"
 #include "modules/terraform/lineage.h"
 #include "modules/terraform/plan_changes.h"
@@ -151,6 +152,7 @@ Task<SavedPlan> make_plan(Call& call, PlanRequest request) {
   const Json before = version_of_state(state);
   require_state(call, before, request);
   co_await record_lineage(call, state);
+  co_await forget_harmless_edit(call);
   const SavedPlan made = new_plan(call);
   const std::string at = format_timestamp(call.host().loop.clock().now());
   Warnings warnings;

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "engine/base/command_text.h"
 #include "engine/base/fs/file.h"
+#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/hcl.h"
 #include "modules/terraform/configuration.h"
@@ -176,7 +178,58 @@ void add_encryption_variables(const std::string& encryption, const Json& stored,
   }
 }
 
+/// A plan has the value of TF_VAR_* or -var as text, and terraform converts between the types.
+bool is_same_value(const Json& planned, const Json& given) {
+  const auto text = [](const Json& value) {
+    return value.is_string() ? value.get<std::string>() : value.dump();
+  };
+  return planned == given || text(planned) == text(given);
+}
+
+[[noreturn]] void reject_unplanned_input(const SavedPlan& plan, const std::string& input) {
+  refuse(Code::option_invalid,
+         fmt::format("apply cannot use {}, because the saved plan was created without it", input),
+         fmt::format("pass it to the plan instead, then run: {}\nto apply the plan as it is, "
+                     "remove it from the apply, then runbook resume",
+                     command_text("resume", {"@last"}, "--rerun " + shell_word(plan.step()))));
+}
+
+/// Returns the entries or names of an option that the call has only from its handle.
+Names from_handle(const Call& call, const std::string& option) {
+  const Json items = call.options().value(Json::json_pointer("/from_handle/" + option), Json());
+  return items.is_array() ? items.get<Names>() : Names();
+}
+
+void require_planned_items(const Call& call, const SavedPlan& plan, const char* option,
+                           Names planned) {
+  planned = joined(std::move(planned), from_handle(call, option));
+  for (const std::string& item : call.options().value(option, Names())) {
+    if (std::ranges::find(planned, item) == planned.end()) {
+      reject_unplanned_input(plan, fmt::format("\"{}\" in {}", item, option));
+    }
+  }
+}
+
 }  // namespace
+
+Task<void> require_planned_inputs(Call& call, const SavedPlan& plan) {
+  require_planned_items(call, plan, "var_files", variable_files_of(call, plan));
+  require_planned_items(call, plan, "args", plan.about.at("arguments").get<Names>());
+  Json given = call.options().value("vars", Json::object());
+  for (const std::string& name : joined(ephemeral_of(call, plan), from_handle(call, "vars"))) {
+    given.erase(name);
+  }
+  if (given.empty()) {
+    co_return;
+  }
+  const Json shown = co_await show_plan(call, plan);
+  const Json planned = stored_values(shown, {});
+  for (const auto& [name, value] : given.items()) {
+    if (!planned.contains(name) || !is_same_value(planned.at(name), value)) {
+      reject_unplanned_input(plan, "this value of vars." + name);
+    }
+  }
+}
 
 Names ephemeral_in(const Json& plan, std::set<std::string> declared) {
   const Json stored = plan.value("variables", Json::object());

@@ -26,6 +26,10 @@ Variables variables_for_rest(Call& call, const SavedPlan& plan, const Json& show
 /// variables_for_rest() and show_plan().
 Task<void> add_apply_variables(Call& call, const SavedPlan& plan, tool::Command& command);
 
+/// Throws Error(Code::option_invalid) if the call has `vars`, `var_files` or `args` with which the
+/// plan was not made, and that would therefore have no effect. Also throws as show_plan().
+Task<void> require_planned_inputs(Call& call, const SavedPlan& plan);
+
 /// Returns the `var_files` with which the plan was made.
 std::vector<std::string> variable_files_of(const Call& call, const SavedPlan& plan);
 

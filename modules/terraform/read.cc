@@ -1,6 +1,7 @@
 // What the state of a workspace says: which it is, and its outputs.
 
 #include <algorithm>
+#include <optional>
 
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
@@ -28,14 +29,20 @@ Task<Json> connect(Call& call) {
 struct OutputPart {
   std::string path;  ///< "login.port"
   std::string name;  ///< of the innermost field, or of the output: "port"
+  Json keys;         ///< the path as a list of Lua keys
   bool is_field = false;
   bool is_named_like_secret = false;  ///< any name in the path is
 
   OutputPart field(const std::string& key) const {
-    return {path + "." + key, key, true, is_named_like_secret || field_suggests_secret_number(key)};
+    OutputPart part{path + "." + key, key, keys, true,
+                    is_named_like_secret || field_suggests_secret_number(key)};
+    part.keys.push_back(key);
+    return part;
   }
-  OutputPart element(const std::string& index) const {
-    return {path + "." + index, name, is_field, is_named_like_secret};
+  OutputPart element(std::size_t index) const {
+    OutputPart part{path + "." + std::to_string(index), name, keys, is_field, is_named_like_secret};
+    part.keys.push_back(index + 1);
+    return part;
   }
 };
 
@@ -43,38 +50,54 @@ struct OutputPart {
 struct SensitiveOutputs {
   std::vector<std::string> plain;  ///< the option
   Json secrets = Json::object();   ///< by path
-  Json omitted = Json::array();    ///< paths
+  Json unreadable =
+      Json::array();  ///< { name, keys } of each omitted field; `plain` takes the name
 
-  /// Returns `value` without its omitted parts.
-  Json filter(const OutputPart& part, const Json& value) {
+  /// Adds the value to `object`, or to `unreadable`.
+  void add_field(Json& object, const OutputPart& part, const Json& value) {
+    const auto before = static_cast<std::ptrdiff_t>(unreadable.size());
+    std::optional<Json> kept = filter(part, value);
+    if (!kept) {
+      unreadable.erase(unreadable.begin() + before, unreadable.end());  // the fields inside it
+      unreadable.push_back(
+          {{"name", value.is_array() ? part.name : part.path}, {"keys", part.keys}});
+    } else if (!kept->is_null()) {
+      object[part.name] = std::move(*kept);
+    }
+  }
+
+  /// Returns nullopt for a scalar that cannot be masked, and for a list with one: a loop would end
+  /// at the gap without an error.
+  std::optional<Json> filter(const OutputPart& part, const Json& value) {
     if (!value.is_structured()) {
       return filter_scalar(part, value);
     }
     Json kept = value.is_array() ? Json::array() : Json::object();
     for (const auto& [key, inner] : value.items()) {
-      if (value.is_array()) {
-        kept.push_back(filter(part.element(key), inner));
-      } else if (Json field = filter(part.field(key), inner); !field.is_null()) {
-        kept[key] = std::move(field);
+      if (value.is_object()) {
+        add_field(kept, part.field(key), inner);
+      } else if (std::optional<Json> element = filter(part.element(kept.size()), inner)) {
+        kept.push_back(std::move(*element));
+      } else {
+        return std::nullopt;
       }
     }
-    return kept;
+    return std::make_optional(std::move(kept));
   }
 
-  Json filter_scalar(const OutputPart& part, const Json& value) {
+  std::optional<Json> filter_scalar(const OutputPart& part, const Json& value) {
     const bool is_listed = std::ranges::any_of(
         plain, [&](const std::string& name) { return name == part.name || name == part.path; });
     const bool is_setting = !value.is_string() && part.is_field && !part.is_named_like_secret;
     if (is_listed || is_setting || value.is_null()) {
-      return value;
+      return std::make_optional(value);
     }
     const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
     if (text.size() >= kShortestSecret && (value.is_string() || part.is_named_like_secret)) {
       secrets[part.path] = text;
-      return text;
+      return std::make_optional(Json(text));
     }
-    omitted.push_back(part.path);
-    return nullptr;
+    return std::nullopt;
   }
 };
 
@@ -87,12 +110,17 @@ Task<Json> output(Call& call) {
   SensitiveOutputs sensitive{.plain = call.options().value("plain", std::vector<std::string>())};
   for (const auto& [name, found] : all.items()) {
     const Json& value = found.at("value");
-    const OutputPart whole{name, name, false, field_suggests_secret_number(name)};
-    values[name] = found.value("sensitive", false) ? sensitive.filter(whole, value) : value;
+    if (found.value("sensitive", false)) {
+      const OutputPart whole{name, name, Json::array({name}), false,
+                             field_suggests_secret_number(name)};
+      sensitive.add_field(values, whole, value);
+    } else {
+      values[name] = value;
+    }
   }
   co_return Json{{"values", std::move(values)},
                  {"secrets", std::move(sensitive.secrets)},
-                 {"omitted", std::move(sensitive.omitted)}};
+                 {"unreadable", std::move(sensitive.unreadable)}};
 }
 
 }  // namespace
@@ -126,8 +154,8 @@ Function output_function() {
                {"plain", Type::strings, Required::no,
                 "fields of sensitive outputs that are not secret: \"user\", \"login.host\""}}),
           .returns = {"table",
-                      "the outputs by name. A sensitive value that runbook cannot mask in logs is "
-                      "omitted; to include it, list it in the `plain` option"},
+                      "the outputs by name. Reading a sensitive value that runbook cannot mask in "
+                      "logs is an error, unless the `plain` option lists it"},
           .errors = with_errors({}),
           .run = output};
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <exception>
 
 #include "modules/passed_command.h"
@@ -90,10 +91,13 @@ Task<Json> run_other(Call& call) {
   const std::string name = fmt::format("{} {}", call.text("program"), argv.front());
   const std::string verb = argv.size() > 2 && argv.front() == "workspace" ? argv[1] : "";
   const std::string deleted = verb == "delete" ? argv.back() : "";
-  if ((verb == "new" || verb == "select") && argv.back() != call.text("workspace")) {
-    call.warn("workspace_command",
-              "a handle selects its workspace with TF_WORKSPACE, so terraform rejects this "
-              "command. Create another handle with workspace = NAME and create = true instead");
+  if ((verb == "new" || verb == "select") &&
+      std::ranges::find(argv, call.text("workspace")) == argv.end()) {
+    refuse(Code::option_invalid,
+           fmt::format("terraform rejects \"workspace {}\" for another workspace, because runbook "
+                       "selects \"{}\" with TF_WORKSPACE",
+                       verb, call.text("workspace")),
+           "create another handle: terraform.workspace { workspace = NAME, create = true }");
   }
   tool::Command command = command_of(call, std::move(argv));
   add_variables_beside_stdin(call, command, variables);

@@ -24,7 +24,7 @@ struct Sandboxes {
 /// Returns the data directory that terraform uses in a real run.
 fs::path original_data_folder(Call& call) {
   const Json chosen = call.options().value(Json::json_pointer("/env/TF_DATA_DIR"), Json());
-  if (chosen.is_string() && !call.has("backend")) {
+  if (chosen.is_string() && !has_partial_backend(call)) {
     return folder_of(call) / chosen.get<std::string>();
   }
   return data_folder(call);
@@ -66,6 +66,7 @@ void fill_mirror(const fs::path& folder, const fs::path& mirror) {
 /// Returns the paths that terraform reads, relative to the configuration directory or absolute.
 std::vector<std::string> configuration_inputs(Call& call) {
   std::vector<std::string> inputs = variables_of(call).files;
+  inputs = joined(std::move(inputs), backend_files(call));
   inputs.emplace_back(".");
   for (const char* option : {"args", "argv"}) {
     for (const std::string& argument : call.options().value(option, std::vector<std::string>())) {

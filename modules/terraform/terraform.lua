@@ -7,6 +7,7 @@ local M, handles = ...
 --- @field workspace? string workspace name; default: "default"
 --- @field program? string "terraform" or "tofu"
 --- @field backend? table partial backend configuration; pass credentials in the env option
+--- @field backend_files? string[] backend configuration files, relative to the directory given by the cwd option
 --- @field create? boolean allow a workspace that does not exist or has no state yet
 --- @field vars? table input variables; may contain secrets
 --- @field var_files? string[] variables files, relative to the directory given by the cwd option
@@ -161,6 +162,20 @@ end
 
 local apply = Workspace.apply
 
+--- Returns the options of a call with a saved plan. The call that created the plan may have overridden the handle's
+--- variables, so only those of this call must agree with it.
+--- @param infra terraform.Workspace
+--- @param options table
+--- @return table
+local function for_saved_plan(infra, options)
+  local names, own = {}, type(options.vars) == 'table' and options.vars or {}
+  for name in pairs(infra.options.vars or {}) do
+    names[#names + 1] = own[name] == nil and name or nil
+  end
+  local from_handle = { vars = names[1] and names, var_files = infra.options.var_files }
+  return handles.over(options, { from_handle = next(from_handle) and from_handle })
+end
+
 --- Applies a saved plan: `infra:apply(approved)`. After an interrupted apply, applies the remaining changes. If some of
 --- those were not in the approved plan, requests approval for them first.
 --- To apply without a saved plan: `infra:apply { may_lose = { "aws_eip.*" } }`.
@@ -175,9 +190,10 @@ local apply = Workspace.apply
 --- @return table { add, change, destroy, plan, failed_checks, warnings }
 function Workspace.apply(infra, planned, options)
   if not (planned and planned.id) then
-    return apply(infra, planned or {})
+    return apply(infra, planned and planned.plan and for_saved_plan(infra, planned) or planned or {})
   end
-  local done = apply(infra, handles.over(options or {}, { plan = planned.id, approved = planned.approved }))
+  local given = handles.over(options or {}, { plan = planned.id, approved = planned.approved })
+  local done = apply(infra, for_saved_plan(infra, given))
   if not (done and done.left) then
     return done
   end
@@ -187,14 +203,44 @@ end
 
 local output = M.output
 
+--- Returns a metatable that makes it an error to read an omitted value, or to use its table as a whole.
+--- @param names table<string, string> by key of each omitted value: how the option `plain` names it
+--- @return table
+local function guard(names)
+  local function problem(name)
+    return ('the sensitive output %s cannot be masked in logs, so it is not returned'):format(name),
+      ('if it is not secret, use output { plain = { "%s" } }; otherwise use only the other values, by name; then '
+        .. 'runbook resume'):format(name)
+  end
+  local _, first = next(names)
+  return {
+    __incomplete = { problem(first) },
+    __index = function(_, key)
+      if names[key] then
+        handles.refuse('RB0617', problem(names[key]))
+      end
+    end,
+  }
+end
+
 --- Returns the outputs by name: `infra:output().address`. Sensitive values become secrets of the run.
 --- @param options? table
 --- @return table
 function M.output(options)
   local result = output(options or {})
-  if result.omitted and result.omitted[1] then
-    log(('warning: sensitive values that cannot be masked are returned as nil: %s; if a value is not secret, '
-      .. 'use output { plain = { "%s" } }'):format(table.concat(result.omitted, ', '), result.omitted[1]))
+  local parents, omitted = {}, {}
+  for _, field in ipairs(result.unreadable or {}) do
+    local parent = result.values
+    for level = 1, #field.keys - 1 do
+      parent = parent[field.keys[level]]
+    end
+    if not omitted[parent] then
+      parents[#parents + 1], omitted[parent] = parent, {}
+    end
+    omitted[parent][field.keys[#field.keys]] = field.name
+  end
+  for _, parent in ipairs(parents) do
+    setmetatable(parent, guard(omitted[parent]))
   end
   return result.values
 end

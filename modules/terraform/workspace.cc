@@ -112,6 +112,9 @@ std::vector<Option> with_workspace(std::vector<Option> own) {
           {"program", Type::string, Required::no, "program to run", {"terraform", "tofu"}},
           "terraform"),
       kBackendOption,
+      as_input({"backend_files", Type::strings, Required::no,
+                "backend configuration files, relative to the directory given by the cwd option; "
+                "the backend option overrides them"}),
       {"create", Type::boolean, Required::no,
        "allow a workspace that does not exist or has no state yet"},
       tool::kEnvOption,
@@ -146,14 +149,35 @@ const Json& backend_options(const Call& call) {
   return call.has("backend") ? call.options().at("backend") : none;
 }
 
+std::vector<std::string> backend_files(const Call& call) {
+  return call.options().value("backend_files", std::vector<std::string>());
+}
+
+std::string backend_file_contents(Call& call) {
+  std::string contents;
+  for (const std::string& file : backend_files(call)) {
+    std::error_code unreadable;  // terraform reports that
+    if (fs::is_regular_file(folder_of(call) / file, unreadable)) {
+      contents += '\0' + read_file(folder_of(call) / file);
+    }
+  }
+  return contents;
+}
+
+bool has_partial_backend(const Call& call) {
+  return call.has("backend") || !backend_files(call).empty();
+}
+
 fs::path folder_of(Call& call) {
   return call.has("cwd") ? fs::path(call.text("cwd")) : call.host().root;
 }
 
 fs::path data_folder(Call& call) {
   const Json& backend = backend_options(call);
-  if (!backend.empty()) {
-    const std::string hash = to_hex(sha256(backend.dump())).substr(0, 8);
+  const Json files = backend_files(call);
+  if (!backend.empty() || !files.empty()) {
+    const std::string key = backend.dump() + (files.empty() ? "" : files.dump());
+    const std::string hash = to_hex(sha256(key)).substr(0, 8);
     return folder_of(call) / ".terraform" / ("runbook-" + hash);
   }
   const Json chosen = call.options().value(Json::json_pointer("/env/TF_DATA_DIR"), Json());
@@ -174,7 +198,7 @@ tool::Command command_in(Call& call, std::string_view workspace, std::vector<std
   command.arguments = std::move(words);
   tool::add_environment(call, command);
   command.env.emplace_back("TF_WORKSPACE", workspace);
-  if (call.has("backend") || call.is_dry_run()) {
+  if (has_partial_backend(call) || call.is_dry_run()) {
     command.env.emplace_back("TF_DATA_DIR", active_data_folder(call).string());
   }
   if (call.is_dry_run()) {
@@ -207,7 +231,7 @@ std::string typed(Call& call) {
   if (call.text("workspace") != kDefault) {
     text += fmt::format("TF_WORKSPACE={} ", shell_word(call.text("workspace")));
   }
-  if (call.has("backend")) {
+  if (has_partial_backend(call)) {
     text += fmt::format("TF_DATA_DIR={} ",
                         shell_word(data_folder(call).lexically_relative(folder_of(call)).string()));
   }

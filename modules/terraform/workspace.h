@@ -26,11 +26,17 @@ std::vector<Code> with_errors(std::vector<Code> own);
 
 /// Returns the option `backend`, or an empty object.
 const Json& backend_options(const Call& call);
+/// Returns the option `backend_files`.
+std::vector<std::string> backend_files(const Call& call);
+/// Returns the contents of those of the files that exist, for a digest. They may hold credentials.
+std::string backend_file_contents(Call& call);
+/// Returns whether the call has the option `backend`, or any backend files.
+bool has_partial_backend(const Call& call);
 /// Returns the folder of the configuration: `cwd`, else the project root.
 std::filesystem::path folder_of(Call& call);
 
-/// Returns terraform's data directory. Each value of the option `backend` has its own, so the
-/// user's .terraform stays as it is.
+/// Returns terraform's data directory. Each value of the options `backend` and `backend_files` has
+/// its own, so the user's .terraform stays as it is.
 std::filesystem::path data_folder(Call& call);
 /// Returns the data directory that commands use: in a dry run, a temporary copy (sandbox.h).
 std::filesystem::path active_data_folder(Call& call);
@@ -53,7 +59,8 @@ std::string typed(Call& call);
 /// lock.
 std::string lock_timeout(const Call& call);
 
-/// Returns init's flags for the option `backend`. Throws Error(option_invalid) for a nested table.
+/// Returns init's flags for the options `backend_files` and `backend`. Throws Error(option_invalid)
+/// for a nested table, or for a path that terraform would take for a setting.
 std::vector<std::string> backend_flags(const Call& call);
 /// A provider cache that several directories share supports only one init at a time.
 Task<void> lease_provider_cache(Call& call);

@@ -76,6 +76,11 @@ function raisedProvider(before, steps) {
 
 export const terraform = {
   'terraform: a migration after a gate': editedBlock('exits 0 resume --approve move'),
+  'terraform: an edit of the backend is lost, and restored': editedBlock(`sed -i 's|/c"|/a"|' backend.tf
+    exits 12 resume --approve move
+    tr -s '\\n ' ' ' <session | grep -q 'RB1233.*that edit is gone'
+    cp next.txt backend.tf
+    exits 0 resume --approve move`),
   'terraform: a migration without the data directory of its source': editedBlock(`mv .terraform old
     exits 2 resume --approve move
     grep -q 'did not move the state' session

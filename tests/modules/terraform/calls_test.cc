@@ -278,7 +278,8 @@ TEST_CASE("Outputs that are sensitive are told apart, and what cannot be masked 
   const Json found = calls.run("output", Json::object());
   CHECK(found.at("values") == Json{{"address", "10.0.0.1"},
                                    {"login", {{"password", "hunter2-hunter2"}, {"port", 5432}}}});
-  CHECK(found.at("omitted") == Json::array({"login.user"}));
+  CHECK(found.at("unreadable") ==
+        Json::parse(R"([{"name": "login.user", "keys": ["login", "user"]}])"));
   CHECK(found.at("secrets") == Json{{"login.password", "hunter2-hunter2"}});
 }
 
@@ -292,6 +293,7 @@ TEST_CASE("An ephemeral variable is given again when the plan is applied", "[ter
   calls.play_plan(shown.dump(), {"plan", "-var-file=/dev/stdin"});
   const Json variables{{"size", 1}, {"token", "hunter2-hunter2"}};
   const std::string id = calls.run("plan", {{"vars", variables}}).at("id");
+  calls.terraform.play("saved", {"show", "-json", calls.plan_file(id).string()}, shown.dump());
   calls.play_apply(id, {"apply", "-var-file=/dev/stdin"});
   calls.terraform.before("apply", "cp \"$asked.in\" " + calls.path("given"));
   calls.run_once(

@@ -52,12 +52,11 @@ step("apply", function() require("terraform").apply { cwd = "infra" } end))");
              ContainsSubstring("RB3505") && ContainsSubstring("(forget: the existing object"));
 }
 
-TEST_CASE("Outputs arrive unchanged, and the run names the sensitive values it omits",
-          "[.terraform]") {
+TEST_CASE("Outputs arrive unchanged, and a long secret number is masked", "[.terraform]") {
   const Project project(R"(
 output "text" { value = "a\u007fb\u0085c" }
 output "db" {
-  value     = { user = "app", role = "rw", port = 5432, pin = 8181818181 }
+  value     = { user = "app", port = 5432, pin = 8181818181 }
   sensitive = true
 }
 )",
@@ -68,7 +67,6 @@ output { all = step("read", function() return infra:output { plain = { "user" } 
   const Ran ran = project.type({"run", "r.lua"});
   INFO(ran.err);
   REQUIRE(ran.exit == 0);
-  CHECK_THAT(ran.err, ContainsSubstring("are returned as nil: db.role;"));
   const Json all = project.outputs().at("all");
   CHECK(all.at("text") == "a\177b\302\205c");
   CHECK((all.at("db").at("user") == "app" && all.at("db").at("port") == 5432));
