@@ -5,6 +5,7 @@
 local M, handles = ...
 local fs, process = require 'fs', require 'process'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
+local mounts = require 'runbook.docker.mounts'
 local joined, refuse = handles.joined, handles.refuse
 
 --- @class compose.Shared
@@ -183,7 +184,8 @@ local function wanted_services(options)
 end
 
 --- Creates or updates the project's containers and waits until each service is healthy, is running, or has exited with
---- status 0. Each call reruns any service that has exited, such as a migration.
+--- status 0. Each call reruns any service that has exited, such as a migration, and restarts any whose mounted file
+--- was replaced.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0905 · RB0306
 --- Input: files
@@ -202,6 +204,7 @@ function M.up(options)
     -- What waits for others is never to blame.
     if wanted[one.labels['com.docker.compose.service']] and (is_up or one.state.Status ~= 'created') then
       own[#own + 1] = one.id
+      mounts.refresh(options, one)
     end
   end
   containers.refuse_ill(options, is_up and containers.wait(options, own) or containers.inspect(options, own), true)

@@ -19,11 +19,12 @@ end
 --- Returns what docker knows of containers, but for their variables: they may be secrets.
 --- @param options docker.Options
 --- @param ids string[]
---- @return table[] { id, name, image, labels, restarts, state }
+--- @return table[] { id, name, image, labels, restarts, state, mounts }
 function containers.inspect(options, ids)
   local words = {
     'container', 'inspect', '--format', '{"id":{{json .Id}},"name":{{json .Name}},"image":{{json .Image}},'
-      .. '"labels":{{json .Config.Labels}},"restarts":{{.RestartCount}},"state":{{json .State}}}',
+      .. '"labels":{{json .Config.Labels}},"restarts":{{.RestartCount}},"state":{{json .State}},'
+      .. '"mounts":{{json .Mounts}}}',
     reads = true, quiet = true, decode = 'lines',
   }
   local known = #ids > 0 and client.run(options, joined(words, ids)).value or {}
@@ -50,12 +51,16 @@ function containers.named(options, name)
   return containers.find(options, ('name=^/%s$'):format((name:gsub('[^%w_-]', '\\%0'))))
 end
 
---- Runs a script that calls docker; the ids are its arguments.
-local function watch(options, script, ids)
+--- Runs a Bash script that calls docker, and changes nothing.
+--- @param options docker.Options
+--- @param script string
+--- @param arguments string[]
+--- @return table the result of process.run
+function containers.run_script(options, script, arguments)
   return process.run(joined({
     'bash', '-c', script, 'watch', reads = true, timeout = options.timeout or '5m',
     env = options.context and { DOCKER_CONTEXT = options.context, DOCKER_HOST = false },
-  }, ids))
+  }, arguments))
 end
 
 -- A shell compares the values, which may be credentials that runbook cannot mask. It skips the variables that shells
@@ -76,7 +81,10 @@ done]=]
 --- @param names string[]
 --- @return string
 function containers.changed_variables(options, id, names)
-  return names[1] and watch(options, CHANGED_VARIABLES, joined({ id }, names)).text:gsub('\n', ', ') or ''
+  if not names[1] then
+    return ''
+  end
+  return (containers.run_script(options, CHANGED_VARIABLES, joined({ id }, names)).text:gsub('\n', ', '))
 end
 
 local WAIT_UNTIL_GONE = [[
@@ -94,7 +102,7 @@ function containers.remove(options, ids, with)
       client.run(options, joined({ 'rm', idempotent = true, quiet = true }, { with }, { id }))
     end)
     if not is_gone then -- the daemon may be at it already, for a run that was killed
-      watch(options, WAIT_UNTIL_GONE, { id })
+      containers.run_script(options, WAIT_UNTIL_GONE, { id })
       if #containers.find(options, 'id=' .. id) > 0 then
         error(problem, 0)
       end
@@ -173,7 +181,7 @@ function containers.wait(options, ids)
   if #ids == 0 then
     return {}
   end
-  local ended, problem = pcall(watch, options, WAIT, ids)
+  local ended, problem = pcall(containers.run_script, options, WAIT, ids)
   if not ended and problem.code ~= 'RB0613' then -- of what takes too long, its state says more
     error(handles.explained(problem, 'docker inspect', client.MEANINGS, true), 0)
   end

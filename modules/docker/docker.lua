@@ -8,7 +8,7 @@ M.preview = {}
 local crypto, fs, json = require 'crypto', require 'fs', require 'json'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 local flags, recovery = require 'runbook.docker.flags', require 'runbook.docker.recovery'
-local replacement = require 'runbook.docker.replacement'
+local mounts, replacement = require 'runbook.docker.mounts', require 'runbook.docker.replacement'
 local joined, refuse = handles.joined, handles.refuse
 
 --- @class docker.Options
@@ -148,9 +148,9 @@ end
 --- @field name string
 --- @field image string image ID
 
---- Returns the arguments, variables and labels of the container of docker.up, and a test for an existing container.
+--- Returns the arguments, variables and labels of the container of docker.up, and how an existing one differs.
 --- @param options docker.up.Options
---- @return table { words, env, hash, env_files, is_same }
+--- @return table { words, env, hash, env_files, difference }
 local function wanted_container(options)
   if not options.name then
     refuse('RB0308', 'docker.up: the name is missing', 'set the container name: name = "web"')
@@ -162,32 +162,36 @@ local function wanted_container(options)
   end
   local hash = crypto.sha256(made_of)
   local env_files = flags.env_files(options.flags)
-  local function keeps_variables(one)
-    local changed = containers.changed_variables(options, one.id, flags.inherited_variables(options.flags, env_files))
-    if changed ~= '' and not options.replace then
-      handles.warn('inherited variables', ('container %s keeps its earlier value of %s; to update it, set '
-        .. 'replace = true'):format(one.name, changed))
-    end
-    return changed == '' or not options.replace
-  end
-  local function is_same(one)
+  local function difference(one)
     local newest = client.run(options, {
       'image', 'inspect', '--format', '{{.Id}}', options[1], reads = true, quiet = true, check = false,
     })
-    return one.labels['runbook.words'] == hash and (newest.code ~= 0 or newest.text == one.image)
-      and flags.has_env_files(options, one, env_files) and keeps_variables(one)
+    if one.labels['runbook.words'] ~= hash or newest.code == 0 and newest.text ~= one.image
+      or not flags.has_env_files(options, one, env_files) then
+      return 'different options or a different image'
+    end
+    local changed = containers.changed_variables(options, one.id, flags.inherited_variables(options.flags, env_files))
+    return changed ~= '' and 'a different value of ' .. changed or nil
   end
-  return { words = words, env = env, hash = hash, env_files = env_files, is_same = is_same }
+  return { words = words, env = env, hash = hash, env_files = env_files, difference = difference }
 end
 
---- @param name string of a container that differs from the wanted one
-local function reject_existing(name)
-  refuse('RB0905', ('container %s already exists with different options or a different image'):format(name),
-    'set replace = true to replace the container')
+--- Returns whether an existing container must be replaced. Fails if it must, but the call does not allow that.
+--- @param options docker.up.Options
+--- @param wanted table of wanted_container
+--- @param existing table as containers.inspect returns it
+--- @return boolean
+local function needs_replacement(options, wanted, existing)
+  local difference = wanted.difference(existing)
+  if difference and not options.replace then
+    refuse('RB0905', ('container %s already exists with %s'):format(existing.name, difference),
+      'set replace = true to replace the container')
+  end
+  return difference ~= nil
 end
 
 --- Starts a long-running container and waits until it is healthy. An existing container with the same options, env
---- files and image is reused.
+--- files and image is reused, and restarted if a file that it mounts was replaced.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0306
 --- @param options docker.up.Options
@@ -207,12 +211,10 @@ function M.up(options)
     local there = containers.inspect(options, containers.named(options, options.name))[1]
     if not there then
       create()
-    elseif wanted.is_same(there) then
-      client.run(options, { 'start', there.id, idempotent = true })
-    elseif options.replace then
+    elseif needs_replacement(options, wanted, there) then
       replacement.replace(options, there.id, login, create)
-    else
-      reject_existing(there.name)
+    elseif not mounts.refresh(options, there) then
+      client.run(options, { 'start', there.id, idempotent = true })
     end
   end)
   local list = containers.wait(options, containers.named(options, options.name))
@@ -227,16 +229,15 @@ function M.preview.up(options)
     return { changes = true, note = 'creates the container', fields = fields }
   elseif options.pull and there.labels['runbook.words'] == wanted.hash then
     return { unknown = 'a dry run does not pull the image, which may have changed', fields = fields }
-  elseif not wanted.is_same(there) then
-    if not options.replace then
-      reject_existing(there.name)
-    end
+  elseif needs_replacement(options, wanted, there) then
     local note = 'replaces the container, whose options or image differ'
     return { changes = true, note = note, replaces = { 'container ' .. options.name }, fields = fields }
   end
   local result, ailment = { id = there.id, name = there.name, image = there.image }, containers.ailment(there)
   if not there.state.Running then
     return { changes = true, note = 'starts the stopped container', result = result }
+  elseif mounts.replaced_source(options, there) then
+    return { changes = true, note = 'restarts the container, whose mounted file was replaced', result = result }
   elseif ailment then
     return { unknown = ('the container is up to date, but its state is "%s" and it is not healthy'):format(
       there.state.Status), fields = result }

@@ -90,7 +90,7 @@ export const docker = {
   'compose: run with down': down({ change: PROTECT, call: `run { 'down', '-v' }`, fails: /call compose.down/ }),
   'docker: an inherited variable changes': inheritedVariable('--env=TAG', true),
   'docker: an inherited variable of an env file changes, without replace':
-    inheritedVariable('--env-file=names.env', false, { warns: /keeps its earlier value of TAG;/ }),
+    inheritedVariable('--env-file=names.env', false, { fails: /RB0905.*a different value of TAG/ }),
   // The daemon has its own network, in which nothing listens on this port.
   'docker: the new image cannot be pulled': async (project) => rejected(project, { module: 'docker', ...await replacement(project, '127.0.0.1:1/db:2') }),
   'docker: a replacement with an anonymous volume': async (project) => {
