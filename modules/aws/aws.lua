@@ -250,9 +250,9 @@ end
 --- @field name string
 --- @field region string
 
---- Ensures that an S3 bucket exists, belongs to this account, is in this region, and blocks public access.
+--- Creates an S3 bucket that blocks public access. An existing bucket is verified, and never changed.
 --- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB1404 the bucket belongs to another account or is in another region
+--- Errors: RB0612 · RB0611 · RB1404 the bucket has another account or region, or allows public access
 --- @param name string bucket name, such as "shop-logs"
 --- @param options? aws.Options
 --- @return aws.Bucket
@@ -261,6 +261,7 @@ function M.bucket(name, options)
   local owned = { Bucket = name, ExpectedBucketOwner = login.id }
   local is_new = false
   if not buckets.is_there(options, owned) then
+    buckets.is_unfinished(name, true)
     local place = login.region ~= 'us-east-1' and { LocationConstraint = login.region } or nil
     is_new = ask(options, { 's3api', 'create-bucket', idempotent = true },
       { Bucket = name, CreateBucketConfiguration = place }, 'BucketAlreadyOwnedByYou', 'BucketAlreadyExists') ~= nil
@@ -270,7 +271,12 @@ function M.bucket(name, options)
   end
   local region = is_new and login.region or buckets.region(options, owned)
   buckets.require_region(name, region, login.region)
-  buckets.close(options, owned, is_new)
+  if buckets.is_unfinished(name) then
+    buckets.close(options, owned)
+    buckets.is_unfinished(name, false)
+  else
+    buckets.require_closed(options, owned)
+  end
   return { name = name, region = region }
 end
 
@@ -314,7 +320,7 @@ M.preview.zone = preview.zone
 
 --- @class aws.copy_image.Options: aws.Options
 --- @field from string source region
---- @field name string name of the copy; an existing image with this name is reused
+--- @field name string name of the copy; an existing copy with this name is reused
 
 --- @class aws.Image
 --- @field id string
@@ -322,12 +328,12 @@ M.preview.zone = preview.zone
 --- Copies an AMI to the configured region and waits, without a time limit, until the copy is available.
 --- Effect: idempotent
 --- Replay: reverts nothing
---- Errors: RB0612 · RB0611 · RB1404 the copy has failed
+--- Errors: RB0612 · RB0611 · RB1404 the copy has failed, or an image from another source has the name
 --- @param image string ID of the source AMI, such as "ami-0123456789abcdef0"
 --- @param options aws.copy_image.Options
 --- @return aws.Image
 function M.copy_image(image, options)
-  local copy, failed = images.find(options, options.name)
+  local copy, failed = images.find(options, options.name, image)
   if not copy then
     -- With the same token AWS would give back a copy that has failed.
     local token = uuid(('aws.copy_image %s %s%s'):format(image, options.name, failed))

@@ -61,19 +61,39 @@ function buckets.is_closed(options, owned)
   return found and json.encode(found.PublicAccessBlockConfiguration) == json.encode(BLOCK)
 end
 
---- Makes sure that the public sees nothing of a bucket.
+--- Blocks all public access to a bucket.
 --- @param options aws.Options
 --- @param owned { Bucket: string, ExpectedBucketOwner: string }
---- @param is_new boolean
-function buckets.close(options, owned, is_new)
-  if is_new or not buckets.is_closed(options, owned) then
-    ask(options, { 's3api', 'put-public-access-block', idempotent = true },
-      handles.over(owned, { PublicAccessBlockConfiguration = BLOCK }))
-    if not buckets.is_closed(options, owned) then
-      refuse(('public access to the bucket %s is not blocked yet'):format(owned.Bucket),
-        'wait a minute; then runbook resume')
-    end
+function buckets.close(options, owned)
+  ask(options, { 's3api', 'put-public-access-block', idempotent = true },
+    handles.over(owned, { PublicAccessBlockConfiguration = BLOCK }))
+  if not buckets.is_closed(options, owned) then
+    refuse(('public access to the bucket %s is not blocked yet'):format(owned.Bucket),
+      'wait a minute; then runbook resume')
   end
+end
+
+--- Fails unless an existing bucket blocks all public access. Blocking it could take someone's website offline.
+--- @param options aws.Options
+--- @param owned { Bucket: string, ExpectedBucketOwner: string }
+function buckets.require_closed(options, owned)
+  if buckets.is_closed(options, owned) then
+    return
+  end
+  local words = handles.joined({ 'aws', 's3api', 'put-public-access-block', '--bucket', owned.Bucket },
+    options.profile and { '--profile', options.profile }, options.endpoint and { '--endpoint-url', options.endpoint },
+    { '--public-access-block-configuration', json.encode(BLOCK) })
+  refuse(('the bucket %s already exists, and does not block all public access'):format(owned.Bucket),
+    ('choose another name; or, if nothing in the bucket must stay public, run: %s; then runbook resume'):format(
+      handles.shell_line(words)))
+end
+
+--- Returns whether an attempt of the step has begun to create the bucket, and has not yet blocked public access.
+--- @param name string
+--- @param value? boolean records this value first
+--- @return boolean?
+function buckets.is_unfinished(name, value)
+  return handles.step_flag('aws.bucket ' .. name, value)
 end
 
 return buckets

@@ -4,16 +4,23 @@ local command = require 'runbook.aws.command'
 local ask = command.ask
 
 --- Returns the id of the account's own image of this name; if there is none, nil and the ids of those that have failed.
+--- Fails if the image has another source. AWS does not report the source of every image, nor to an old CLI.
 --- @param options aws.Options
 --- @param name string
+--- @param source string ID of the image that is to be copied
 --- @return string?
 --- @return string?
-function images.find(options, name)
+function images.find(options, name, source)
   local pattern = name:gsub('[*?\\]', '\\%0')
   local input = { Owners = { 'self' }, Filters = { { Name = 'name', Values = { pattern } } } }
   local failed = ''
   for _, image in ipairs(ask(options, { 'ec2', 'describe-images' }, input).Images) do
     if image.State == 'available' or image.State == 'pending' then
+      if image.ImageId ~= source and (image.SourceImageId or source) ~= source then
+        command.refuse(('the image %s is already named %s, but was created from %s, not from %s'):format(
+          image.ImageId, name, image.SourceImageId, source),
+          "choose another name, for example one that includes the source's ID; then runbook resume")
+      end
       return image.ImageId
     end
     failed = ('%s %s'):format(failed, image.ImageId)

@@ -33,9 +33,10 @@ function preview.bucket(name, options, login)
     return { changes = true, note = 'creates the bucket', result = result }
   end
   buckets.require_region(name, buckets.region(options, owned), login.region)
-  if not buckets.is_closed(options, owned) then
+  if buckets.is_unfinished(name) then
     return { changes = true, note = 'blocks public access', result = result }
   end
+  buckets.require_closed(options, owned)
   return { changes = false, result = result }
 end
 
@@ -56,7 +57,7 @@ end
 --- @param options aws.copy_image.Options
 --- @return table
 function preview.copy_image(image, options)
-  local copy = images.find(options, options.name)
+  local copy = images.find(options, options.name, image)
   if not copy then
     return { changes = true, note = ('copies %s from %s'):format(image, options.from) }
   end

@@ -89,7 +89,13 @@ TEST_CASE("A key that is not listed after two minutes is still not created again
 
 TEST_CASE("The location EU of an old bucket is the region eu-west-1", "[aws]") {
   const AwsAccount account;
-  const Json bucket = {{"owner", "111111111111"}, {"place", {{"LocationConstraint", "EU"}}}};
+  const Json block = {{"BlockPublicAcls", true},
+                      {"IgnorePublicAcls", true},
+                      {"BlockPublicPolicy", true},
+                      {"RestrictPublicBuckets", true}};
+  const Json bucket = {{"owner", "111111111111"},
+                       {"place", {{"LocationConstraint", "EU"}}},
+                       {"block", {{"PublicAccessBlockConfiguration", block}}}};
   account.set({{"buckets", {{"old", bucket}}}});
   const Ran ran = account.run("shop:bucket('old', { region = 'eu-west-1' })");
   INFO(ran.err);
