@@ -30,6 +30,7 @@ bool lost_container(const tool::Output& ran) {
 
 /// A status other than 0 is devspace's failure if it said `fatal`, else the program's answer.
 Task<Json> pass_through(Call& call, std::vector<std::string> arguments, std::string name) {
+  co_await verify_secret_variables(call);
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, std::move(arguments));
   command.name = name;
@@ -112,6 +113,7 @@ Task<Json> run_other(Call& call) {
     refuse(Code::option_missing, "devspace command: no command is specified",
            "project:command { \"build\" }");
   }
+  co_await verify_secret_variables(call);
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, std::move(argv));
   co_return co_await tool::pass(call, devspace, std::move(command));

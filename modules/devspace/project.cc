@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "engine/base/text/shown_text.h"
@@ -216,6 +217,18 @@ void check_secret_variables(Call& call, std::string_view printed) {
                          name));
     }
   }
+}
+
+Task<void> verify_secret_variables(Call& call) {
+  const Json variables = call.options().value("vars", Json::object());
+  if (std::none_of(variables.begin(), variables.end(), [&call](const Json& value) {
+        return value.is_string() && call.holds_secret(value.get<std::string>());
+      })) {
+    co_return;
+  }
+  std::vector<std::string> question{"print"};
+  const tool::Output printed = co_await ask_devspace(call, std::move(question));
+  check_secret_variables(call, printed.out);
 }
 
 tool::Tool project_tool(Call& call) {

@@ -29,6 +29,8 @@ std::string describe_project_command(const Call& call, const std::vector<std::st
 /// Secrets are passed as environment variables, which do not override a fixed value. Throws
 /// Error(Code::option_invalid) in that case. `printed` is from `devspace print`.
 void check_secret_variables(Call& call, std::string_view printed);
+/// Does the same after running `devspace print`, which is left out if `vars` has no secret.
+Task<void> verify_secret_variables(Call& call);
 /// Returns devspace as modules/tool.h runs it, with the errors of diagnosis.h. In a dry run,
 /// abandons the step unless the recipe set `reads = true`: loading devspace.yaml has side effects.
 tool::Tool project_tool(Call& call);

@@ -139,6 +139,7 @@ Task<void> verify_purge(Call& call, std::filesystem::path file, std::size_t earl
 Task<Json> run_purge(Call& call) {
   require_state_key(call.host().shared_store, "the record of devspace.purge");
   require_cluster(call);
+  co_await verify_secret_variables(call);
   const std::filesystem::path file = failures_file(call);
   const Json earlier = saved_failures(file);
   const tool::Tool devspace = project_tool(call);

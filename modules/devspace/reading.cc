@@ -64,6 +64,7 @@ Json redacted(Json value, std::vector<std::string> secrets) {
 }
 
 Task<Json> list_vars(Call& call) {
+  co_await verify_secret_variables(call);
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, {"list", "vars", "-o", "json"});
   command.name = "list vars";
@@ -75,6 +76,7 @@ Task<Json> list_vars(Call& call) {
 Task<Json> print(Call& call) {
   std::vector<std::string> arguments{"print"};
   const tool::Output ran = co_await ask_devspace(call, std::move(arguments));
+  check_secret_variables(call, ran.out);
   Json printed = printed_config(ran.out);
   printed["config"] = redacted(printed.at("config"), printed_secrets(ran.out));
   co_return printed;
@@ -82,6 +84,7 @@ Task<Json> print(Call& call) {
 
 Task<Json> list_deployments(Call& call) {
   require_cluster(call);
+  co_await verify_secret_variables(call);
   std::vector<std::string> arguments{"list", "deployments"};
   const tool::Output ran = co_await run_devspace(call, std::move(arguments));
   co_return table_rows(ran.out, "list deployments");

@@ -1,4 +1,4 @@
-// The context and the repetition of the programs that devspace starts. devspace is a mock; real_test.mjs uses the real one.
+// The context, variables and repetition of the programs that devspace starts. devspace is a mock; real_test.mjs uses the real one.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -56,4 +56,20 @@ test('status 0 after Ctrl-C is an interruption, because devspace reports a cance
   writeRecipe(project);
   await project.exits(130, 'run', 'recipe.lua', '--grace', '0s');
   assert.match(await project.exits(11, 'resume'), /its\s+dependency\s+db/);
+});
+
+test('no call starts devspace with a secret that it would ignore', async (t) => {
+  const project = mockProject(t);
+  const print = (value) => project.write('printed', ` Name | Value\n------+------\n WORD | ${value}\n\nLoaded path: devspace.yaml\n`);
+  for (const call of [`run { 'seed',`, `enter { 'true',`, `command { 'build',`, 'purge {']) {
+    project.write('recipe.lua', `local vars = { WORD = secret('token', { env = 'TOKEN' }) }
+      step('call', function() require('devspace').${call} context = 'stage', namespace = 'shop', vars = vars } end)`);
+    project.write('deploys', '');
+    print('fixed');
+    assert.match(await project.exits(1, 'run', 'recipe.lua', '--fresh'), /RB0306.*vars.WORD/s);
+    assert.deepEqual(project.lines('deploys'), []);
+    print(project.env.TOKEN);
+    assert.doesNotMatch(await project.exits(0, 'resume', '@last'), /warning/);
+    assert.equal(project.lines('deploys').length, 1);
+  }
 });
