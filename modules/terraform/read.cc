@@ -50,8 +50,8 @@ struct OutputPart {
 struct SensitiveOutputs {
   std::vector<std::string> plain;  ///< the option
   Json secrets = Json::object();   ///< by path
-  Json unreadable =
-      Json::array();  ///< { name, keys } of each omitted field; `plain` takes the name
+  /// { name, keys } of each omitted field. The option `plain` accepts that name.
+  Json unreadable = Json::array();
 
   /// Adds the value to `object`, or to `unreadable`.
   void add_field(Json& object, const OutputPart& part, const Json& value) {
