@@ -7,6 +7,7 @@
 #include "engine/base/error.h"
 #include "engine/base/formats/verbatim_scalar.h"
 #include "engine/lua/bigint.h"
+#include "engine/lua/named_list.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
@@ -157,6 +158,7 @@ bool ValueBuilder::key(std::string_view name) {
     if (name == kUnknownTag && State::of(L_).hooks().guess_used) {
       frame.is_unknown = true;
     }
+    frame.is_named_list = name == kNamedListTag;
     name.remove_prefix(name.starts_with("$$") ? 1 : 0);
   }
   open_.back().streams += name == "stdout" || name == "stderr" ? 1 : 0;
@@ -174,6 +176,10 @@ bool ValueBuilder::end_object() {
     } else {
       const auto& placeholder = State::of(L_).hooks().secret;
       push_view(L_, placeholder ? placeholder(frame.text) : "[secret " + frame.text + "]");
+    }
+  } else if (frame.is_named_list) {
+    if (!make_named_list(L_)) {
+      refuse("a list tag lacks its names or values");
     }
   } else if (frame.is_unknown) {
     make_unknown(L_);

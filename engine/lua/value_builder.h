@@ -45,8 +45,9 @@ class ValueBuilder {
     int count = 0;
     int streams = 0;  ///< has stdout, stderr: a command printed them
     bool has_nulls = false;
-    bool is_unknown = false;  ///< unknown.h
-    std::string text;         ///< what a tag holds
+    bool is_named_list = false;  ///< named_list.h
+    bool is_unknown = false;     ///< unknown.h
+    std::string text;            ///< what a tag holds
   };
   void open(Kind kind, std::size_t size);
   void push_stored_bigint(const std::string& text);

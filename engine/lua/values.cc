@@ -10,6 +10,7 @@
 #include "engine/lua/bigint.h"
 #include "engine/lua/incomplete_table.h"
 #include "engine/lua/lazy.h"
+#include "engine/lua/named_list.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
@@ -187,6 +188,11 @@ class Reader {
       lua_rawgeti(L_, index, static_cast<int>(number));
       list.push_back(value(-1, {&place, {}, number, place.depth + 1, nullptr}));
       lua_pop(L_, 1);
+    }
+    if (form_ == Form::stored && push_item_names(L_, index)) {
+      Json names = value(-1, {&place, "names", 0, place.depth + 1, nullptr});
+      lua_pop(L_, 1);
+      return {{kNamedListTag, {{"names", std::move(names)}, {"values", std::move(list)}}}};
     }
     return list;
   }

@@ -28,6 +28,9 @@ Json ignition_value(const Json& value, int depth) {
   if (depth > 1 && value.is_object() && value.empty()) {
     return Json::array();  // Solidity has no empty structs
   }
+  if (value.contains("$list")) {
+    return ignition_value(value.at("$list").at("values"), depth);
+  }
   if (value.contains("$bigint")) {
     const std::string digits = string_field(value, "$bigint");
     return digits.starts_with('-') ? digits : digits + "n";

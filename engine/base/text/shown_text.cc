@@ -64,7 +64,8 @@ Json without_tags(const Json& value) {
   if (const std::optional<std::string> text = tag_text(value)) {
     return *text;
   }
-  Json plain = value;
+  const Json::json_pointer items("/$list/values");  // engine/lua/named_list.h
+  Json plain = value.contains("$list") && value.contains(items) ? value.at(items) : value;
   for (Json& part : plain) {
     part = part.is_structured() ? without_tags(part) : part;
   }

@@ -9,10 +9,11 @@
 namespace runbook {
 namespace {
 
-/// A bigint or a secret is stored as an object, and shown as a single value.
+/// A bigint, a secret or a list with names is stored as an object, and shown as a single value.
 bool has_members(const Json& value) {
-  const bool is_tagged = value.is_object() && value.size() == 1 &&
-                         (value.contains("$bigint") || value.contains("$secret"));
+  const bool is_tagged =
+      value.is_object() && value.size() == 1 &&
+      (value.contains("$bigint") || value.contains("$secret") || value.contains("$list"));
   return value.is_structured() && !value.empty() && !is_tagged;
 }
 

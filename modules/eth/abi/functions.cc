@@ -186,7 +186,8 @@ Function decode_event_declared() {
                {"signature", "string"},
                {"arguments", "table",
                 "event arguments, decoded as in eth.decode_result: a table keyed by name if all "
-                "are named, otherwise a list. For an indexed string, bytes, array or tuple "
+                "are named, otherwise a list, from which reading a name is an error. For an "
+                "indexed string, bytes, array or tuple "
                 "argument, the log contains only the hash of the value"}}),
           .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_data_invalid,
                      Code::encoding_invalid, Code::option_invalid},
