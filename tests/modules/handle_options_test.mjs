@@ -89,6 +89,18 @@ test('options after positional arguments are merged', (t) => expectOptions(t, [
   `local infra = require('terraform').workspace { env = { A = '1' } }; infra:apply({ id = 'plan' }, { env = { B = '2' } })`,
 ].map((code) => ({ code, option: 'env', expected: `{ A = '1', B = '2' }` }))));
 
+test('the options of a derived contract object, and of the methods that read, are merged', (t) => {
+  const chain = `require('eth').chain { url = 'http://127.0.0.1:1', account = ${ADDRESS}, fees = { max_fee = 10 }, headers = { A = '1' } }`;
+  return expectOptions(t, [
+    {
+      code: `${chain}:contract({ 'function pause()' }, ${ADDRESS}):with { fees = { max_spend = 9 } }:with { fees = { gas_price = 5 } }.send:pause()`,
+      option: 'fees',
+      expected: '{ max_fee = 10, max_spend = 9, gas_price = 5 }',
+    },
+    { code: `${chain}:block { headers = { B = '2' } }`, option: 'headers', expected: `{ A = '1', B = '2' }` },
+  ]);
+});
+
 test('a call leaves the tables of its handle as they were', (t) => expectOptions(t, [{
   code: `local infra = require('terraform').workspace { vars = { a = 1 } }; infra:plan { vars = { b = 2 } }; infra:plan()`,
   option: 'vars',
