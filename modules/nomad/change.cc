@@ -2,7 +2,10 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "engine/base/text/shown_text.h"
+#include "modules/nomad/batch_rerun.h"
 #include "modules/nomad/deployed_job.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/job_versions.h"
@@ -96,6 +99,17 @@ Task<Json> settle(Call& call, Agent& agent, Error failure) {
   }
 }
 
+/// Returns the version of the call's job with this index, or null if it cannot be read.
+Task<Json> read_version(Call& call, Agent& agent, std::int64_t index) {
+  Json versions;
+  try {
+    versions = co_await versions_of(agent, string_field(call.intent(), "id"));
+  } catch (const Error& error) {  // the job is registered, so the call must continue
+    call.announce("note: cannot read the job that later calls would check: " + error.message);
+  }
+  co_return element_with(versions, "JobModifyIndex", index);
+}
+
 std::string mark_of(const Call& call) {
   return to_hex(sha256(call.own_bytes())).substr(0, 16);
 }
@@ -121,20 +135,6 @@ Task<std::optional<bool>> has_mark(Agent& agent, Json intent) {
     }
   }
   co_return has;
-}
-
-std::string file_namespace_key(const Call& call, const std::string& id) {
-  return fmt::format("nomad namespace {} {} {}", call.text("address"), call.text_or("region", ""),
-                     id);
-}
-
-std::string original_job_key(const Call& call, const Agent& agent, const std::string& id) {
-  return fmt::format("nomad original {} {} {} {}", call.text("address"), call.text_or("region", ""),
-                     agent.space(), id);
-}
-
-std::string awaited_promotion_key(const Call& call, const Json& intent) {
-  return "nomad promotion " + deployed_job_id(call, intent);
 }
 
 Json change_identity(Call& call) {
@@ -179,11 +179,30 @@ std::optional<Intent> cut_off_intent(const Call& call) {
   return Intent{std::move(intent), {}};
 }
 
+// Scaling a group to the count that it has makes a new version.
+ChangeRequest another_try(const Json& job, Json& intent) {
+  const Json& group = field(job, "TaskGroups").front();
+  intent["sends"] = true;
+  intent["digest"] = digest_of(job);
+  return {"PUT",
+          job_path(string_field(job, "ID"), "/scale"),
+          {{"Count", number_in(group, "Count")},
+           {"Target", {{"Group", string_field(group, "Name")}}},
+           {"Message", "the same again, by runbook"}}};
+}
+
+bool is_restartable_service(const Json& job) {
+  return string_field(job, "Type") == "service" &&
+         std::ranges::all_of(field(job, "TaskGroups"), [](const Json& group) {
+           const Json& policy = field(group, "ReschedulePolicy");
+           return flag_in(policy, "Unlimited") || number_in(policy, "Attempts") > 0;
+         });
+}
+
 Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
   Json intent = call.intent();
   const std::int64_t before = number_in(intent, "before");
   std::string warnings;
-  const std::string promotion_key = awaited_promotion_key(call, intent);
   if (!request.path.empty()) {
     std::optional<Error> failure;
     try {
@@ -206,21 +225,28 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
               fmt::format("Nomad accepted job {} with {}", string_field(intent, "id"), warnings));
   }
   const bool changed = intent.contains("index") && intent.at("index") != before;
-  if (!intent.contains("to")) {
-    record_job_outcome(call, changed);
-  }
-  Json promotion;
-  if (changed) {
-    co_await call.remember(Memory::run, promotion_key, promotion);
+  const bool is_revert = intent.contains("to");
+  const std::int64_t index = changed ? number_in(intent, "index") : before;
+  if (!intent.contains("content")) {
+    const Json job = co_await read_version(call, agent, index);
+    if (!is_revert) {
+      record_job_outcome(call, intent, changed, job);
+    }
+    if (!job.is_null()) {
+      intent["content"] = job_content(job);
+      co_await call.amend(intent);
+    }
   }
   JobVersion version{.id = string_field(intent, "id"),
-                     .index = changed ? number_in(intent, "index") : before,
-                     .number = number_in(intent, "version") - (changed ? 0 : 1)};
-  Json result = co_await follow(call, agent, std::move(version));
-  if (result.at("status") == "needs_promotion") {
-    promotion = {{"deployment", field(result, "deployment")}, {"version", result.at("version")}};
+                     .index = index,
+                     .number = number_in(intent, "version") - (changed ? 0 : 1),
+                     .content = string_field(intent, "content")};
+  co_await note_unfinished_batch(call, index);
+  Json result = co_await follow(call, agent, std::move(version),
+                                is_revert ? RolloutGoal::replaced : RolloutGoal::healthy);
+  if (call.flag("wait")) {
+    co_await note_unfinished_batch(call, nullptr);
   }
-  co_await call.remember(Memory::run, promotion_key, promotion);
   result["changed"] = changed;
   if (!warnings.empty()) {
     result["warnings"] = warnings;

@@ -8,6 +8,7 @@
 // - `digest` of the job that the new version must be; if absent, the mark stands in its submission
 // - `sends`: whether there is a request to send; if not, a call that was cut off has done nothing
 // - `index`, once it is known that Nomad has taken the change
+// - `content` of the version that the call waits for, once it is known
 // - `cut_off`, if the call ended while it waited: the next attempt waits on
 
 #include "modules/nomad/rollout.h"
@@ -39,6 +40,13 @@ struct ChangeRequest {
   std::string method, path;
   Json body;
 };
+/// Returns the request that makes a new version of the same stored job, and notes it in the intent.
+/// Nomad ignores the registration of an unchanged job, even if that has failed.
+ChangeRequest another_try(const Json& job, Json& intent);
+/// Returns whether another_try() replaces a service's failed allocations. It does not in a group
+/// with reschedule { attempts = 0 }.
+bool is_restartable_service(const Json& job);
+
 /// Sends the request, if it has a path, and follows the version that the call's intent makes.
 /// Returns the fields of rollout_fields() but `next_launch`. Throws as follow() and Agent::send().
 Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request);
@@ -54,14 +62,6 @@ Task<Outcome> leave_to_next_attempt(Call& call, Json intent);
 /// Returns whether the submission of the intent's `version` has its `mark`, or nullopt if this
 /// Nomad keeps no submissions. Throws as Agent::get().
 Task<std::optional<bool>> has_mark(Agent& agent, Json intent);
-
-// Keys for Call::remember().
-/// The namespace that a job file selected, in a call without the namespace option.
-std::string file_namespace_key(const Call& call, const std::string& id);
-/// The digest of a job before the run first attempted to change it.
-std::string original_job_key(const Call& call, const Agent& agent, const std::string& id);
-/// The `deployment` and `version` of the run's latest submission, if that returned needs_promotion.
-std::string awaited_promotion_key(const Call& call, const Json& intent);
 
 /// Returns what makes two calls on an existing job the same call.
 Json change_identity(Call& call);

@@ -71,21 +71,10 @@ Task<void> begin_job_change(Call& call, Json intent, std::string before) {
   co_await log->begin(std::move(change));
 }
 
-Task<void> finish_job_change(Call& call, Agent& agent, Json result) {
+void finish_job_change(Call& call, const Json& intent) {
   DeploymentLog* log = call.deployments();
-  if (log == nullptr || is_batch_intent(call.intent())) {
-    co_return;
-  }
-  Json versions;
-  try {
-    versions = co_await versions_of(agent, string_field(call.intent(), "id"));
-  } catch (const Error& error) {  // the job is deployed, so the call must not fail
-    call.announce("note: cannot read the job that a resume would check: " + error.message);
-  }
-  for (const Json& job : versions) {
-    if (number_in(job, "Version") == number_in(result, "version")) {
-      log->finish(deployed_job_id(call, call.intent()), job_content(job));
-    }
+  if (log != nullptr && !is_batch_intent(intent) && intent.contains("content")) {
+    log->finish(deployed_job_id(call, intent), string_field(intent, "content"));
   }
 }
 

@@ -15,10 +15,10 @@ std::string deployed_job_id(const Call& call, const Json& intent);
 std::string job_content(Json job);
 
 /// Reports the change of this intent, unless its job is a batch job. `before` is the job's present
-/// content. Only in prepare.
+/// content. REQUIRES: not in a probe.
 Task<void> begin_job_change(Call& call, Json intent, std::string before);
-/// Reports the version that the call has deployed. `result` is that of follow().
-Task<void> finish_job_change(Call& call, Agent& agent, Json result);
+/// Reports that the call has deployed the `content` of this intent.
+void finish_job_change(Call& call, const Json& intent);
 /// Call this before stopping or reverting the job of this intent.
 Task<void> withdraw_job(Call& call, Json intent);
 

@@ -39,8 +39,19 @@ const Json& element_named(const Json& list, const std::string& name) {
   return found == list.end() ? absent : *found;
 }
 
+const Json& element_with(const Json& list, const char* name, std::int64_t number) {
+  static const Json absent;
+  const auto found = std::find_if(list.begin(), list.end(),
+                                  [&](const Json& one) { return number_in(one, name) == number; });
+  return found == list.end() ? absent : *found;
+}
+
 bool is_launched_later(const Json& job) {
   return setting(job, "Periodic").is_object() || setting(job, "ParameterizedJob").is_object();
+}
+
+bool runs_to_completion(const Json& job) {
+  return string_field(job, "Type").ends_with("batch") && !is_launched_later(job);
 }
 
 bool is_edited(const Json& diff) {

@@ -19,8 +19,12 @@ bool flag_in(const Json& object, const char* name);
 const Json& setting(const Json& object, const std::string& name);
 /// Returns the first element of a list with this "Name", or null.
 const Json& element_named(const Json& list, const std::string& name);
+/// Returns the first element of a list whose field `name` has this number, or null.
+const Json& element_with(const Json& list, const char* name, std::int64_t number);
 /// Returns whether a job is periodic or parameterized.
 bool is_launched_later(const Json& job);
+/// Returns whether a stored job is a batch or sysbatch job that starts when it is registered.
+bool runs_to_completion(const Json& job);
 
 /// Returns whether a part of a plan's diff was added, edited or deleted.
 bool is_edited(const Json& diff);

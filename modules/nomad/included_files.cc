@@ -10,6 +10,8 @@
 #include <system_error>
 #include <utility>
 
+#include <boost/algorithm/string/replace.hpp>
+
 #include "engine/base/fs/temporary_directory.h"
 #include "modules/hcl.h"
 #include "modules/input_text.h"
@@ -72,13 +74,6 @@ std::vector<std::string> literal_file_arguments(const std::string& source) {
   return paths;
 }
 
-bool has_included_file(const std::filesystem::path& directory, const std::string& source) {
-  return std::ranges::any_of(literal_file_arguments(source), [&](const std::string& path) {
-    std::error_code absent;
-    return std::filesystem::is_regular_file(directory / path, absent);
-  });
-}
-
 }  // namespace
 
 bool calls_file_function(const std::string& source) {
@@ -90,10 +85,21 @@ bool hides_file_errors(const std::string& source) {
   return hcl_calls_any(source, {"try", "can"}) && calls_file_function(source);
 }
 
-bool includes_existing_file(Call& call, const std::string& source) {
+bool reads_only_missing_files(Call& call, std::string source) {
   const std::filesystem::path& root = call.host().root;
-  return has_included_file(root, source) ||
-         has_included_file((root / call.text_or("file", "")).parent_path(), source);
+  const std::filesystem::path directory = (root / call.text_or("file", "")).parent_path();
+  for (const std::string& path : literal_file_arguments(source)) {
+    std::error_code absent;
+    const bool is_computed = path.find_first_of("$%\\~") != std::string::npos;
+    if (is_computed || std::filesystem::exists(root / path, absent) ||
+        std::filesystem::exists(directory / path, absent)) {
+      return false;
+    }
+    for (const char* function : {"file", "filebase64"}) {
+      boost::replace_all(source, fmt::format("{}(\"{}\")", function, path), "null");
+    }
+  }
+  return !calls_file_function(source);
 }
 
 std::vector<std::filesystem::path> job_inputs(const std::filesystem::path& root,

@@ -13,8 +13,8 @@ namespace runbook::nomad {
 bool calls_file_function(const std::string& source);
 /// Returns whether it also calls try() or can(), so that the API may not report this.
 bool hides_file_errors(const std::string& source);
-/// Returns whether it reads an existing file by a literal path.
-bool includes_existing_file(Call& call, const std::string& source);
+/// Returns whether each such call reads a literal path that does not exist.
+bool reads_only_missing_files(Call& call, std::string source);
 
 /// Parses the job in the job file's directory, or else in the project root, which is where
 /// `nomad job run` looks. If both work and the jobs differ, throws Error(nomad_job_invalid).

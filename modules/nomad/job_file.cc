@@ -108,15 +108,14 @@ Task<Json> job_of_program(Call& call, std::string source, std::string variables,
 }
 
 /// The API would use the fallback values, which are right only if the files do not exist.
-void report_unread_files(Call& call, const std::string& source) {
-  const std::string problem = fmt::format(
-      "{} reads other files, which Nomad's API does not allow, and try() or can() hides that error",
-      source_name(call));
-  if (includes_existing_file(call, source)) {
-    refuse(Code::nomad_job_invalid, problem, install_cli_hint() + ", then runbook resume");
+void reject_unread_files(Call& call, const std::string& source) {
+  if (!reads_only_missing_files(call, source)) {
+    refuse(Code::nomad_job_invalid,
+           fmt::format("{} reads other files, which Nomad's API does not allow, and try() or can() "
+                       "hides that error",
+                       source_name(call)),
+           install_cli_hint() + ", then runbook resume");
   }
-  call.warn("unread_files",
-            fmt::format("{}. The job gets the fallback values; {}", problem, install_cli_hint()));
 }
 
 /// Returns the function that the API refused to call, such as "file()".
@@ -135,7 +134,7 @@ Task<Json> job_of_hcl(Call& call, Agent& agent, std::string source, std::string 
     if (!job.is_null()) {
       co_return job;
     }
-    report_unread_files(call, source);
+    reject_unread_files(call, source);
   }
   Json request = {{"JobHCL", source}, {"Canonicalize", false}};
   if (!variables.empty()) {
@@ -266,6 +265,7 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
     drop_submission_fields(file.job);
   } else {
     check_declared(variables, source, source_name(call));
+    reject_ignored_variables(variables, source, source_name(call));
     file.job = co_await named_job_of_hcl(call, agent, source, variable_file(variables));
   }
   choose_namespace(call, agent, file.job);

@@ -154,7 +154,8 @@ Function plan_function() {
            {"unplaceable", "string?", "reasons for any allocation placement failures"},
            {"warnings", "string?"},
            {"next_launch", "string?", "next launch time of a periodic job"}}),
-      .errors = with_agent_errors({Code::nomad_job_invalid, Code::file_not_found}),
+      .errors = with_agent_errors(
+          {Code::nomad_job_invalid, Code::file_not_found, Code::target_unconfirmed}),
       .run = plan,
       .replay = {
           .plan = {.applied_by = "nomad.run_job", .id_field = "id", .is_empty = is_empty_plan}}};

@@ -71,8 +71,8 @@ std::string describe_promote(Call& call) {
 }
 
 std::string describe_revert(Call& call) {
-  const std::string version =
-      call.has("version") ? value_text(call.options().at("version")) : "(last stable version)";
+  const std::string version = call.has("version") ? value_text(call.options().at("version"))
+                                                  : "(the version before the run's change)";
   return nomad_command_line(call, "job revert", call.text("id") + " " + version);
 }
 

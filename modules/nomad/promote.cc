@@ -3,13 +3,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <map>
 
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/deployed_job.h"
 #include "modules/nomad/fields.h"
+#include "modules/nomad/job_versions.h"
 #include "modules/nomad/preview.h"
 
 namespace runbook::nomad {
@@ -50,44 +50,21 @@ bool are_promoted(const Json& groups) {
   return std::ranges::all_of(groups, [](const Json& group) { return flag_in(group, "Promoted"); });
 }
 
-/// Scaling replaces a deployment by one of the same specification.
-bool have_equal_content(const Json& versions, std::int64_t one, std::int64_t other) {
-  std::map<std::int64_t, std::string> contents;
-  for (const Json& job : versions) {
-    contents[number_in(job, "Version")] = job_content(job);
-  }
-  return !contents[one].empty() && contents[one] == contents[other];
-}
-
-/// Without the deployment option, the run's own submission comes before the job's latest one.
-Task<Json> deployment_to_promote(Call& call, Agent& agent) {
+Task<Json> deployment_to_promote(Call& call, Agent& agent, Json versions) {
   if (call.has("deployment")) {
     std::string path = "/v1/deployment/" + percent_encode(call.text("deployment"));
     co_return co_await agent.get(std::move(path));
   }
-  const std::string id = call.text("id");
-  const Json job{{"id", id}, {"namespace", agent.space()}};
-  const Json own = call.recall(Memory::run, awaited_promotion_key(call, job));
-  const Json latest = co_await latest_deployment(call, agent);
-  if (own.is_null() || own.at("deployment") == field(latest, "ID")) {
-    co_return latest;
-  }
-  const Json versions = co_await versions_of(agent, id);
-  if (have_equal_content(versions, number_in(own, "version"), number_in(latest, "JobVersion"))) {
-    co_return latest;
-  }
-  const std::optional<Json> deployment =
-      co_await agent.find("/v1/deployment/" + string_field(own, "deployment"));
-  if (!deployment || !are_promoted(canary_groups(call, *deployment))) {
+  co_await require_own_content(call, agent, versions);
+  Json latest = co_await latest_deployment(call, agent);
+  // The versions were read first, so a newer deployment has not been checked.
+  if (!versions.empty() &&
+      number_in(latest, "JobSpecModifyIndex") > number_in(versions.front(), "JobModifyIndex")) {
     refuse(Code::nomad_changed,
-           fmt::format("this run's version {} of job {} was superseded by version {}. Nothing was "
-                       "promoted",
-                       number_in(own, "version"), id, number_in(latest, "JobVersion")),
-           fmt::format("review the other version with: {}. To submit this run's version again, "
-                       "pass its run_job step to runbook resume --from",
-                       agent.command("job history -p", id)));
+           fmt::format("job {} was modified concurrently. Nothing was promoted", call.text("id")),
+           "to see the changes, run: " + agent.command("job history -p", call.text("id")));
   }
-  co_return *deployment;
+  co_return latest;
 }
 
 /// Refuses what Nomad would refuse in other words, or promote too early.
@@ -108,13 +85,16 @@ void require_healthy(const Call& call, const Json& groups) {
 }
 
 Task<Json> begin_promote(Call& call, Agent& agent) {
-  const Json deployment = co_await deployment_to_promote(call, agent);
+  const Json versions = co_await versions_of(agent, call.text("id"));
+  const Json deployment = co_await deployment_to_promote(call, agent, versions);
   const Json groups = canary_groups(call, deployment);
   require_healthy(call, groups);
   Json intent = intent_for(call, agent, call.text("id"), Json::array(), "promote");
   intent["deployment"] = string_field(deployment, "ID");
   intent["version"] = number_in(deployment, "JobVersion");
   intent["of"] = number_in(deployment, "JobSpecModifyIndex");
+  intent["content"] =
+      job_content(element_with(versions, "JobModifyIndex", number_in(intent, "of")));
   intent["sends"] = !are_promoted(groups);
   if (flag_in(intent, "sends") && string_field(deployment, "Status") != "running") {
     refuse(Code::nomad_refused,
@@ -142,9 +122,9 @@ Task<Json> promote(Call& call) {
     co_await call.amend(intent);
   }
   JobVersion version{string_field(intent, "id"), number_in(intent, "of"),
-                     number_in(intent, "version")};
+                     number_in(intent, "version"), string_field(intent, "content")};
   Json result = co_await follow(call, agent, std::move(version));
-  co_await finish_job_change(call, agent, result);
+  finish_job_change(call, call.intent());
   result["changed"] = flag_in(intent, "sends");
   co_return result;
 }
@@ -176,8 +156,8 @@ Function promote_function() {
           .options = with_rollout(
               {positional({"id", Type::string, Required::yes, "job ID"}),
                {"deployment", Type::string, Required::no,
-                "deployment ID; default: the one for which this run's submission returned "
-                "needs_promotion, or else the job's latest deployment"},
+                "deployment ID; default: the job's latest deployment, which must have the content "
+                "that this run has deployed, if it has deployed any"},
                {"groups", Type::strings, Required::no, "task groups to promote; default: all"}}),
           .returns = table_with(rollout_fields()),
           .errors = rollout_errors(),

@@ -10,8 +10,8 @@
 #include "modules/nomad/agent.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/preview.h"
+#include "modules/nomad/requested_change.h"
 #include "modules/nomad/shown_job.h"
-#include "modules/tool.h"
 
 namespace runbook::nomad {
 
@@ -73,17 +73,26 @@ Task<Json> run_request(Call& call) {
     abandon_step(endpoint + " deletes allocation directories, even as a GET request");
   }
   std::string body = checked_body(call);
+  Json job;
+  if (effect_of_method(call.options()) != Effect::read) {
+    job = co_await read_requested_job(call);
+  }
   const HttpResponse response = co_await agent.ask(method_in(call.options()), std::move(path),
                                                    std::move(body), std::chrono::milliseconds{0});
+  try {
+    if (!job.is_null()) {
+      co_await record_requested_change(call, job);
+    }
+  } catch (const Error& error) {  // the request has succeeded, so the call must not fail
+    call.announce("note: cannot read the job that later calls would check: " + error.message);
+  }
   Json result = {{"status", response.status},
-                 {"body", tool::plain_output(response.body)},
                  {"value", try_parse_json(response.body).value_or(Json())}};
-  if (!is_utf8(response.body)) {
+  if (is_utf8(response.body)) {
+    result["body"] = response.body;
+  } else {
     result["base64"] = to_base64(response.body);
-    call.warn("binary_response",
-              fmt::format("the response of {} is not UTF-8 text, so bytes of its body were "
-                          "replaced. The result's base64 field has the exact content",
-                          endpoint));
+    result["unreadable_fields"]["body"] = "the response body is not valid UTF-8";
   }
   co_return result;
 }
@@ -108,10 +117,12 @@ Function run_function() {
                kAsOption,
                kIntentOption,
                kKeepOption}),
-          .returns = table_with({{"status", "integer"},
-                                 {"body", "string", "as text, without control characters"},
-                                 {"base64", "string?", "the exact body, if it is not UTF-8"},
-                                 {"value", "any", "the decoded body; nil if it is not JSON"}}),
+          .returns = table_with(
+              {{"status", "integer"},
+               {"body", "string?", "the response body; reading it fails if it is not UTF-8"},
+               {"base64", "string?", "the response body as base64, if it is not UTF-8"},
+               {"value", "any", "the decoded body; nil if it is not JSON"},
+               {"unreadable_fields", "table<string, string>?", "why body cannot be read"}}),
           .errors = with_agent_errors({Code::nomad_job_invalid, Code::nomad_changed,
                                        Code::secret_missing, Code::mask_in_input}),
           .returns_configuration = true,

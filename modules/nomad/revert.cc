@@ -2,6 +2,10 @@
 
 #include <fmt/core.h>
 
+#include <cstdint>
+#include <optional>
+#include <vector>
+
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/deployed_job.h"
@@ -16,39 +20,22 @@ namespace runbook::nomad {
 
 namespace {
 
-/// The one that is asked for, else the newest stable one before the current.
-const Json& wanted_version(const Call& call, const Agent& agent, const Json& versions) {
+void check_named_version(const Call& call, const Agent& agent, const Json& versions) {
   const std::string id = call.text("id");
-  const bool is_named = call.has("version");
-  for (const Json& job : versions) {
-    const bool is_before =
-        &job != &versions.front() && flag_in(job, "Stable") && !flag_in(job, "Stop");
-    if (is_named ? number_in(job, "Version") == call.integer_or("version", 0) : is_before) {
-      if (flag_in(job, "Stop")) {
-        refuse(Code::nomad_refused,
-               fmt::format(
-                   "version {} of job {} is a stopped version: reverting to it would stop the job",
-                   number_in(job, "Version"), id),
-               "set the version option to an earlier version, or use stop_job");
-      }
-      return job;
-    }
+  if (versions.empty()) {
+    refuse(Code::nomad_not_found,
+           fmt::format("there is no job {} in namespace {}", id, agent.space()),
+           agent.command("job status", ""));
   }
-  refuse(
-      Code::nomad_not_found,
-      versions.empty() ? fmt::format("there is no job {} in namespace {}", id, agent.space())
-      : is_named       ? fmt::format("job {} has no version {}: Nomad keeps only six versions", id,
-                                     call.integer_or("version", 0))
-                       : fmt::format("job {} has no earlier stable version", id),
-      agent.command(versions.empty() ? "job status" : "job history", versions.empty() ? "" : id));
-}
-
-/// Returns whether the run has attempted updates, and the job is still what it found.
-bool is_job_as_found(const Call& call, const Agent& agent, const Json& versions) {
-  return !versions.empty() && flag_in(versions.front(), "Stable") &&
-         !flag_in(versions.front(), "Stop") &&
-         call.recall(Memory::run, original_job_key(call, agent, call.text("id"))) ==
-             digest_of(versions.front());
+  const Json& wanted = call.options().at("version");
+  if (wanted.is_number_integer() &&
+      flag_in(element_with(versions, "Version", wanted.get<std::int64_t>()), "Stop")) {
+    refuse(Code::nomad_refused,
+           fmt::format("version {} of job {} is a stopped version: reverting to it would stop the "
+                       "job",
+                       wanted.dump(), id),
+           "set the version option to an earlier version, or use stop_job");
+  }
 }
 
 void name_reset_counts(Call& call, const Json& live, const Json& target) {
@@ -62,31 +49,40 @@ void name_reset_counts(Call& call, const Json& live, const Json& target) {
   }
 }
 
-Task<Json> job_to_restore(Call& call, Agent& agent, const Json& versions) {
-  std::optional<std::int64_t> chosen;
-  if (!call.has("version")) {
-    chosen = co_await target_of_run(call, agent, versions);
-    if (chosen ? *chosen == number_in(versions.front(), "Version")
-               : is_job_as_found(call, agent, versions)) {
-      tool::announce_no_rollback(call, "job " + call.text("id"), "version",
-                                 number_in(versions.front(), "Version"));
-      co_return versions.front();
-    }
+Verdict judge_live_version(const JobSnapshot& now) {
+  const Json& job = now.versions.front();
+  return judge(
+      {string_field(job, "ID"), number_in(job, "JobModifyIndex"), number_in(job, "Version")}, now);
+}
+
+/// The result of a call that has nothing to revert. It does not wait for someone else's deployment.
+Json untouched_job_result(const Call& call, const Agent& agent, const JobSnapshot& now) {
+  Json result = {{"id", call.text("id")}, {"namespace", agent.space()}, {"changed", false}};
+  if (!now.versions.empty()) {
+    const Verdict verdict = judge_live_version(now);
+    const bool is_ready =
+        verdict.kind == Verdict::Kind::done && !flag_in(now.versions.front(), "Stop");
+    result["version"] = number_in(now.versions.front(), "Version");
+    result["index"] = number_in(now.versions.front(), "JobModifyIndex");
+    result["status"] = is_ready ? verdict.status : "registered";
   }
-  for (const Json& job : versions) {
-    if (chosen == number_in(job, "Version")) {
-      co_return job;
-    }
-  }
-  const Json& wanted = wanted_version(call, agent, versions);
-  co_await record_revert(call, agent, versions, wanted);
-  co_return wanted;
+  return result;
 }
 
 Task<Json> begin_revert(Call& call, Agent& agent) {
   const std::string id = call.text("id");
-  const Json versions = co_await versions_of(agent, id);
-  const Json wanted = co_await job_to_restore(call, agent, versions);
+  const JobSnapshot now = co_await look_at(agent, id);
+  const Json& versions = now.versions;
+  if (call.has("version")) {
+    check_named_version(call, agent, versions);
+  }
+  const std::optional<std::int64_t> target = co_await choose_version(call, agent, now);
+  if (!target) {
+    Json intent = intent_for(call, agent, id, versions, "keep");
+    intent["result"] = untouched_job_result(call, agent, now);
+    co_return intent;
+  }
+  const Json& wanted = element_with(versions, "Version", *target);
   name_reset_counts(call, versions.front(), wanted);
   Json intent = intent_for(call, agent, id, versions,
                            fmt::format("revert to version {} of", number_in(wanted, "Version")));
@@ -95,6 +91,12 @@ Task<Json> begin_revert(Call& call, Agent& agent) {
   intent["sends"] = digest_of(versions.front()) != digest_of(wanted);
   Json expected = intent;
   expected["changed"] = intent.at("sends");
+  const Verdict verdict = judge_live_version(now);
+  if (!flag_in(intent, "sends") && verdict.kind == Verdict::Kind::failed &&
+      verdict.code == Code::nomad_failed && is_restartable_service(wanted)) {
+    const ChangeRequest retry = another_try(wanted, intent);
+    intent["scale_request"] = retry.body;
+  }
   intent["rolls_back"] = rolled_back_ids(call.options(), expected);
   if (flag_in(intent, "sends")) {
     co_await withdraw_job(call, intent);
@@ -105,8 +107,14 @@ Task<Json> begin_revert(Call& call, Agent& agent) {
 Task<Json> revert(Call& call) {
   Agent agent(call);
   const Json intent = call.intent();
+  if (intent.contains("result")) {
+    co_return intent.at("result");
+  }
+  const bool sends = flag_in(intent, "sends") && !intent.contains("index");
   ChangeRequest request;
-  if (flag_in(intent, "sends") && !intent.contains("index")) {
+  if (sends && intent.contains("scale_request")) {
+    request = {"PUT", job_path(string_field(intent, "id"), "/scale"), intent.at("scale_request")};
+  } else if (sends) {
     request = {"PUT",
                job_path(string_field(intent, "id"), "/revert"),
                {{"JobID", intent.at("id")},
@@ -119,19 +127,28 @@ Task<Json> revert(Call& call) {
   co_return result;
 }
 
+std::vector<Field> revert_fields() {
+  std::vector<Field> fields = rollout_fields();
+  for (Field& one : fields) {  // the job may not exist if there is nothing to revert
+    if (one.name == "version" || one.name == "index" || one.name == "status") {
+      one.type = one.name == "status" ? "string?" : "integer?";
+    }
+  }
+  return fields;
+}
+
 }  // namespace
 
 Function revert_function() {
   return {.name = "revert",
           .effect = Effect::once,
           .summary =
-              "Reverts a job to an earlier version, at most once, and waits until it is running.",
-          .options = with_rollout(with_submitter_tokens(
-              {positional({"id", Type::string, Required::yes, "job ID"}),
-               {"version", Type::integer, Required::no,
-                "version to revert to; default: the last stable version before the run's change "
-                "or, if the run has attempted none, before the current one"}})),
-          .returns = table_with(rollout_fields()),
+              "Reverts a job to an earlier version, at most once. It promotes that version's "
+              "healthy canaries, and waits until it has replaced the other version.",
+          .options = with_rollout(
+              with_submitter_tokens({positional({"id", Type::string, Required::yes, "job ID"}),
+                                     tool::target_option("version")})),
+          .returns = table_with(revert_fields()),
           .errors = rollout_errors(),
           .identity = change_identity,
           .run = revert,

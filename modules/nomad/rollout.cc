@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "engine/base/text/shown_text.h"
+#include "modules/content_check.h"
 #include "modules/declaration.h"
+#include "modules/nomad/deployed_job.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/reasons.h"
 
@@ -33,6 +35,20 @@ std::string unstarted_text(const std::vector<Json>& allocations) {
   return {};
 }
 
+/// Names an allocation of an earlier version that is still shutting down. Empty if there is none.
+std::string stopping_text(const JobVersion& version, const JobSnapshot& now) {
+  for (const Json& allocation : now.allocations) {
+    if (number_in(allocation, "JobVersion") < version.number &&
+        string_field(allocation, "DesiredStatus") == "stop" &&
+        string_field(allocation, "ClientStatus") == "running") {
+      return fmt::format(
+          "{} of version {} is still running on {}", one_line(string_field(allocation, "Name")),
+          number_in(allocation, "JobVersion"), one_line(string_field(allocation, "NodeName")));
+    }
+  }
+  return {};
+}
+
 Json result_with(const Agent& agent, const JobVersion& version, const std::string& status) {
   return {{"id", version.id},
           {"namespace", agent.space()},
@@ -43,10 +59,12 @@ Json result_with(const Agent& agent, const JobVersion& version, const std::strin
 
 class Rollout {
  public:
-  Rollout(Call& call, Agent& agent, JobVersion version)
+  Rollout(Call& call, Agent& agent, JobVersion version, RolloutGoal goal)
       : call_(call),
         agent_(agent),
+        submitted_(version),
         version_(std::move(version)),
+        goal_(goal),
         clock_(call.host().loop.clock()),
         timeout_(call.duration_or("timeout", kTimeout)),
         begun_(clock_.steady()),
@@ -73,13 +91,49 @@ class Rollout {
   Task<Verdict> look() {
     try {
       now_ = co_await look_at(agent_, version_.id);
-      co_return judge(version_, now_);
+      const Verdict verdict = compare_with_live_job(judge(version_, now_));
+      if (verdict.kind != Verdict::Kind::done || goal_ == RolloutGoal::healthy) {
+        co_return verdict;
+      }
+      co_return co_await complete_replacement(verdict);
     } catch (Error& error) {
       if (!error.transient) {
         throw error.with_effect(EffectDone::done);
       }
       co_return Verdict{.why = error.message};
     }
+  }
+
+  /// A version that was healthy counts only while the job still has its content. The outcome of a
+  /// batch job is final.
+  Verdict compare_with_live_job(Verdict verdict) {
+    const Json live = now_.versions.empty() ? Json() : now_.versions.front();
+    const bool is_superseded =
+        verdict.kind == Verdict::Kind::failed && verdict.code == Code::nomad_changed;
+    if ((verdict.kind != Verdict::Kind::done && !is_superseded) || verdict.status == "complete" ||
+        runs_to_completion(live) || number_in(live, "JobModifyIndex") == version_.index) {
+      return verdict;
+    }
+    if (version_.content.empty()) {
+      return verdict;
+    }
+    tool::ContentCheck(version_.content)
+        .require(job_content(live), Code::nomad_changed, "job " + version_.id,
+                 agent_.command("job history -p", version_.id));
+    version_.index = number_in(live, "JobModifyIndex");
+    version_.number = number_in(live, "Version");
+    return {.why = fmt::format("the job was scaled, and is now at version {}", version_.number)};
+  }
+
+  Task<Verdict> complete_replacement(Verdict verdict) {
+    Verdict waiting{.why = stopping_text(version_, now_)};
+    if (verdict.status == "needs_promotion") {
+      Json body = {{"DeploymentID", verdict.deployment}, {"All", true}};
+      std::string path = "/v1/deployment/promote/" + verdict.deployment;
+      co_await agent_.send("PUT", std::move(path), std::move(body));
+      waiting.why = "its healthy canaries were promoted";
+    }
+    co_return waiting.why.empty() ? verdict : waiting;
   }
 
   Task<void> rest(const Verdict& verdict) {
@@ -139,7 +193,7 @@ class Rollout {
   }
 
   Json result_of(const Verdict& verdict) const {
-    Json result = result_with(agent_, version_, verdict.status);
+    Json result = result_with(agent_, submitted_, verdict.status);
     if (!verdict.deployment.empty()) {
       result["deployment"] = verdict.deployment;
     }
@@ -213,7 +267,9 @@ class Rollout {
 
   Call& call_;
   Agent& agent_;
-  const JobVersion version_;
+  const JobVersion submitted_;
+  JobVersion version_;  ///< the submitted one, or a later one with its content
+  const RolloutGoal goal_;
   Clock& clock_;
   const milliseconds timeout_;
   const std::chrono::steady_clock::time_point begun_;
@@ -245,11 +301,11 @@ Task<JobSnapshot> look_at(Agent& agent, std::string id) {
   co_return now;
 }
 
-Task<Json> follow(Call& call, Agent& agent, JobVersion version) {
+Task<Json> follow(Call& call, Agent& agent, JobVersion version, RolloutGoal goal) {
   if (!call.flag("wait")) {
     co_return result_with(agent, version, "registered");
   }
-  Rollout rollout(call, agent, std::move(version));
+  Rollout rollout(call, agent, std::move(version), goal);
   try {
     Json result = co_await rollout.until_decided();
     call.waits({}, 0);

@@ -2,6 +2,8 @@
 // Follows one version of a job until it runs, has ended or has failed, and says all the time why it
 // is not so yet.
 
+#include <cstdint>
+
 #include "modules/nomad/agent.h"
 #include "modules/nomad/verdict.h"
 
@@ -13,11 +15,17 @@ Task<JobSnapshot> look_at(Agent& agent, std::string id);
 /// Throws likewise.
 Task<Json> versions_of(Agent& agent, std::string id);
 
-/// Waits until the version runs or has ended, unless the call does not wait. Returns { id,
-/// namespace, version, index, status, deployment? }. Throws an Error with effect done:
-/// nomad_failed, nomad_reverted, nomad_changed, nomad_not_found, nomad_unplaceable,
-/// nomad_timed_out, or what Nomad refuses to show.
-Task<Json> follow(Call& call, Agent& agent, JobVersion version);
+enum class RolloutGoal : std::uint8_t {
+  healthy,   ///< canaries may still await their promotion
+  replaced,  ///< canaries are promoted, and the allocations that they replace have stopped
+};
+
+/// Waits until the version runs or has ended, unless the call does not wait. If someone scales the
+/// job meanwhile, it follows the scaled version. Returns { id, namespace, version, index, status,
+/// deployment? }. Throws an Error with effect done: nomad_failed, nomad_reverted, nomad_changed,
+/// nomad_not_found, nomad_unplaceable, nomad_timed_out, or what Nomad refuses to show.
+Task<Json> follow(Call& call, Agent& agent, JobVersion version,
+                  RolloutGoal goal = RolloutGoal::healthy);
 
 /// Returns `own`, the options wait, watch and timeout, and those of with_agent().
 std::vector<Option> with_rollout(std::vector<Option> own);

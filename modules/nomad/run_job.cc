@@ -6,6 +6,7 @@
 
 #include "engine/step/replay/rules/conflict.h"
 #include "modules/declaration.h"
+#include "modules/nomad/batch_rerun.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/deployed_job.h"
 #include "modules/nomad/deployment_ids.h"
@@ -29,7 +30,9 @@ struct ReadyRequests {
 
 /// Under this key, the run remembers the content of a job whose approved plan it has deployed.
 std::string applied_plan_key(const Call& call, const Agent& agent, const std::string& id) {
-  return fmt::format("{} {}", original_job_key(call, agent, id), call.integer_or("check_index", 0));
+  return fmt::format("nomad original {} {} {} {} {}", call.text("address"),
+                     call.text_or("region", ""), agent.space(), id,
+                     call.integer_or("check_index", 0));
 }
 
 /// An approved plan is valid again after its deployment was reverted or removed.
@@ -66,17 +69,9 @@ ChangeRequest registration(const JobFile& file, Json& intent) {
            {"Submission", marked_submission(file, string_field(intent, "mark"))}}};
 }
 
-/// Whether Nomad replaces failed allocations of a service: a group with reschedule { attempts = 0 }
-/// stays as it is.
-bool is_rescheduled(const Json& group) {
-  const Json& policy = field(group, "ReschedulePolicy");
-  return flag_in(policy, "Unlimited") || number_in(policy, "Attempts") > 0;
-}
-
 void require_restartable(const Json& job) {
-  const Json& groups = field(job, "TaskGroups");
   const std::string type = string_field(job, "Type");
-  if (type != "batch" && (type != "service" || !std::ranges::all_of(groups, is_rescheduled))) {
+  if (type != "batch" && !is_restartable_service(job)) {
     refuse(
         Code::nomad_failed,
         fmt::format("job {} has failed, and Nomad does not restart an unchanged job{}",
@@ -85,20 +80,6 @@ void require_restartable(const Json& job) {
         "change a task in the job file, for example with meta { try = \"2\" }, then runbook "
         "resume");
   }
-}
-
-/// Nomad does nothing with a job that it has already, not even if it has failed. To scale a group
-/// to the count that it has makes a new version of the same job.
-ChangeRequest another_try(const Json& job, Json& intent) {
-  require_restartable(job);
-  const Json& groups = field(job, "TaskGroups");
-  intent["sends"] = true;
-  intent["digest"] = digest_of(job);
-  return {"PUT",
-          job_path(string_field(job, "ID"), "/scale"),
-          {{"Count", number_in(groups.front(), "Count")},
-           {"Target", {{"Group", string_field(groups.front(), "Name")}}},
-           {"Message", "the same again, by runbook"}}};
 }
 
 /// Returns whether evaluating an unchanged system job would replace allocations that were only
@@ -117,7 +98,7 @@ bool replaces_stopped_allocations(const Plan& plan, const Json& job,
          std::ranges::none_of(allocations, has_failed);
 }
 
-Task<ChangeRequest> request_for(Agent& agent, const JobFile& file, const Plan& plan,
+Task<ChangeRequest> request_for(Call& call, Agent& agent, const JobFile& file, const Plan& plan,
                                 const Json& versions, Json& intent) {
   if (plan.changed) {
     co_return registration(file, intent);
@@ -129,10 +110,15 @@ Task<ChangeRequest> request_for(Agent& agent, const JobFile& file, const Plan& p
     intent["replaces_stopped"] = true;
     co_return ChangeRequest{};
   }
+  if (must_rerun(call, agent, version, now)) {
+    co_return another_try(job, intent);
+  }
   const Verdict verdict = judge(version, now);
-  const bool has_failed =
-      verdict.kind == Verdict::Kind::failed && verdict.code == Code::nomad_failed;
-  co_return has_failed ? another_try(job, intent) : ChangeRequest{};
+  if (verdict.kind != Verdict::Kind::failed || verdict.code != Code::nomad_failed) {
+    co_return ChangeRequest{};
+  }
+  require_restartable(job);
+  co_return another_try(job, intent);
 }
 
 /// Returns the plan, and sets `versions` to the versions of the job that it is based on.
@@ -206,28 +192,13 @@ Task<void> confirm_repeated_work(Call& call, Agent& agent, Json versions) {
                          .can_reuse = false});
 }
 
-/// Records what later calls of stop_job and revert need to know.
-Task<void> note_registration(Call& call, const Agent& agent, const JobFile& file, const Plan& plan,
-                             const Json& versions) {
-  if (!call.has("namespace") && agent.space() != "default") {
-    const Json space = agent.space();
-    co_await call.remember(Memory::run, file_namespace_key(call, file.id), space);
-  }
-  const std::string key = original_job_key(call, agent, file.id);
-  if (!versions.empty() && plan.changed && call.recall(Memory::run, key).is_null()) {
-    const Json digest = digest_of(versions.front());
-    co_await call.remember(Memory::run, key, digest);
-  }
-}
-
 Task<Json> begin_run_job(Call& call, Agent& agent) {
   const JobFile file = co_await read_job(call, agent);
   reject_masked_source(call, file.job);
   Json versions;
   const Plan plan = co_await plan_with_versions(agent, file, versions);
-  co_await note_registration(call, agent, file, plan, versions);
   Json intent = intent_for(call, agent, file.id, versions, "run");
-  co_await record_job_change(call, intent, versions, false);
+  co_await record_job_change(call, agent, intent, versions, false);
   const std::string content = versions.empty() ? "" : job_content(versions.front());
   if (!is_applied_plan_reverted(call, agent, file.id, content)) {
     check_index(call, agent, file, plan.index);
@@ -235,7 +206,7 @@ Task<Json> begin_run_job(Call& call, Agent& agent) {
   require_placement(call, file, plan);
   co_await confirm_repeated_work(call, agent, versions);
   intent["type"] = file.job.value("Type", Json("service"));
-  ChangeRequest request = co_await request_for(agent, file, plan, versions, intent);
+  ChangeRequest request = co_await request_for(call, agent, file, plan, versions, intent);
   intent["replaced_content"] = content;
   co_await begin_job_change(call, intent, content);
   const Json next = next_launch_of(plan);
@@ -278,19 +249,13 @@ Task<Json> run_job(Call& call) {
     co_await evaluate_job(agent, string_field(call.intent(), "id"));
   }
   Json result = co_await carry_out(call, agent, std::move(request));
-  co_await finish_job_change(call, agent, result);
+  finish_job_change(call, call.intent());
   co_await note_applied_plan(call, agent);
   if (!next.is_null()) {
     result["next_launch"] = next;
   }
   if (replaces_stopped) {
     result["changed"] = true;  // although the job keeps its version
-  }
-  if (result.at("status") == "complete" && result.at("changed") == false) {
-    call.warn("completed_job",
-              fmt::format("job {} is unchanged and has already completed, so it was "
-                          "not run again; call stop_job first to rerun it",
-                          string_field(result, "id")));
   }
   co_return result;
 }
@@ -323,6 +288,10 @@ Task<Preview> preview_run_job(Call& call) {
     preview.result = {{"id", file.id}, {"namespace", agent.space()}, {"changed", true}};
     co_return preview;
   }
+  if (must_rerun(call, agent, version, now)) {
+    co_return new_version_preview(call, agent, file, versions,
+                                  fmt::format("runs job {} again{}", file.id, repeated));
+  }
   const Verdict verdict = judge(version, now);
   if (verdict.kind == Verdict::Kind::failed && verdict.code == Code::nomad_failed) {
     require_restartable(versions.front());
@@ -348,12 +317,16 @@ Function run_job_function() {
       .options = with_job(with_rollout(
           {{"check_index", Type::integer, Required::no,
             "index from an approved plan; the call fails if the job was modified after that plan"},
+           {"rerun", Type::boolean, Required::no,
+            "whether to run an unchanged batch job again if it has already completed; without this "
+            "option, the call fails in that case"},
            {"wait_for_nodes", Type::duration, Required::no,
             "how long to wait for a suitable node; by default, a job that cannot be placed is "
             "rejected before anything changes"}})),
       .returns = table_with(rollout_fields()),
       .errors = joined(rollout_errors(),
-                       {Code::nomad_job_invalid, Code::file_not_found, Code::mask_in_input}),
+                       {Code::nomad_job_invalid, Code::file_not_found, Code::mask_in_input,
+                        Code::option_missing, Code::target_unconfirmed}),
       .identity = job_identity,
       .run = run_job,
       .prepare = prepare_change<begin_run_job>,

@@ -18,12 +18,14 @@ namespace runbook::nomad {
 namespace {
 
 /// A job file can select a namespace, but stop_job has only an ID. It never stops a job in another
-/// namespace, which may belong to another team. Fails if this run put the job there; else warns.
-Task<void> check_other_namespaces(Call& call, Json versions) {
-  if (call.has("namespace") || (!versions.empty() && !flag_in(versions.front(), "Stop"))) {
+/// namespace, which may belong to another team. It fails if that may be the job that is meant.
+Task<void> check_other_namespaces(Call& call, const Agent& agent, Json versions) {
+  const bool is_running = !versions.empty() && !flag_in(versions.front(), "Stop");
+  const std::string id = call.text("id");
+  if (call.has("namespace") || is_running ||
+      has_job_changes(call, {{"id", id}, {"namespace", agent.space()}})) {
     co_return;
   }
-  const std::string id = call.text("id");
   Agent everywhere(call);
   everywhere.enter("*");
   Json jobs;
@@ -34,31 +36,30 @@ Task<void> check_other_namespaces(Call& call, Json versions) {
   }
   for (const Json& job : jobs) {
     const std::string space = string_field(job, "Namespace");
-    if (string_field(job, "ID") != id || flag_in(job, "Stop") || space == "default") {
-      continue;
+    if (string_field(job, "ID") == id && space != "default" && !flag_in(job, "Stop") &&
+        string_field(job, "Status") != "dead") {
+      refuse(Code::nomad_not_found,
+             fmt::format("job {} runs in namespace {}, but stop_job uses the namespace default. "
+                         "Nothing was stopped",
+                         id, space),
+             fmt::format("set namespace = \"{}\" to stop it, or namespace = \"default\" to leave "
+                         "it running; then runbook resume",
+                         space));
     }
-    const std::string problem = fmt::format(
-        "job {} in namespace {} was not stopped, because stop_job uses the namespace default", id,
-        space);
-    const std::string fix = fmt::format("set namespace = \"{}\" in the stop_job call", space);
-    if (call.recall(Memory::run, file_namespace_key(call, id)) == space) {
-      refuse(Code::nomad_not_found, problem, fix + ", then runbook resume");
-    }
-    call.warn("job_in_other_namespace", fmt::format("{}. To stop it, {}", problem, fix));
   }
 }
 
 Task<Json> begin_stop(Call& call, Agent& agent) {
   const std::string id = call.text("id");
   const Json versions = co_await versions_of(agent, id);
-  co_await check_other_namespaces(call, versions);
+  co_await check_other_namespaces(call, agent, versions);
   Json intent = intent_for(call, agent, id, versions, call.flag("purge") ? "purge" : "stop");
   const bool is_stopped = !versions.empty() && flag_in(versions.front(), "Stop");
   intent["sends"] = !versions.empty() && (!is_stopped || call.flag("purge"));
   intent["stopped"] = !versions.empty() && !is_stopped;
   intent["created"] = versions.empty() ? 0 : number_in(versions.front(), "CreateIndex");
   if (flag_in(intent, "stopped")) {
-    co_await record_job_change(call, intent, versions, true);
+    co_await record_job_change(call, agent, intent, versions, true);
   }
   co_await withdraw_job(call, intent);
   co_return intent;
@@ -123,6 +124,9 @@ Task<Json> stop(Call& call) {
     intent["index"] = std::numeric_limits<std::int64_t>::max();
     co_await call.amend(intent);
   }
+  if (flag_in(intent, "stopped")) {
+    record_job_stop(call, intent);
+  }
   std::vector<std::string> children = co_await running_children(agent, id);
   if (call.flag("children")) {
     for (const std::string& child : children) {
@@ -174,7 +178,7 @@ Task<Preview> preview_stop(Call& call) {
   const std::string id = call.text("id");
   const Json versions = co_await versions_of(agent, id);
   std::vector<std::string> children = co_await running_children(agent, id);
-  co_await check_other_namespaces(call, versions);
+  co_await check_other_namespaces(call, agent, versions);
   const bool stops = !versions.empty() && !flag_in(versions.front(), "Stop");
   std::vector<std::string> lines;
   if (stops) {

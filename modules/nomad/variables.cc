@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 
 #include "engine/base/fs/text_file.h"
@@ -34,6 +35,20 @@ void assign_from_file(const std::string& text, const std::string& file, Assignme
   }
 }
 
+std::set<std::string> declared_variables(std::string_view source) {
+  std::set<std::string> declared;
+  for (const HclItem& block : hcl_items(source)) {
+    if (block.name == "variable") {
+      declared.emplace(block.label);
+    } else if (block.name == "variables") {
+      for (const HclItem& attribute : hcl_items(block.body)) {
+        declared.emplace(attribute.name);
+      }
+    }
+  }
+  return declared;
+}
+
 }  // namespace
 
 Assignments read_variables(Call& call) {
@@ -55,21 +70,27 @@ std::string variable_file(const Assignments& assignments) {
 
 void check_declared(const Assignments& assignments, std::string_view source,
                     std::string_view source_name) {
-  std::set<std::string_view> declared;
-  for (const HclItem& block : hcl_items(source)) {
-    if (block.name == "variable") {
-      declared.insert(block.label);
-    } else if (block.name == "variables") {
-      for (const HclItem& attribute : hcl_items(block.body)) {
-        declared.insert(attribute.name);
-      }
-    }
-  }
+  const std::set<std::string> declared = declared_variables(source);
   for (const auto& [name, assignment] : assignments) {
     if (!declared.contains(name)) {
       refuse(Code::nomad_job_invalid,
              fmt::format("{} does not declare a variable {}", source_name, name),
              "correct the variable name in " + assignment.origin);
+    }
+  }
+}
+
+void reject_ignored_variables(const Assignments& assignments, std::string_view source,
+                              std::string_view source_name) {
+  for (const std::string& name : declared_variables(source)) {
+    const std::string variable = "NOMAD_VAR_" + name;
+    if (!assignments.contains(name) && std::getenv(variable.c_str()) != nullptr) {
+      refuse(
+          Code::target_unconfirmed,
+          fmt::format("nomad: {} sets the variable {} of {}, but the recipe does not pass it",
+                      variable, name, source_name),
+          fmt::format("pass env \"{}\" in the variables option, or unset it; then runbook resume",
+                      variable));
     }
   }
 }

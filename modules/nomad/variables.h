@@ -30,4 +30,9 @@ std::string variable_file(const Assignments& assignments);
 void check_declared(const Assignments& assignments, std::string_view source,
                     std::string_view source_name);
 
+/// Throws Error(target_unconfirmed) if NOMAD_VAR_x is set, and the job declares x, but
+/// `assignments` lacks it. The nomad CLI would use that value, even an empty one.
+void reject_ignored_variables(const Assignments& assignments, std::string_view source,
+                              std::string_view source_name);
+
 }  // namespace runbook::nomad

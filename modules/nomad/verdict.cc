@@ -13,18 +13,6 @@ namespace runbook::nomad {
 
 namespace {
 
-const Json kNothing;
-
-/// The one whose field `name` is this index; null: Nomad does not keep it any more.
-const Json& one_at(const Json& list, const char* name, std::int64_t index) {
-  for (const Json& one : list) {
-    if (number_in(one, name) == index) {
-      return one;
-    }
-  }
-  return kNothing;
-}
-
 /// A system job has one allocation per eligible node, whatever its Count. Nodes may have left since
 /// the deployment, so a shortfall counts only for allocations that should still run, or if none
 /// runs.
@@ -56,8 +44,9 @@ std::int64_t count_missing(const JobVersion& version, const JobSnapshot& now) {
     return 0;
   }
   if (string_field(now.versions.front(), "Type") == "system") {
-    return count_missing_on_nodes(one_at(now.deployments, "JobSpecModifyIndex", version.index),
-                                  allocations_of(version, now));
+    return count_missing_on_nodes(
+        element_with(now.deployments, "JobSpecModifyIndex", version.index),
+        allocations_of(version, now));
   }
   std::int64_t missing = 0;
   for (const Json& group : field(now.versions.front(), "TaskGroups")) {
@@ -143,10 +132,10 @@ Verdict judge_evaluations(const JobSnapshot& now) {
 /// Nomad restores a system job without a new deployment, so its allocations show the result.
 Verdict judge_restored_system_job(const JobVersion& version, const JobSnapshot& now,
                                   Verdict verdict) {
-  const Json& job = one_at(now.versions, "Version", version.number + 1);
+  const Json& job = element_with(now.versions, "Version", version.number + 1);
   const JobVersion restored{version.id, number_in(job, "JobModifyIndex"), version.number + 1};
   if (string_field(job, "Type") != "system" ||
-      !one_at(now.deployments, "JobSpecModifyIndex", restored.index).is_null()) {
+      !element_with(now.deployments, "JobSpecModifyIndex", restored.index).is_null()) {
     return verdict;
   }
   const std::vector<Json> allocations = allocations_of(restored, now);
@@ -308,7 +297,8 @@ std::vector<Json> allocations_of(const JobVersion& version, const JobSnapshot& n
 }
 
 std::string repeated_allocations(const JobVersion& version, const JobSnapshot& now) {
-  const std::string type = string_field(one_at(now.versions, "Version", version.number), "Type");
+  const std::string type =
+      string_field(element_with(now.versions, "Version", version.number), "Type");
   std::set<std::string> names;
   for (const Json& allocation : allocations_of(version, now)) {
     const std::string status = string_field(allocation, "ClientStatus");
@@ -320,7 +310,7 @@ std::string repeated_allocations(const JobVersion& version, const JobSnapshot& n
 }
 
 Verdict judge(const JobVersion& version, const JobSnapshot& now) {
-  const Json& deployment = one_at(now.deployments, "JobSpecModifyIndex", version.index);
+  const Json& deployment = element_with(now.deployments, "JobSpecModifyIndex", version.index);
   if (has_ended(string_field(deployment, "Status"))) {
     return judge_deployment(version, deployment, now);
   }
@@ -336,7 +326,7 @@ Verdict judge(const JobVersion& version, const JobSnapshot& now) {
   if (!undecided.why.empty()) {
     return undecided;
   }
-  const Json& job = one_at(now.versions, "JobModifyIndex", version.index);
+  const Json& job = element_with(now.versions, "JobModifyIndex", version.index);
   if (job.is_null()) {
     return {.kind = Verdict::Kind::failed,
             .code = now.versions.empty() ? Code::nomad_not_found : Code::nomad_changed,

@@ -11,6 +11,7 @@ struct JobVersion {
   std::string id;  ///< of the job
   std::int64_t index = 0;
   std::int64_t number = 0;
+  std::string content{};  ///< its job_content(); empty if that is not known
 };
 
 /// A snapshot of a job: the answers about it. They are asked for in this order, because each relies

@@ -61,6 +61,9 @@ local p = recipe {
       env = 'SECRET_VARIABLES', required = false,
       help = 'values for job variables that hold passwords or other secrets: {"db_password": "…"}',
     },
+    rerun = param.boolean {
+      required = false, may_change = true, help = 'whether to run an unchanged, completed batch job again',
+    },
     nomad = param.url { env = 'NOMAD_ADDR', help = 'Nomad address, such as https://nomad.infra.example' },
     nomad_token = param.secret {
       env = 'NOMAD_TOKEN', required = false, may_change = true,
@@ -251,7 +254,7 @@ if plan.changed then
     show = { warnings = plan.warnings },
   })
 end
-job.check_index = plan.index
+job.check_index, job.rerun = plan.index, p.rerun
 local done = step('deploy', { timeout = '2h' }, function()
   local plan_steps = plan.changed and ' --rerun plan --rerun approve' or ' --rerun plan'
   local again = 'review the change; then runbook resume' .. plan_steps
@@ -263,6 +266,9 @@ local done = step('deploy', { timeout = '2h' }, function()
     return result
   elseif result.code == 'RB3606' then -- the job was modified on the cluster after the plan
     result.hint = again
+    error(result, 0)
+  elseif result.code == 'RB0308' then -- the batch job has already completed
+    result.hint = 'to run it again: runbook resume -p rerun=true; to accept its result: runbook resume -p rerun=false'
     error(result, 0)
   end
   error(with_render_hint(result, plan_steps), 0)

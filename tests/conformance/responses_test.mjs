@@ -36,12 +36,15 @@ for (const [name, call] of Object.entries({
   });
 }
 
-test('nomad.run reports a binary body, and returns it exactly', async (t) => {
-  const project = await projectFor(t, '"a":"\xff"', `return require('nomad').run { 'GET', '/v1/operator/snapshot', address = url }.base64`);
-  const output = await project.exits(0, 'run', 'r.lua');
-  assert.match(output, /warning: .*snapshot is not UTF-8/);
-  assert.ok(output.includes(Buffer.from('{"id":1,"a":"\xff"}', 'latin1').toString('base64')), output);
-});
+for (const [kind, value, field, encoding] of [['binary', '\xff', 'base64', 'base64'], ['text', '\x1b[1m\r', 'body', 'latin1']]) {
+  test(`nomad.run returns a ${kind} body exactly, and in no other form`, async (t) => {
+    const project = await projectFor(t, `"a":"${value}"`, `local response = require('nomad').run { 'GET', '/v1/a', address = url }
+      require('fs').write('saved', response.${field})
+      assert(not pcall(function() require('fs').write('other', response.${field === 'body' ? 'base64' : 'body'}) end))`);
+    assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
+    assert.equal(project.read('saved'), Buffer.from(`{"id":1,"a":"${value}"}`, 'latin1').toString(encoding));
+  });
+}
 
 test('a locked wallet is a failure, not an unknown outcome', async (t) => {
   const message = 'Error: Please enter the wallet passphrase with walletpassphrase first.';

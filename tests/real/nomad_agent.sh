@@ -4,7 +4,7 @@
 # FOLDER/address is its NOMAD_ADDR. Tasks run on this machine, as whoever started this (raw_exec). By hand:
 #   sh tests/real/nomad_agent.sh /tmp/nomad &   NOMAD_ADDR=$(cat /tmp/nomad/address) nomad node status
 # With SECURED=1 it wants certificates (FOLDER/ca.pem, client.pem, client-key.pem) and tokens: that in FOLDER/token may all.
-# RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 selects the oldest supported version.
+# RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 selects the oldest supported version. TRACKED_VERSIONS=N keeps N versions of each job.
 set -eu
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname -- "$0")/server.sh"
@@ -27,6 +27,7 @@ client {
   options = { "fingerprint.denylist" = "env_aws,env_azure,env_gce,env_digitalocean" }
 }
 EOF
+[ -z "${TRACKED_VERSIONS:-}" ] || echo "server { job_tracked_versions = $TRACKED_VERSIONS }" >>agent.hcl
 scheme=http
 
 secure() {

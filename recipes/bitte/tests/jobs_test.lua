@@ -115,6 +115,17 @@ test('what has changed since it was approved is not run, here or on the cluster,
   test.equal(test.run('../jobs.lua', options).error.hint, run.error.hint)
 end)
 
+test('the operator decides whether a completed batch job runs again', function()
+  local options = world { job = 'web' }
+  options.calls['nomad.run_job'] = function(call)
+    return call.rerun == nil and test.failure('RB0308', 'job web has already completed') or { version = 4 }
+  end
+  local run = test.run('../jobs.lua', options)
+  assert(run.error.hint:find('runbook resume -p rerun=true', 1, true), run.error.hint)
+  run = run:resume { params = { rerun = true } }
+  test.equal({ run.outputs, last(run, 'nomad.run_job').rerun }, { { version = 4 }, true })
+end)
+
 test('a job that is not there is answered with those that are', function()
   test.equal(test.run('../jobs.lua', (world { job = 'wbe' })).error.hint,
     'available jobs: api, staging/play, web. To create a new job, add -p template=FILE')

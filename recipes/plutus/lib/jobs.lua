@@ -222,7 +222,7 @@ end
 --- @param after_fix? string how to continue after an invalid job is fixed
 --- @return table of nomad.run_job
 function jobs.run(cluster, job, index, again, after_fix)
-  local is_run, result = pcall(cluster.run_job, cluster, { job = job, check_index = index })
+  local is_run, result = pcall(cluster.run_job, cluster, { job = job, check_index = index, rerun = false })
   return is_run and result or explain(result, job, again, after_fix)
 end
 

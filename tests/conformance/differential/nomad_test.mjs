@@ -6,7 +6,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { Project, cache } from '../../support/project.mjs';
 import { compareEdits } from './driver.mjs';
-import { ROLLBACK_STEP, SHARED_CASES, changeStep, checkCases, compareRollbacks, shellStep, writeRecipe } from './rollbacks.mjs';
+import { NOMAD_CASES, VARIANTS, rollbackSubject } from './nomad_rollbacks.mjs';
+import { SHARED_CASES, checkCases, compareRollbacks } from './rollbacks.mjs';
 
 const GENERATED = /^(\w*Index|ID|Namespace|Region|Stable|Status\w*|Stop|SubmitTime|Version|NomadTokenID)$/;
 
@@ -58,8 +59,8 @@ const JOBS = {
   },
 };
 
-async function startAgent(t) {
-  const agent = new Project(t);
+async function startAgent(t, env = {}) {
+  const agent = new Project(t, env);
   await agent.serveReal('nomad_agent.sh');
   const address = agent.read('address').trim();
   async function api(path, body) {
@@ -132,98 +133,14 @@ test('nomad: a job without a stored source', async (t) => {
   t.diagnostic(`${cases.length} jobs`);
 });
 
-const RELEASED_JOB = `variable "release" {}
-variable "canary" { default = 0 }
-variable "count" { default = 1 }
-variable "command" { default = "/bin/sleep" }
-job "web" {
-  update {
-    min_healthy_time = "100ms"
-    canary = var.canary
-    max_parallel = 3
-    progress_deadline = "0s"
-    auto_revert = true
-  }
-  group "web" {
-    count = var.count
-    restart { attempts = 0 }
-    task "app" {
-      driver = "raw_exec"
-      env { RELEASE = var.release }
-      resources {
-        cpu = 10
-        memory = 10
-      }
-      config {
-        command = var.command
-        args = ["900"]
-      }
-    }
-  }
-}`;
+// The variants run concurrently, because they mostly wait for Nomad.
+test('rollback sequences of nomad', { concurrency: true }, async (suite) => {
+  const agent = await startAgent(suite, { TRACKED_VERSIONS: '30' });
+  await Promise.all(Object.entries(VARIANTS).map(([name, variant]) => suite.test(`${suite.name} with ${name}`, (t) =>
+    compareRollbacks(t, variant.kinds, (owner) => rollbackSubject(owner, agent, variant)))));
+});
 
-/** Returns a function that creates a subject of rollbacks.mjs. */
-async function startRollbackAgent(t) {
-  const { address, api } = await startAgent(t);
-  return async (owner) => {
-    const project = new Project(owner, { PATH: `${cache}/bin:${process.env.PATH}`, NOMAD_ADDR: address });
-    project.env.NOMAD_NAMESPACE = project.id;
-    await api('namespace', { Name: project.id });
-    project.defer(() => project.sh('nomad job stop -purge -detach web'));
-    project.write('web.hcl', RELEASED_JOB);
-    const hotfix = (release) => `nomad job run -var release=${release} web.hcl`;
-    await project.sh(`${hotfix('old')}; ${hotfix('good')}`);
-    const group = async () => (await storedJob(api, project.id)).TaskGroups[0];
-    return {
-      project,
-      group,
-      prelude: `local n = require('nomad').cluster { address = '${address}', namespace = '${project.id}' }
-        local function submit(variables) return n:run_job { 'web.hcl', variables = variables } end
-        local function deploy(release) submit { release = release } end
-        local function back() n:revert 'web' end`,
-      commands: { hotfix, revert: () => 'nomad job revert web 1', scale: (count) => `nomad job scale web ${count}` },
-      live: async () => (await group()).Tasks[0].Env.RELEASE,
-    };
-  };
-}
-
-const CANARY = `step('canary', function() assert(submit({ release = 'own', canary = 1 }).status == 'needs_promotion') end)`;
-const PROMOTE = `step('promote', function() n:promote 'web' end)`;
-const HEALTHY_CANARY = `until nomad job deployments -latest -t '{{.TaskGroups.web.HealthyAllocs}}' web | grep -q '^[1-9]'; do sleep 0.2; done`;
-
-const NOMAD_CASES = {
-  async 'a change of only the count is reverted, and the count is named'(subject) {
-    writeRecipe(subject, [`step('count', function() submit { release = 'good', count = 2 } end)`, ROLLBACK_STEP]);
-    assert.match(await subject.project.exits(0, 'run', 'recipe.lua'), /resets the count of group web from 2 to 1/);
-    assert.deepEqual([await subject.live(), (await subject.group()).Count], ['good', 1]);
-  },
-  async 'auto_revert is not someone else'(subject) {
-    const broken = `assert(not pcall(step, 'broken', function() submit { release = 'broken', command = '/missing' } end))`;
-    writeRecipe(subject, [changeStep('first'), broken, ROLLBACK_STEP]);
-    await subject.project.exits(0, 'run', 'recipe.lua');
-    assert.equal(await subject.live(), 'first');
-  },
-  async 'a revert restarts the job that the run has stopped'(subject) {
-    writeRecipe(subject, [changeStep('first'), `step('stop', function() n:stop_job 'web' end)`, ROLLBACK_STEP]);
-    await subject.project.exits(0, 'run', 'recipe.lua');
-    assert.equal(await subject.live(), 'first');
-  },
-  async 'a pruned version'(subject) {
-    writeRecipe(subject, [changeStep('bad'), shellStep('scale', 'for i in 2 1 2 1 2 1; do nomad job scale web $i; done'), ROLLBACK_STEP], 3);
-    assert.match(await subject.project.exits(1, 'run', 'recipe.lua'), /RB3604.*no longer has version 1/s);
-  },
-  async 'promote rejects the canaries of a colleague'(subject) {
-    const other = `nomad job run -detach -var release=other -var canary=1 web.hcl; sleep 1; ${HEALTHY_CANARY}`;
-    writeRecipe(subject, [CANARY, shellStep('other', other), PROMOTE], 3);
-    assert.match(await subject.project.exits(1, 'run', 'recipe.lua'), /RB3606.*version 2 of job web was superseded by version 3/s);
-    assert.equal(await subject.project.sh(`nomad job deployments -latest -t '{{.TaskGroups.web.Promoted}}' web`), 'false');
-  },
-  async 'promote accepts its own canaries, which a revert then removes'(subject) {
-    writeRecipe(subject, [CANARY, PROMOTE, ROLLBACK_STEP]);
-    await subject.project.exits(0, 'run', 'recipe.lua');
-    assert.equal(await subject.live(), 'good');
-  },
-};
-
-test('rollback sequences of nomad', async (t) => compareRollbacks(t, ['hotfix', 'scale'], await startRollbackAgent(t)));
-test('rollback cases of nomad', async (t) => checkCases(t, { ...SHARED_CASES, ...NOMAD_CASES }, await startRollbackAgent(t)));
+test('rollback cases of nomad', async (t) => {
+  const agent = await startAgent(t);
+  await checkCases(t, { ...SHARED_CASES, ...NOMAD_CASES }, (owner) => rollbackSubject(owner, agent, VARIANTS['a rolling update']));
+});

@@ -123,9 +123,8 @@ function job(row) {
     return {
       direct: `nomad job run ${flags} job.hcl`,
       recipe: `local cluster = require('nomad').cluster { address = env 'NOMAD_ADDR', ${options} }
-        step('run', function() cluster:run_job 'job.hcl' end)`,
+        step('run', function() cluster:run_job { 'job.hcl', ${row.call ?? ''} } end)`,
       state: async () => (await (await api(`jobs?namespace=*&meta=true&prefix=${id}`)).json()).map((found) => [found.Namespace, found.Meta]),
-      warns: row.warns,
       fails: row.fails,
     };
   };
@@ -136,5 +135,10 @@ export const nomad = {
   'nomad: an option overrides its variable': job({ env: { NOMAD_NAMESPACE: 'OTHER' }, flags: '-namespace default', options: `namespace = 'default'` }),
   'nomad: the namespace in the job file': job({ stanza: 'namespace = "OTHER"' }),
   'nomad: NOMAD_REGION names the only region': job({ env: { NOMAD_REGION: 'global' } }),
-  'nomad: NOMAD_VAR_size': job({ env: { NOMAD_VAR_size: 'large' }, warns: /ignores NOMAD_VAR_size/ }),
+  'nomad: NOMAD_VAR_size': job({ env: { NOMAD_VAR_size: 'large' }, fails: /RB1233[^]*NOMAD_VAR_size/ }),
+  'nomad: NOMAD_VAR_ of an undeclared variable': job({ env: { NOMAD_VAR_colour: 'red' } }),
+  'nomad: NOMAD_VAR_size is passed on': job({ env: { NOMAD_VAR_size: 'large' }, call: `variables = { size = env 'NOMAD_VAR_size' }` }),
+  'nomad: a variable file overrides NOMAD_VAR_size': job({
+    env: { NOMAD_VAR_size: 'large' }, select: `echo 'size = "huge"' >vars`, flags: '-var-file vars', call: `var_files = { 'vars' }`,
+  }),
 };

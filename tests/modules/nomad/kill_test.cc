@@ -119,7 +119,7 @@ TEST_CASE("Where others have changed the job since, theirs is not undone by a re
   INFO(resumed.err);
   CHECK(resumed.exit == 1);
   CHECK_THAT(resumed.err, ContainsSubstring("RB3606") &&
-                              ContainsSubstring("newer version of job") &&
+                              ContainsSubstring("no longer has the content") &&
                               ContainsSubstring("nomad job history -p -namespace=default web"));
   expect_versions(cluster, 3);
   CHECK(cluster.versions("web")[0]["TaskGroups"][0]["Count"] == 7);

@@ -15,6 +15,7 @@ function writeJob(project, script, { count = 1, memory = 16, ...fields } = {}) {
     Name: 'work', Count: count, RestartPolicy: { Attempts: 0, Mode: 'fail' }, ReschedulePolicy: { Attempts: 0, Unlimited: false },
     Tasks: [{ Name: 'work', Driver: 'raw_exec', Config, Resources: { CPU: 10, MemoryMB: memory } }],
   };
+  if (fields.Type === 'sysbatch') delete group.ReschedulePolicy;
   if (fields.Type === 'service') group.Update = { MinHealthyTime: 1e8, HealthCheck: 'task_states' };
   project.write('job.json', JSON.stringify({ Job: { ID: project.id, Type: 'batch', TaskGroups: [group], ...fields } }));
 }
@@ -46,26 +47,70 @@ test('nomad jobs', async (t) => {
     });
   }
 
-  await scenario('a batch job with count 0 completes, and an unchanged one warns', async (project) => {
-    writeRecipe(project, [`assert(${RUN}.status == 'complete')`]);
+  await scenario('a batch job with count 0 completes, also if it is unchanged', async (project) => {
+    writeRecipe(project, [`assert(${RUN}.status == 'complete')`, RUN]);
     writeJob(project, 'true', { count: 0 });
-    await project.run(0);
-    writeJob(project, 'true');
-    await project.run(0);
-    assert.match(await project.run(0), /warning: .* was not run again/);
+    assert.doesNotMatch(await project.run(0), /warning/);
   });
 
-  await scenario('stop_job reports a job in the namespace of its file', async (project) => {
+  for (const Type of ['batch', 'sysbatch']) {
+    await scenario(`the option rerun decides about a completed ${Type} job`, async (project) => {
+      writeJob(project, 'echo >>ledger', { Type });
+      writeRecipe(project, [RUN]);
+      await project.run(0);
+      assert.match(await project.exits(1, 'runbook plan r.lua'), /has already completed/);
+      assert.match(await project.run(1), /RB0308.*has already completed.*rerun = false/);
+      writeRecipe(project, [`assert(not n:run_job { 'job.json', rerun = false }.changed)`]);
+      assert.doesNotMatch(await project.follow(0), /warning: (?!.*has changed)/);
+      assert.equal(project.read('ledger'), '\n');
+      writeRecipe(project, [`assert(n:run_job { 'job.json', rerun = true }.changed)`]);
+      if (Type === 'sysbatch') {
+        assert.match(await project.run(1), /meta \{ run = uuidv4\(\) \}/);
+        writeJob(project, 'echo >>ledger', { Type, Meta: { run: 'second' } });
+        await project.follow(0);
+      } else {
+        assert.match(await project.exits(0, 'runbook plan r.lua'), /runs job \S+ again/);
+        assert.doesNotMatch(await project.run(0), /warning/);
+      }
+      assert.equal(project.read('ledger'), '\n\n');
+    });
+  }
+
+  for (const rerun of ['nil', 'true']) {
+    const untilComplete = (project) => `touch go; until nomad job status -short ${project.id} | grep -q '= dead'; do sleep 0.2; done`;
+    const GATED = 'until test -e go; do sleep 0.2; done; echo >>ledger';
+
+    await scenario(`a resume accepts its own completed job: rerun = ${rerun}`, async (project) => {
+      writeJob(project, GATED);
+      writeRecipe(project, [`n:run_job { 'job.json', timeout = '1s', rerun = ${rerun} }`]);
+      assert.match(await project.run(1), /RB3610/);
+      await project.sh(untilComplete(project));
+      await project.exits(0, 'runbook resume --dry-run');
+      assert.doesNotMatch(await project.exits(0, 'runbook resume'), /warning/);
+      assert.equal(project.read('ledger'), '\n');
+    });
+
+    await scenario(`a later step waits for the job that the run has started: rerun = ${rerun}`, async (project) => {
+      writeJob(project, GATED);
+      const calls = [false, true].map((wait) => `n:run_job { 'job.json', wait = ${wait}, rerun = ${rerun} }`);
+      writeRecipe(project, [calls[0], `require('process').sh [[${untilComplete(project)}]]`, calls[1]]);
+      assert.doesNotMatch(await project.run(0), /warning/);
+      assert.equal(project.read('ledger'), '\n');
+    });
+  }
+
+  await scenario('stop_job fails for a job that runs only in another namespace', async (project) => {
     await project.sh('nomad namespace apply staging');
+    const stop = (options = '') => `n:stop_job { '${project.id}', ${options} }`;
     writeJob(project, 'exec sleep 900', { Type: 'service', Namespace: 'staging' });
-    const stop = `n:stop_job '${project.id}'`;
     writeRecipe(project, [RUN]);
     await project.run(0);
-    writeRecipe(project, [stop]);
-    assert.match(await project.run(0), /warning: .* in namespace staging was not stopped/);
-    writeRecipe(project, [RUN, stop]);
-    assert.match(await project.run(1), /set namespace = "staging"/);
-    writeRecipe(project, [RUN, `assert(n:stop_job { '${project.id}', namespace = 'staging' }.stopped)`]);
+    writeJob(project, 'exec sleep 900', { Type: 'service' });
+    writeRecipe(project, [stop(`namespace = 'default'`), `n:stop_job 'absent'`, RUN, stop(), stop('purge = true')]);
+    assert.doesNotMatch(await project.run(0), /warning/);
+    writeRecipe(project, [stop()]);
+    assert.match(await project.run(1), /RB3604.*runs in namespace staging.*set namespace = "staging"/);
+    writeRecipe(project, [`assert(${stop(`namespace = 'staging'`)}.stopped)`, stop()]);
     await project.follow(0);
   });
 
@@ -87,7 +132,7 @@ test('nomad jobs', async (t) => {
     writeJob(project, 'true', { Type: 'service', memory: 1e8 });
     writeRecipe(project, [`assert(not pcall(function() ${RUN} end))`, `assert(not n:revert('${project.id}').changed)`]);
     assert.match(await project.run(0), /stays at version 1/);
-    writeRecipe(project, [`assert(n:revert('${project.id}').changed)`, `n:stop_job '${project.id}'`]);
+    writeRecipe(project, [`assert(n:revert { '${project.id}', version = 'previous' }.changed)`, `n:stop_job '${project.id}'`]);
     await project.run(0);
   });
 });

@@ -117,14 +117,17 @@ test('nomad updates', async (t) => {
     assert.match(await project.exits(0, 'mv B jobs; runbook resume'), /Meta\[a\]: none -> beside/);
   });
 
-  await scenario('without the CLI, try(file()) warns, or fails if the file exists', {}, async (project) => {
+  await scenario('without the CLI, try(file()) fails unless the file is known to be missing', {}, async (project) => {
     project.env.PATH = project.path('bin');
     await project.start('/bin/ln', '-s', '/bin/sh', 'bin/sh').ended;
     writeJob(project, { job: 'meta { tag = try("file(x)", "dev") }' });
     assert.doesNotMatch(await deploy(project, true), /warning/);
     writeJob(project, { job: 'meta { tag = try(file("VERSION"), "dev") }' });
-    assert.match(await deploy(project, true), /gets the fallback values; install the nomad CLI/);
+    assert.doesNotMatch(await deploy(project, true), /warning/);
     project.write('VERSION', '2.0');
-    assert.match(await project.run(2), /hides that error.*install the nomad CLI/);
+    for (const path of ['"VERSION"', 'upper("version")', '"${upper("version")}"']) {
+      writeJob(project, { job: `meta { tag = try(file(${path}), "dev") }` });
+      assert.match(await project.run(2, '--fresh'), /hides that error.*install the nomad CLI/);
+    }
   });
 });
