@@ -234,13 +234,18 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
     }
     if (!job.is_null()) {
       intent["content"] = job_content(job);
+      if (changed && !intent.contains("digest") &&
+          intent.at("content") == field(intent, "replaced_content")) {
+        intent["exact"] = digest_of(job);
+      }
       co_await call.amend(intent);
     }
   }
   JobVersion version{.id = string_field(intent, "id"),
                      .index = index,
                      .number = number_in(intent, "version") - (changed ? 0 : 1),
-                     .content = string_field(intent, "content")};
+                     .content = string_field(intent, "content"),
+                     .exact = string_field(intent, "exact")};
   co_await note_unfinished_batch(call, index);
   Json result = co_await follow(call, agent, std::move(version),
                                 is_revert ? RolloutGoal::replaced : RolloutGoal::healthy);

@@ -8,7 +8,8 @@
 // - `digest` of the job that the new version must be; if absent, the mark stands in its submission
 // - `sends`: whether there is a request to send; if not, a call that was cut off has done nothing
 // - `index`, once it is known that Nomad has taken the change
-// - `content` of the version that the call waits for, once it is known
+// - `content` of the version that the call waits for, once it is known, and its `exact` digest if
+//   it differs only in counts from the version before
 // - `cut_off`, if the call ended while it waited: the next attempt waits on
 
 #include "modules/nomad/rollout.h"

@@ -7,6 +7,7 @@
 #include "engine/base/text/shown_text.h"
 #include "modules/content_check.h"
 #include "modules/declaration.h"
+#include "modules/nomad/change.h"
 #include "modules/nomad/deployed_job.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/reasons.h"
@@ -117,9 +118,11 @@ class Rollout {
     if (version_.content.empty()) {
       return verdict;
     }
-    tool::ContentCheck(version_.content)
-        .require(job_content(live), Code::nomad_changed, "job " + version_.id,
-                 agent_.command("job history -p", version_.id));
+    const std::string content = job_content(live);
+    const bool compares_counts = !version_.exact.empty() && !content.empty();
+    tool::ContentCheck(compares_counts ? version_.exact : version_.content)
+        .require(compares_counts ? digest_of(live) : content, Code::nomad_changed,
+                 "job " + version_.id, agent_.command("job history -p", version_.id));
     version_.index = number_in(live, "JobModifyIndex");
     version_.number = number_in(live, "Version");
     return {.why = fmt::format("the job was scaled, and is now at version {}", version_.number)};

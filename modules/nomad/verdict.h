@@ -12,6 +12,7 @@ struct JobVersion {
   std::int64_t index = 0;
   std::int64_t number = 0;
   std::string content{};  ///< its job_content(); empty if that is not known
+  std::string exact{};    ///< its digest_of(), if the call has changed only counts
 };
 
 /// A snapshot of a job: the answers about it. They are asked for in this order, because each relies

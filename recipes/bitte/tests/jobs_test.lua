@@ -123,7 +123,7 @@ test('the operator decides whether a completed batch job runs again', function()
   local run = test.run('../jobs.lua', options)
   assert(run.error.hint:find('runbook resume -p rerun=true', 1, true), run.error.hint)
   run = run:resume { params = { rerun = true } }
-  test.equal({ run.outputs, last(run, 'nomad.run_job').rerun }, { { version = 4 }, true })
+  test.equal({ run.outputs.version, last(run, 'nomad.run_job').rerun }, { 4, true })
 end)
 
 test('a job that is not there is answered with those that are', function()

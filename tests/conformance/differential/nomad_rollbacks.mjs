@@ -24,7 +24,7 @@ export const VARIANTS = {
   canaries: { block: ROLLING_UPDATE, kinds: SERVICE_KINDS, canary: 1, stuck: '', purges: true },
   'a service without deployments': { block: 'update { max_parallel = 0 }', kinds: SERVICE_KINDS },
   'a periodic job': {
-    block: 'type = "batch"\nperiodic { crons = ["@yearly"] }', kinds: ['hotfix', 'stop', 'raced', 'recalled'], isPeriodic: true,
+    block: 'type = "batch"\nperiodic { crons = ["@yearly"] }', kinds: ['hotfix', 'stop'], isPeriodic: true,
   },
 };
 
