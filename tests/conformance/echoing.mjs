@@ -53,6 +53,7 @@ const RESPONSES = [
   [/^GET \/v1\/sys\/internal\/ui\/mounts/, 200, { data: { path: 'secret/', options: { version: '1' } } }],
   [/^\w+ \/v1\/jobs\/parse/, 200, { ID: 'a', Name: 'yes' }],
   [/^GET \/v1\/job\/a\/versions/, 200, { Versions: [{ ID: 'a', Version: 1, Priority: 2 }, { ID: 'a', Version: 0, Priority: 1 }] }],
+  [/^GET \/v1\/job\/a\/(evaluations|deployments|allocations)/, 200, []],
   [/^GET \/v2\/jobs\//, 404, { errors: [{ detail: 'job not found' }] }],
   [/^GET \/v2\/jobs/, 200, { data: [], meta: { count: 0 } }],
   [/^GET \/v1\/(secret|kv|job)\//, 404, { errors: [] }],
