@@ -1,7 +1,7 @@
 # modules.def is the only list: one RUNBOOK_MODULE(name) a line, read here and by modules.h.
 file(STRINGS modules.def lines REGEX "^RUNBOOK_MODULE")
 set(libraries "")
-runbook_library(module_tool SOURCES content_check.cc hcl.cc named_revision.cc passed_command.cc rollback_rule.cc streams.cc tool.cc LINK runbook_io)
+runbook_library(module_tool SOURCES content_check.cc hcl.cc passed_command.cc rollback_rule.cc rollback_target.cc streams.cc tool.cc LINK runbook_io)
 foreach(line ${lines})
   string(REGEX REPLACE "RUNBOOK_MODULE\\(([a-z0-9_]+)\\).*" "\\1" name ${line})
   if(NOT EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/CMakeLists.txt)

@@ -315,18 +315,6 @@ void RunChanges::require_unchanged(const RollbackSubject& subject) const {
   }
 }
 
-ObjectRevision RunChanges::choose_target(const RollbackSubject& subject) {
-  if (!call_.has(subject.noun)) {
-    return recorded_target(subject);
-  }
-  ObjectRevision target = named_target(subject, call_.options().at(subject.noun));
-  if (const DeploymentLog* log = call_.deployments()) {
-    restoring_step_ = log->step();
-  }
-  begin_rollback(target);
-  return target;
-}
-
 ObjectRevision RunChanges::recorded_target(const RollbackSubject& subject) {
   const ObjectRevision& live = subject.live;
   for (RunChange& change : changes_) {

@@ -75,6 +75,9 @@ class RunChanges {
   /// The oldest first. A module closes the open ones that it can identify before choose_target().
   std::vector<RunChange>& all() { return changes_; }
 
+  /// The target of the run's latest rollback. Its content is empty if there was none.
+  const ObjectRevision& restored() const { return restored_; }
+
   /// Durably records a change that is about to be attempted. REQUIRES: not in a probe.
   Task<void> begin(RunChange change);
   /// Closes the latest change, if it is open. It also works in a probe.
@@ -87,7 +90,6 @@ class RunChanges {
   /// it reverts then have the state `reverting`. Throws Error(missing_code) if the target is
   /// unknown or gone, and Error(conflict_code) if someone else has deployed. Only in prepare.
   ObjectRevision choose_target(const RollbackSubject& subject);
-  void begin_rollback(const ObjectRevision& target);
   /// Records that the target is serving.
   void finish_rollback();
 
@@ -96,6 +98,7 @@ class RunChanges {
   ObjectRevision recorded_target(const RollbackSubject& subject);
   /// Throws unless the run can tell that it has not changed the object.
   void require_unchanged(const RollbackSubject& subject) const;
+  void begin_rollback(const ObjectRevision& target);
   void settle_rollback(const ObjectRevision& live);
   /// Returns the index of the earliest change to revert, or the size of the list if there is none.
   std::size_t first_to_revert() const;
@@ -111,7 +114,7 @@ class RunChanges {
   std::string id_;
   std::vector<RunChange> changes_;
   ObjectRevision restored_;     ///< the target of the latest rollback
-  std::string restoring_step_;  ///< has named that target, and has not finished the rollback
+  std::string restoring_step_;  ///< has chosen that target, and has not finished the rollback
 };
 
 /// Declares the option by which a rollback names its target.

@@ -1,4 +1,5 @@
-// The option by which a recipe names the target of a rollback.
+// Chooses between the target that a rollback's option names, that of its unfinished attempt, and
+// the one that the run has recorded.
 
 #include <fmt/core.h>
 
@@ -48,6 +49,30 @@ ObjectRevision RunChanges::named_target(const RollbackSubject& subject, const Js
            fmt::format("to list the {}s, run: {}", subject.noun, subject.history_command));
   }
   return *target;
+}
+
+ObjectRevision RunChanges::choose_target(const RollbackSubject& subject) {
+  const DeploymentLog* log = call_.deployments();
+  const std::string step = log == nullptr ? "" : log->step();
+  if (call_.has(subject.noun)) {
+    ObjectRevision target = named_target(subject, call_.options().at(subject.noun));
+    restoring_step_ = step;
+    begin_rollback(target);
+    return target;
+  }
+  // A new attempt finishes its rollback, and does not continue with the change before.
+  const auto is_reverting = [this] {
+    return std::ranges::count(changes_, RunChange::State::reverting, &RunChange::state) > 0;
+  };
+  if (is_reverting() && restoring_step_ == step && subject.live.exact == restored_.exact) {
+    return subject.live;
+  }
+  ObjectRevision target = recorded_target(subject);
+  if (is_reverting()) {
+    restoring_step_ = step;
+    save();
+  }
+  return target;
 }
 
 Option target_option(std::string_view noun) {
