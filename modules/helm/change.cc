@@ -10,8 +10,8 @@
 #include "modules/helm/connection.h"
 #include "modules/helm/deployed_release.h"
 #include "modules/helm/finished_hooks.h"
-#include "modules/helm/first_install.h"
 #include "modules/helm/record.h"
+#include "modules/helm/replacement.h"
 #include "modules/helm/settle.h"
 #include "modules/helm/watch.h"
 #include "modules/helm/workloads.h"
@@ -26,8 +26,6 @@ namespace {
 constexpr const char* kStuck = "stuck";  // the selector of what is to be forgotten
 /// true: it ended while it waited for what it had deployed; false: this attempt waits on
 constexpr const char* kCutOff = "cut_off";
-/// Runbook itself stopped helm because a pod exceeded a limit: a failure, not an interruption.
-constexpr const char* kGaveUp = "gave_up";
 
 /// Half-way, made by an attempt of this step that was examined since.
 bool is_left_by_attempt(Call& call, const std::vector<Revision>& history, const char* label) {
@@ -61,8 +59,7 @@ Task<void> forget_stuck(Call& call) {
   }
   const std::string selector = call.intent().value(kStuck, "");
   if (!selector.empty()) {
-    call.log(Stream::out,
-             "deleting the record of an unfinished revision from an earlier attempt: " + selector);
+    call.log(Stream::out, "deleting the record of a revision that was never deployed: " + selector);
     std::vector<std::string> words{"delete", "secrets", "--selector=" + selector};
     co_await ask_kubectl(call, std::move(words));
   }
@@ -79,9 +76,11 @@ struct Change {
   std::int64_t deployed = 0;         ///< the revision that is deployed, where the own one failed
   std::vector<std::string> unready;  ///< done, and this is still waited for
   bool is_newest = false;            ///< no revision follows the own one
+  std::string replacement;           ///< done, but another operation has replaced it in this way
 };
 
-Task<Change> change_now(Call& call) {
+/// `before` has the release's workloads from before helm started, if they are known.
+Task<Change> change_now(Call& call, std::optional<Json> before) {
   const Json& intent = call.intents().back();
   ReleaseState state = co_await read_release_state(call);
   const std::vector<Revision>& history = state.history;
@@ -90,24 +89,14 @@ Task<Change> change_now(Call& call) {
   if (own) {
     change.record = co_await record_of(call, *own);
     change.is_newest = own->revision == history.back().revision;
-    const auto deployed = std::ranges::find(history, "deployed", &Revision::status);
-    change.deployed = own->status == "failed" && deployed != history.end() ? deployed->revision : 0;
+    const std::optional<Revision> deployed = deployed_revision(history);
+    change.deployed = own->status == "failed" && deployed ? deployed->revision : 0;
   }
   change.outcome = settle(call, history, intent, change.record);
-  if (change.outcome.kind == Outcome::Kind::done && change.is_newest) {
+  if (change.outcome.kind == Outcome::Kind::done) {
+    change.replacement =
+        co_await replacement_of(call, state, *own, change.record, std::move(before));
     change.unready = co_await unready_of(call, std::move(state.workloads));
-  } else if (change.outcome.kind == Outcome::Kind::done) {
-    call.warn("superseded_release",
-              fmt::format("another operation has created revision {} of {} after this call's",
-                          history.back().revision, call.text("release")));
-  }
-  const Json warnings = intent.value(kChartWarnings, Json::object());
-  for (const auto& [kind, text] : warnings.items()) {
-    if (change.outcome.kind == Outcome::Kind::done) {
-      call.warn(kind, text.get<std::string>());
-    } else {
-      call.warn("chart_of_failed_change", text.get<std::string>());
-    }
   }
   co_return change;
 }
@@ -150,12 +139,12 @@ void add_way_back(const Call& call, const Change& change, Error& error) {
 
 /// What has become of the call. A cluster that does not answer is asked again for a while: its helm
 /// has ended, so nothing but the answer is missing. Error, effect unknown.
-Task<Change> change_in_the_end(Call& call) {
+Task<Change> change_in_the_end(Call& call, std::optional<Json> before) {
   constexpr int kLooks = 5;
   for (int look = 1;; ++look) {
     std::optional<Error> unanswered;
     try {
-      co_return co_await change_now(call);
+      co_return co_await change_now(call, before);
     } catch (const Error& error) {
       unanswered = error;
     }
@@ -166,21 +155,55 @@ Task<Change> change_in_the_end(Call& call) {
   }
 }
 
-/// What the call has come to, with the `error` that its helm ended with. Fields and errors are
-/// those of run_change().
-Task<Json> conclude(Call& call, std::optional<Error> error) {
-  Change change = co_await change_in_the_end(call);
+std::string replacement_text(const Call& call, const Change& change) {
+  return fmt::format("revision {} of {} is no longer deployed: {}",
+                     change.outcome.value.at("revision").get<std::int64_t>(), call.text("release"),
+                     change.replacement);
+}
+
+Outcome replacement_question(const Call& call, const Change& change) {
+  Outcome question = for_person(replacement_text(call, change));
+  const Error error(
+      Code::outcome_unknown, question.text,
+      "to deploy it again, including its hooks: runbook mark RUN STEP not-done --reason TEXT",
+      {{"unfinished", true}, {"looked", false}});
+  question.error = error.to_json();
+  return question;
+}
+
+/// Returns the change once its workloads are ready, or it has failed or was replaced.
+Task<Change> awaited_change(Call& call, std::optional<Json> before) {
+  Change change = co_await change_in_the_end(call, before);
+  if (change.unready.empty() || !change.replacement.empty()) {
+    co_return change;
+  }
+  try {
+    co_await wait_until_ready(call, std::move(change.unready));
+  } catch (Error& late) {
+    late.effect = EffectDone::done;  // it is deployed: a retry would run its hooks once more
+    throw;
+  }
+  co_return co_await change_in_the_end(call, before);
+}
+
+/// Returns the result of the call whose helm has ended. Throws the errors of run_change().
+Task<Json> conclude(Call& call, WatchedRun ran) {
+  std::optional<Error>& error = ran.error;
+  Change change = co_await awaited_change(call, std::move(ran.workloads_before));
   Outcome& outcome = change.outcome;
+  if (!change.replacement.empty()) {
+    throw Error(
+        Code::kubernetes_conflict, replacement_text(call, change),
+        fmt::format("review it with: {} history {}. To keep it, cancel the run. To replace "
+                    "it: runbook resume",
+                    typed_helm(call, call.text("namespace")), shell_word(call.text("release"))),
+        {{"took_effect", true}})
+        .with_effect(EffectDone::done);
+  }
   if (outcome.kind == Outcome::Kind::done) {
     call.log(Stream::out,
              fmt::format("{} is revision {} of {}", outcome.value.at("chart").get<std::string>(),
                          outcome.value.at("revision").get<std::int64_t>(), call.text("release")));
-    try {
-      co_await wait_until_ready(call, std::move(change.unready));
-    } catch (Error& late) {
-      late.effect = EffectDone::done;  // it is deployed: a retry would run its hooks once more
-      throw;
-    }
     co_await finish_release_change(call, change.record);
     co_return std::move(outcome.value);
   }
@@ -226,40 +249,9 @@ Json begin_change(Call& call, const std::vector<Revision>& history, const char* 
   return intent;
 }
 
-Task<Json> retry_as_install(Call& call, std::vector<Revision> history, Json intent) {
-  if (history.size() != 1 || history.front().status != "failed" || history.front().revision != 1) {
-    co_return intent;
-  }
-  bool is_own = false;
-  bool gave_up = false;
-  for (const Json& earlier : call.failed_intents()) {
-    if (own_revision(history, earlier)) {
-      is_own = true;
-      gave_up |= earlier.value(kGaveUp, false);
-    }
-  }
-  const Revision first = history.front();
-  const Json record = co_await record_of(call, first);
-  const FailedInstall install = failed_install(record, false);
-  if (!is_own) {
-    if (!install.skipped.empty()) {
-      call.warn("failed_first_install",
-                fmt::format("the first install of {} failed outside this step. Helm will "
-                            "upgrade the release instead, which skips the install hook {}",
-                            first.name, fmt::join(install.skipped, ", ")));
-    }
-    co_return intent;
-  }
-  // After an interruption, settle() has already decided that the hooks may run again.
-  const bool was_interrupted = !gave_up && is_cancellation(description_of(record));
-  if (was_interrupted || install.needs_install(call.flag("repeat_hooks"))) {
-    intent["before"] = 0;
-    intent[kStuck] = selector_of(first, kUpgradeLabel);
-  } else if (!install.skipped.empty()) {
-    throw install_conflict(Code::helm_hook, install, first.name, typed_kubectl(call, first.space),
-                           first.secret());
-  }
-  co_return intent;
+void make_reinstall(const Call& call, Json& intent) {
+  intent["before"] = 0;
+  intent[kStuck] = fmt::format("owner=helm,name={},status=failed", call.text("release"));
 }
 
 std::optional<Intent> cut_off_intent(Call& call, const std::vector<Revision>& history) {
@@ -296,12 +288,12 @@ bool is_left_by_run(Call& call, const std::vector<Revision>& history) {
 Task<Json> run_change(Call& call, tool::Command command) {
   const tool::Tool helm = tool_of(call);
   co_await forget_stuck(call);
-  std::optional<Error> error = co_await run_watched(call, helm, std::move(command));
-  co_return co_await conclude(call, std::move(error));
+  WatchedRun ran = co_await run_watched(call, helm, std::move(command));
+  co_return co_await conclude(call, std::move(ran));
 }
 
 Task<Json> wait_on(Call& call) {
-  co_return co_await conclude(call, std::nullopt);
+  return conclude(call, {});
 }
 
 // What is not ready is left to the next attempt, where a wait can be seen, and cancelled.
@@ -309,7 +301,7 @@ Task<Outcome> probe_change(Call& call) {
   if (std::optional<Outcome> busy = at_work(call)) {
     co_return std::move(*busy);
   }
-  Change change = co_await change_now(call);
+  Change change = co_await change_now(call, std::nullopt);
   Json intent = call.intents().back();
   if (change.outcome.kind != Outcome::Kind::done) {
     if (awaits_hook(change.outcome) && !change.is_newest) {
@@ -317,11 +309,8 @@ Task<Outcome> probe_change(Call& call) {
     }
     co_return co_await recover_hooks(call, change.record, std::move(change.outcome));
   }
-  if (!change.is_newest) {
-    std::optional<Outcome> question = co_await ask_if_rolled_back(call, change.record);
-    if (question) {
-      co_return std::move(*question);
-    }
+  if (!change.replacement.empty()) {
+    co_return replacement_question(call, change);
   }
   if (change.unready.empty()) {
     co_await finish_release_change(call, change.record);
@@ -336,10 +325,6 @@ Task<Outcome> probe_change(Call& call) {
   intent[kCutOff] = true;
   co_await call.amend(std::move(intent));
   co_return Outcome::failed(ended);
-}
-
-std::string attempted_upgrade_key(const Call& call) {
-  return kubectl::memory_key(call, "helm upgrade", call.text("release"));
 }
 
 Json change_identity(Call& call) {

@@ -7,9 +7,9 @@
 
 namespace runbook::helm {
 
-/// The intent's warnings, by kind. They are recorded only once the revision is deployed, so that a
-/// run does not end with a warning whose cause was corrected after a failure.
-inline constexpr const char* kChartWarnings = "warnings";
+/// A field of an intent: runbook stopped helm because a pod exceeded a limit. That is a failure,
+/// not an interruption.
+inline constexpr const char* kGaveUp = "gave_up";
 
 /// The field of an intent that identifies its call in every attempt.
 inline constexpr const char* kCall = "call";
@@ -21,11 +21,9 @@ inline constexpr const char* kCall = "call";
 /// of that revision, but none of its objects: the next helm knows them as its own. Only in prepare.
 Json begin_change(Call& call, const std::vector<Revision>& history, const char* label);
 
-/// Returns `intent`, changed so that run_change() first deletes the record of a first install that
-/// an earlier attempt of this step left failed, if the retry must be an install (first_install.h).
-/// Throws Error(Code::helm_hook) if an install would repeat one hook and an upgrade would skip
-/// another. Only in prepare.
-Task<Json> retry_as_install(Call& call, std::vector<Revision> history, Json intent);
+/// Changes the intent so that run_change() first deletes the records of the release's failed
+/// revisions, which makes the upgrade an install. See reinstall.h.
+void make_reinstall(const Call& call, Json& intent);
 
 /// Returns the intent of this very call if it was cut off while it waited for what it had deployed;
 /// the new attempt then only waits. Otherwise returns nullopt. Only in prepare.
@@ -38,7 +36,8 @@ bool waits_on(const Call& call);
 bool is_left_by_run(Call& call, const std::vector<Revision>& history);
 /// Runs helm, and says all the time why it waits. Returns the fields of revision_fields() if helm's
 /// records say that it is deployed, whatever helm said. Otherwise throws what helm said, with the
-/// effect by the records. Also throws as history_of() and wait_until_ready().
+/// effect by the records. Throws Error(Code::kubernetes_conflict) if another operation has replaced
+/// the revision, and the errors of history_of() and wait_until_ready().
 Task<Json> run_change(Call& call, tool::Command command);
 /// Waits for a change whose helm has ended in an earlier attempt. Returns and throws as
 /// run_change().
@@ -48,9 +47,6 @@ Task<Json> wait_on(Call& call);
 /// deployed and not ready yet, notes that in the intent and returns a failed outcome: the next
 /// attempt only waits. Throws as history_of(), settle() and unready_of().
 Task<Outcome> probe_change(Call& call);
-
-/// Returns the key under which the run remembers that it attempted an upgrade of the release.
-std::string attempted_upgrade_key(const Call& call);
 
 /// Returns what makes two calls the same call: the options without times, limits, `login` and
 /// `repeat_hooks`, with digests of the files of values that are there. Throws as read_file().

@@ -35,19 +35,6 @@ bool has_only_jobs(const Json& record) {
   }
 }
 
-Outcome rollback_question(const Revision& rollback) {
-  Outcome question = Outcome::cannot_tell(
-      fmt::format("the upgrade is no longer deployed: revision {} has since rolled back {}",
-                  rollback.revision, rollback.name));
-  const Error error(
-      Code::outcome_unknown, question.text,
-      "to deploy it again, including its hooks: runbook mark RUN STEP not-done --reason TEXT",
-      {{"unfinished", true}, {"looked", false}});
-  question.error = error.to_json();
-  question.is_over = true;
-  return question;
-}
-
 }  // namespace
 
 std::string release_id(const Call& call) {
@@ -86,19 +73,6 @@ Task<void> withdraw_release(Call& call) {
     std::vector<std::string> ids{release_id(call)};
     co_await log->withdraw(std::move(ids));
   }
-}
-
-Task<std::optional<Outcome>> ask_if_rolled_back(Call& call, Json record) {
-  const std::vector<Revision> history = co_await history_of(call);
-  if (call.intent().at("label") != kUpgradeLabel || history.empty()) {
-    co_return std::nullopt;
-  }
-  const Json newest = co_await record_of(call, history.back());
-  if (!description_of(newest).starts_with("Rollback") ||
-      release_content(call, newest) == release_content(call, record)) {
-    co_return std::nullopt;
-  }
-  co_return rollback_question(history.back());
 }
 
 // The newest revision counts, whatever its status: a rollback whose wait has failed was applied.

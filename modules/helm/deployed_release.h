@@ -1,7 +1,6 @@
 #pragma once
 // Reports the manifest that an upgrade changes, so that a resume notices a reverted release.
 
-#include <optional>
 #include <string>
 
 #include "engine/module/module.h"
@@ -17,10 +16,6 @@ Task<void> begin_release_change(Call& call, Json deployed);
 Task<void> finish_release_change(Call& call, Json record);
 /// Call this before a rollback or an uninstall.
 Task<void> withdraw_release(Call& call);
-
-/// Returns the probe's outcome if a rollback has since reverted the interrupted upgrade whose
-/// revision has this record.
-Task<std::optional<Outcome>> ask_if_rolled_back(Call& call, Json record);
 
 /// Implements Function::read_back.
 Task<std::string> read_back_release(Call& call);

@@ -98,8 +98,7 @@ constexpr std::array kReasons{
     Row{"failed to create: namespaces \"", Code::kubernetes_not_found, "there is no such namespace",
         "set create_namespace = true to create the namespace"},
     Row{"field not declared in schema", Code::kubernetes_invalid, kUndeclaredField,
-        "correct the field, or update its CustomResourceDefinition. To deploy without the field, "
-        "which the cluster then discards, set flags = { [\"server-side\"] = \"false\" }"},
+        kUndeclaredFieldHint},
     Row{"failed to create typed patch object", Code::kubernetes_invalid,
         "a field in the chart does not have the type that the cluster expects"},
     Row{"removed kubernetes api(s)", Code::helm_failed,

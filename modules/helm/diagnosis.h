@@ -8,6 +8,10 @@ namespace runbook::helm {
 /// Part of the message when server-side apply rejects an unknown field.
 inline constexpr const char* kUndeclaredField =
     "the chart sets a field that the cluster does not know";
+inline constexpr const char* kUndeclaredFieldHint =
+    "correct the field, or update its CustomResourceDefinition; then runbook resume. To deploy "
+    "without the field, set flags = { [\"disable-openapi-validation\"] = true }, and with helm 4 "
+    "also [\"server-side\"] = \"false\"";
 
 /// The commands that a person types for the same release.
 struct TypedCommands {

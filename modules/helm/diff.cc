@@ -14,6 +14,7 @@
 #include "modules/helm/crd_changes.h"
 #include "modules/helm/crds.h"
 #include "modules/helm/dependencies.h"
+#include "modules/helm/dotted_keys.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/history.h"
 #include "modules/helm/manifest_diff.h"
@@ -49,22 +50,10 @@ Task<CrdPlan> plan_crds(Call& call, bool is_install) {
       plan.may_change = true;
     } else {
       plan.warnings.push_back("! " + outdated_crd_warning(change));
-      plan.outdated.push_back(change.name);
+      plan.outdated.push_back(change);
     }
   }
   co_return plan;
-}
-
-Task<Json> dry_run(Call& call) {
-  tool::Command command = upgrade_command(call, {"--dry-run=server", "--output=json"});
-  if (call.flag("take_ownership")) {
-    command.arguments.emplace_back("--take-ownership");
-  }
-  const tool::Tool helm = tool_of(call);
-  tool::expect_json(command);
-  tool::Output ran = co_await tool::run(call, helm, std::move(command));
-  ran.out.erase(0, ran.out.find('{'));  // registry messages
-  co_return tool::json_in(ran, "helm upgrade");
 }
 
 /// Adds a rendered object to a release record, as a hook or to the manifest.
@@ -117,7 +106,7 @@ Task<Json> record_with_crds(Call& call, std::string crds, bool is_install, Error
 Task<Json> planned_record(Call& call, const CrdPlan& crds, bool is_install) {
   std::optional<Error> rejection;
   try {
-    co_return co_await dry_run(call);
+    co_return co_await dry_run_record(call);
   } catch (const Error& error) {
     const bool may_need_crds = error.code == Code::kubernetes_type_unknown ||
                                error.code == Code::kubernetes_invalid ||
@@ -133,7 +122,7 @@ Task<Json> planned_record(Call& call, const CrdPlan& crds, bool is_install) {
 Task<Json> diff(Call& call) {
   const UpgradePlan plan = co_await plan_upgrade(call);
   const ReleaseChanges changes = co_await release_changes(call, plan);
-  const auto& [history, is_install, crds, planned, deployed, warnings] = plan;
+  const auto& [history, is_install, crds, planned, deployed] = plan;
   std::vector<std::string> lines = crds.changes;
   std::ranges::move(
       manifest_changes(objects_of(deployed), objects_of(planned), call.text("namespace")),
@@ -150,15 +139,32 @@ Task<Json> diff(Call& call) {
               {"hooks", hooks_of(planned, deployed.is_null() ? "-install" : "-upgrade")},
               {"chart", chart_of(planned)},
               {"version", text_at(planned, "/chart/metadata/version")}};
-  lines.insert(lines.end(), warnings.begin(), warnings.end());
+  lines.insert(lines.end(), crds.warnings.begin(), crds.warnings.end());
   result["text"] = fmt::format("{}", fmt::join(lines, "\n"));
-  if (!crds.outdated.empty()) {
-    result["outdated_crds"] = crds.outdated;
+  for (const CrdChange& crd : crds.outdated) {
+    result["outdated_crds"].push_back(crd.name);
   }
   co_return result;
 }
 
 }  // namespace
+
+Task<Json> dry_run_record(Call& call) {
+  tool::Command command = upgrade_command(call, {"--dry-run=server", "--output=json"});
+  if (call.flag("take_ownership")) {
+    command.arguments.emplace_back("--take-ownership");
+  }
+  const tool::Tool helm = tool_of(call);
+  tool::expect_json(command);
+  tool::Output ran = co_await tool::run(call, helm, std::move(command));
+  ran.out.erase(0, ran.out.find('{'));  // registry messages
+  co_return tool::json_in(ran, "helm upgrade");
+}
+
+bool runs_hook_first(const Call& call, const Json& planned, bool is_install) {
+  return !flag_is(call, "no-hooks", true) &&
+         !hooks_of(planned, is_install ? "pre-install" : "pre-upgrade").empty();
+}
 
 std::vector<std::string> hooks_of(const Json& record, std::string_view event_suffix) {
   std::vector<std::string> hooks;
@@ -176,21 +182,16 @@ std::vector<std::string> hooks_of(const Json& record, std::string_view event_suf
 
 Task<UpgradePlan> plan_upgrade(Call& call) {
   upgrade_command(call, {});  // validates the options
+  co_await reject_outdated_dependencies(call);
+  co_await reject_dotted_keys(call);
   UpgradePlan plan;
   plan.history = co_await history_of(call);
   plan.is_install = plan.history.empty() || plan.history.back().status == "uninstalled";
   plan.crds = co_await plan_crds(call, plan.is_install);
   plan.planned = co_await planned_record(call, plan.crds, plan.is_install);
-  plan.warnings = plan.crds.warnings;
-  const std::string outdated = co_await outdated_dependency_warning(call);
-  if (!outdated.empty()) {
-    plan.warnings.push_back("! " + outdated);
-  }
-  for (auto release = plan.history.rbegin(); release != plan.history.rend(); ++release) {
-    if (release->status == "deployed") {
-      plan.deployed = co_await record_of(call, *release);
-      break;
-    }
+  const std::optional<Revision> deployed = deployed_revision(plan.history);
+  if (deployed) {
+    plan.deployed = co_await record_of(call, *deployed);
   }
   co_return plan;
 }

@@ -24,7 +24,8 @@ constexpr const char* kColumns =
 /// Follows kColumns. kubectl downloads whole Secrets anyway, so this saves a second process.
 constexpr const char* kRecords =
     R"({"records:\n"}{range .items[?(@.metadata.labels.status!="superseded")]})"
-    R"({.metadata.uid}{"\t"}{.data.release}{"\n"}{end})";
+    R"({.metadata.uid}{"\t"}{.metadata.annotations.runbook-lost-fields}{"\t"})"
+    R"({.data.release}{"\n"}{end})";
 constexpr std::string_view kRecordsHeading = "records:\n";  // a label cannot contain a colon
 
 /// The text up to the next `end`, which is taken off with it.
@@ -37,11 +38,12 @@ std::string taken(std::string_view& text, char end) {
 /// Ignores a line that the output limit has truncated: record_of() reads such a record separately.
 void attach_records(std::string_view lines, std::vector<Revision>& history) {
   while (lines.find('\n') != std::string_view::npos) {
-    const std::string uid = taken(lines, '\t');
-    std::string record = taken(lines, '\n');
-    const auto release = std::ranges::find(history, uid, &Revision::uid);
+    const std::string line = taken(lines, '\n');
+    std::string_view fields = line;
+    const auto release = std::ranges::find(history, taken(fields, '\t'), &Revision::uid);
     if (release != history.end()) {
-      release->encoded_record = std::make_shared<const std::string>(std::move(record));
+      release->lost_fields = taken(fields, '\t');
+      release->encoded_record = std::make_shared<const std::string>(fields);
     }
   }
 }
@@ -96,6 +98,13 @@ Task<Json> record_of(Call& call, Revision release, CancelPtr cancel) {
                                     "--output=jsonpath={.data.release}"};
   const std::string data = co_await ask_kubectl(call, std::move(question), std::move(cancel));
   co_return record_in(data);
+}
+
+std::optional<Revision> deployed_revision(const std::vector<Revision>& history) {
+  const auto found = std::find_if(history.rbegin(), history.rend(), [](const Revision& release) {
+    return release.status == "deployed";
+  });
+  return found == history.rend() ? std::nullopt : std::optional(*found);
 }
 
 std::vector<std::string> history_question(const std::string& release) {

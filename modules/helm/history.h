@@ -11,6 +11,7 @@ namespace runbook::helm {
 
 inline constexpr const char* kUpgradeLabel = "runbook-upgrade";
 inline constexpr const char* kRollbackLabel = "runbook-rollback";
+inline constexpr const char* kLostFieldsAnnotation = "runbook-lost-fields";
 
 /// A revision of a release.
 struct Revision {
@@ -23,6 +24,8 @@ struct Revision {
   std::string upgrade_mark, rollback_mark;
   /// `data.release` of its Secret, if it was read together with the history. See record_of().
   std::shared_ptr<const std::string> encoded_record{};
+  /// The kLostFieldsAnnotation of its Secret, if that was read too. See discarded_fields.h.
+  std::string lost_fields{};
 
   /// Returns whether its install, upgrade or rollback is half-way; false while it is uninstalled.
   bool is_pending() const { return status.starts_with("pending-"); }
@@ -40,6 +43,9 @@ Task<std::vector<Revision>> history_of(Call& call, CancelPtr cancel = nullptr);
 /// in the namespace of the call, unless history_of() has already read the record, as it does for
 /// revisions that are not superseded. Throws as ask_kubectl(), also if the revision is gone.
 Task<Json> record_of(Call& call, Revision release, CancelPtr cancel = nullptr);
+
+/// Returns the newest revision with the status "deployed". Concurrent operations can leave two.
+std::optional<Revision> deployed_revision(const std::vector<Revision>& history);
 
 /// Returns the words for kubectl that ask for all revisions of a release, or of all releases.
 std::vector<std::string> history_question(const std::string& release = {});

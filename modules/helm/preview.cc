@@ -9,9 +9,11 @@
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/diff.h"
+#include "modules/helm/discarded_fields.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/manifest_diff.h"
 #include "modules/helm/record.h"
+#include "modules/helm/reinstall.h"
 #include "modules/helm/release_changes.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
@@ -45,24 +47,21 @@ bool uses_server_side_apply(const Json& record) {
   return text_at(record, "/apply_method") == "ssa";
 }
 
-/// Passes the objects to kubectl, and returns those that it prints.
-Task<ObjectsByName> ask_about(Call& call, std::vector<std::string> words,
-                              std::vector<Json> objects) {
+Task<ObjectsByName> read_live_objects(Call& call, std::vector<Json> objects) {
   if (objects.empty()) {
     co_return ObjectsByName();
   }
   const Json list{{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(objects)}};
-  tool::Command command = kubectl_with_input(call, std::move(words), dump_json(list));
+  tool::Command command = kubectl_with_input(call, {"get", "--ignore-not-found"}, dump_json(list));
   co_return co_await kubectl::read_objects(call, std::move(command));
 }
 
 Task<ObjectsByName> apply_as_helm(Call& call, std::vector<Json> objects, bool forces) {
-  std::vector<std::string> words{"apply", "--dry-run=server", "--server-side",
-                                 "--field-manager=helm"};
-  if (forces) {
-    words.emplace_back("--force-conflicts");
+  if (objects.empty()) {
+    co_return ObjectsByName();
   }
-  return ask_about(call, std::move(words), std::move(objects));
+  tool::Command command = apply_command(call, std::move(objects), true, forces);
+  co_return co_await kubectl::read_objects(call, std::move(command));
 }
 
 /// The cluster drops the namespace that objects_as_sent() gives to a cluster-scoped custom
@@ -83,9 +82,8 @@ Task<LiveComparison> compare_with_cluster(Call& call, const UpgradePlan& plan) {
   std::erase_if(all, [&distinct](const Json& object) {
     return !distinct.emplace(kubectl::full_name_of(object), nullptr).second;
   });
-  std::vector<std::string> get{"get", "--ignore-not-found"};
   LiveComparison comparison;
-  comparison.before = co_await ask_about(call, std::move(get), std::move(all));
+  comparison.before = co_await read_live_objects(call, std::move(all));
   std::vector<Json> existing;
   for (const Json& object : wanted) {
     if (is_live(comparison.before, object)) {
@@ -151,11 +149,9 @@ void note_dropped_fields(const ObjectsByName& before, const ObjectsByName& after
 
 /// Returns whether a hook or a flag may get past an object that the dry run rejects.
 bool may_avoid_rejection(const Call& call, const UpgradePlan& plan) {
-  const bool has_hook =
-      !flag_is(call, "no-hooks", true) &&
-      !hooks_of(plan.planned, plan.is_install ? "pre-install" : "pre-upgrade").empty();
-  return has_hook || plan.crds.may_change || flag_is(call, "force", true) ||
-         flag_is(call, "force-replace", true) || flag_is(call, "server-side", false);
+  return runs_hook_first(call, plan.planned, plan.is_install) || plan.crds.may_change ||
+         flag_is(call, "force", true) || flag_is(call, "force-replace", true) ||
+         flag_is(call, "server-side", false);
 }
 
 /// Returns whether helm's own request would get this error. A client-side merge can produce a valid
@@ -228,37 +224,37 @@ Task<void> add_object_changes(Call& call, const UpgradePlan& plan, bool has_new_
 
 /// Adds the changes to the release itself, to its CRDs, and the hooks.
 void add_release_changes(const Call& call, const UpgradePlan& plan, const ReleaseChanges& changes,
-                         Preview& preview) {
+                         bool is_install, Preview& preview) {
   if (!changes.revision.empty()) {
     note_change(preview, changes.revision);
   }
   for (const std::string& line : joined(changes.unlisted, plan.crds.changes)) {
     note_change(preview, line);
   }
-  for (const std::string& line : plan.warnings) {
+  for (const std::string& line : plan.crds.warnings) {
     add_note(preview, line);
   }
   if (!flag_is(call, "no-hooks", true)) {
-    for (const std::string& hook :
-         hooks_of(plan.planned, plan.is_install ? "-install" : "-upgrade")) {
+    for (const std::string& hook : hooks_of(plan.planned, is_install ? "-install" : "-upgrade")) {
       note_change(preview, "runs the hook " + hook);
     }
   }
 }
 
-Json predicted_upgrade(const Call& call, const UpgradePlan& plan) {
+Json predicted_upgrade(const Call& call, const UpgradePlan& plan, bool reinstalls) {
   const bool is_first = std::ranges::none_of(plan.history, [](const Revision& release) {
     return release.status == "deployed" || release.status == "superseded";
   });
-  Json result{{"release", call.text("release")},
-              {"namespace", call.text("namespace")},
-              {"revision", plan.history.empty() ? 1 : plan.history.back().revision + 1},
-              {"status", "deployed"},
-              {"chart", chart_of(plan.planned)},
-              {"app_version", app_version_of(plan.planned)},
-              {"installed", is_first}};
-  if (!plan.crds.outdated.empty()) {
-    result["outdated_crds"] = plan.crds.outdated;
+  Json result{
+      {"release", call.text("release")},
+      {"namespace", call.text("namespace")},
+      {"revision", plan.history.empty() || reinstalls ? 1 : plan.history.back().revision + 1},
+      {"status", "deployed"},
+      {"chart", chart_of(plan.planned)},
+      {"app_version", app_version_of(plan.planned)},
+      {"installed", is_first}};
+  for (const CrdChange& crd : plan.crds.outdated) {
+    result["outdated_crds"].push_back(crd.name);
   }
   return result;
 }
@@ -268,11 +264,13 @@ Json predicted_upgrade(const Call& call, const UpgradePlan& plan) {
 Task<Preview> preview_upgrade(Call& call) {
   reject_masked_values(call);
   const UpgradePlan plan = co_await plan_upgrade(call);
-  Preview preview = Preview::unchanged(predicted_upgrade(call, plan));
+  const bool reinstalls = co_await needs_reinstall(call, plan.history);
+  co_await reject_unknown_fields(call, plan.planned, plan.crds.outdated, plan.is_install);
+  Preview preview = Preview::unchanged(predicted_upgrade(call, plan, reinstalls));
   name_release(call, plan.deployed);
   name_release(call, plan.planned);
   const ReleaseChanges changes = co_await release_changes(call, plan);
-  add_release_changes(call, plan, changes, preview);
+  add_release_changes(call, plan, changes, plan.is_install || reinstalls, preview);
   co_await add_object_changes(call, plan, changes.has_manifest, preview);
   if (changes.any()) {
     preview.verdict = Preview::Verdict::change;

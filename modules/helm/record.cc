@@ -71,6 +71,12 @@ bool has_failed(const Json& record) {
   return description_of(record).find("\" failed: ") != std::string::npos;
 }
 
+// An upgrade or rollback copies first_deployed from the previous revision.
+bool is_install_record(const Json& record) {
+  const std::string first = text_at(record, "/info/first_deployed");
+  return !first.empty() && first == text_at(record, "/info/last_deployed");
+}
+
 bool is_cancellation(const std::string& message) {
   return message.find("context canceled") != std::string::npos;
 }

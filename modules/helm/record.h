@@ -20,6 +20,9 @@ std::string description_of(const Json& record);
 /// Returns whether helm has noted that it could not make the revision.
 bool has_failed(const Json& record);
 
+/// Returns whether an install has created the revision, also after `uninstall --keep-history`.
+bool is_install_record(const Json& record);
+
 /// Returns whether a description or an error message says that a signal stopped helm.
 bool is_cancellation(const std::string& message);
 

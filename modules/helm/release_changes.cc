@@ -122,6 +122,33 @@ tool::Command kubectl_with_input(Call& call, std::vector<std::string> words, std
   return command;
 }
 
+tool::Command apply_command(Call& call, Json objects, bool is_dry_run, bool forces) {
+  std::vector<std::string> words{"apply", "--server-side", "--field-manager=helm"};
+  if (is_dry_run) {
+    words.emplace_back("--dry-run=server");
+  }
+  if (forces) {
+    words.emplace_back("--force-conflicts");
+  }
+  const Json list{{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(objects)}};
+  return kubectl_with_input(call, std::move(words), dump_json(list));
+}
+
+Json without_nulls(Json value) {
+  if (!value.is_structured()) {
+    return value;
+  }
+  for (auto inner = value.begin(); inner != value.end();) {
+    if (inner->is_null() && value.is_object()) {
+      inner = value.erase(inner);
+    } else {
+      *inner = without_nulls(std::move(*inner));
+      ++inner;
+    }
+  }
+  return value;
+}
+
 Task<std::vector<Json>> objects_as_sent(Call& call, Json record) {
   std::vector<Json> objects;
   if (objects_of(record).empty()) {

@@ -26,6 +26,12 @@ Task<ReleaseChanges> release_changes(Call& call, const UpgradePlan& plan);
 /// Returns a kubectl command that reads `input`. Each object names its own namespace.
 tool::Command kubectl_with_input(Call& call, std::vector<std::string> words, std::string input);
 
+/// Returns a server-side apply of this array of objects, with helm's field manager.
+tool::Command apply_command(Call& call, Json objects, bool is_dry_run, bool forces);
+
+/// Returns the value without the fields that are null, at any depth.
+Json without_nulls(Json value);
+
 /// Returns the record's objects as helm sends them: with its ownership metadata, and with the
 /// release's namespace as the default. kubectl parses them, because it reads YAML 1.1 as helm does.
 Task<std::vector<Json>> objects_as_sent(Call& call, Json record);

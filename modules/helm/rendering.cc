@@ -56,6 +56,16 @@ Task<std::string> run_template(Call& call, RenderTarget target, std::vector<std:
   co_return ran.out;
 }
 
+/// Returns the record of the revision whose values an upgrade reuses; null if there is none.
+Task<Json> current_record(Call& call) {
+  const std::vector<Revision> history = co_await history_of(call);
+  if (history.empty()) {
+    co_return Json();
+  }
+  const Revision current = deployed_revision(history).value_or(history.back());
+  co_return co_await record_of(call, current);
+}
+
 }  // namespace
 
 Task<std::set<std::string>> cluster_apis(Call& call) {
@@ -101,16 +111,6 @@ Task<std::string> render_without_validation(Call& call, RenderTarget target,
     flags.push_back("--api-versions=" + api);
   }
   co_return co_await run_template(call, std::move(target), std::move(flags), with_crds);
-}
-
-Task<Json> current_record(Call& call) {
-  const std::vector<Revision> history = co_await history_of(call);
-  if (history.empty()) {
-    co_return Json();
-  }
-  const auto deployed = std::ranges::find(history, "deployed", &Revision::status);
-  const Revision current = deployed == history.end() ? history.back() : *deployed;
-  co_return co_await record_of(call, current);
 }
 
 Task<RenderTarget> render_target(Call& call, bool is_install) {

@@ -32,7 +32,4 @@ Task<std::string> render_without_validation(Call& call, RenderTarget target,
 /// Reads the release's history. Throws the errors of kubectl.
 Task<RenderTarget> render_target(Call& call, bool is_install);
 
-/// Returns the record of the revision whose values an upgrade reuses; null if there is none.
-Task<Json> current_record(Call& call);
-
 }  // namespace runbook::helm

@@ -157,7 +157,8 @@ std::vector<Field> revision_fields(std::vector<Field> more) {
        {"status", "string", "\"deployed\", or \"superseded\" if a newer revision was deployed"},
        {"chart", "string", "such as \"web-1.2.0\""},
        {"app_version", "string", "the chart's appVersion"},
-       {"newest", "integer?", "the latest revision, if another operation has created a newer one"}},
+       {"newest", "integer?",
+        "the latest revision, if another operation has deployed the same manifest again"}},
       more);
 }
 

@@ -8,7 +8,6 @@
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
 #include "modules/helm/change.h"
-#include "modules/helm/changed_defaults.h"
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/crd_changes.h"
@@ -18,14 +17,17 @@
 #include "modules/helm/deployment_ids.h"
 #include "modules/helm/describe.h"
 #include "modules/helm/diagnosis.h"
+#include "modules/helm/diff.h"
+#include "modules/helm/discarded_fields.h"
+#include "modules/helm/dotted_keys.h"
 #include "modules/helm/finished_hooks.h"
 #include "modules/helm/preview.h"
+#include "modules/helm/reinstall.h"
 #include "modules/helm/release_revisions.h"
 #include "modules/helm/settle.h"
 #include "modules/helm/workloads.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/preview.h"
-#include "modules/kubectl/words.h"
 
 namespace runbook::helm {
 
@@ -36,9 +38,9 @@ Task<void> note_deployed_revision(Call& call, std::vector<Revision> history, Jso
   if (call.deployments() == nullptr) {
     co_return;
   }
-  const auto deployed = std::ranges::find(history, "deployed", &Revision::status);
+  const std::optional<Revision> deployed = deployed_revision(history);
   Json record;
-  if (deployed != history.end()) {
+  if (deployed) {
     record = co_await record_of(call, *deployed);
   }
   co_await record_upgrade(call, std::move(history), std::move(intent), record);
@@ -46,21 +48,22 @@ Task<void> note_deployed_revision(Call& call, std::vector<Revision> history, Jso
 }
 
 Task<Intent> prepare_upgrade(Call& call) {
-  co_await call.remember(Memory::run, attempted_upgrade_key(call), true);
   upgrade_command(call, {});  // refuses what is wrong with the options
   reject_masked_values(call);
+  co_await reject_outdated_dependencies(call);
+  co_await reject_dotted_keys(call);
   const std::vector<Revision> history = co_await history_before_change(call);
   if (std::optional<Intent> cut_off = cut_off_intent(call, history)) {
     co_return std::move(*cut_off);
   }
   Json intent = begin_change(call, history, kUpgradeLabel);
   skip_finished_hooks(call, history, intent);
-  intent = co_await retry_as_install(call, history, std::move(intent));
-  co_await note_deployed_revision(call, history, intent);
-  const std::string outdated = co_await outdated_dependency_warning(call);
-  if (!outdated.empty()) {
-    intent[kChartWarnings]["outdated_dependencies"] = outdated;
+  const bool reinstalls = co_await needs_reinstall(call, history);
+  if (reinstalls) {
+    make_reinstall(call, intent);
   }
+  note_lost_fields(history, intent);
+  co_await note_deployed_revision(call, history, intent);
   const bool is_first = std::ranges::none_of(history, [](const Revision& release) {
     return release.status == "deployed" || release.status == "superseded";
   });
@@ -71,59 +74,46 @@ Task<Intent> prepare_upgrade(Call& call) {
   co_return Intent{std::move(intent), {}};
 }
 
-/// Returns the chart's CRDs. Without `crds = true` they are needed only for labels and warnings, so
-/// a failure to read them only sets `problem`.
-Task<std::string> crds_for_upgrade(Call& call, bool is_install, std::string& problem) {
+/// Returns the chart's CRDs. Without `crds = true`, the upgrade does not depend on reading them.
+Task<std::string> crds_for_upgrade(Call& call, bool is_install) {
   try {
     co_return co_await crds_in_chart(call, is_install);
   } catch (const Error& error) {
     if (call.flag("crds")) {
       throw;
     }
-    problem = error.message;
+    call.log(Stream::err, "cannot read the chart's CRDs: " + error.message);
   }
   co_return "";
 }
 
-/// Adds the CRDs that will still differ from the chart's after the upgrade to the intent's result
-/// and warnings.
-Task<void> note_outdated_crds(Call& call, std::string crds, bool is_install, int version) {
+/// Adds the CRDs that will still differ from the chart's after the upgrade to the intent's result.
+/// Throws if the chart's objects need the new version.
+Task<void> check_outdated_crds(Call& call, std::string crds, bool is_install, int version) {
   std::vector<CrdChange> changes;
+  Json planned;
   try {
     changes = co_await crd_changes(call, std::move(crds));
-  } catch (const Error& error) {  // upgrading a release does not require access to CRDs
-    call.announce("note: cannot compare the chart's CRDs with the cluster: " + error.message);
+    std::erase_if(changes, [&](const CrdChange& change) {
+      return is_applied_by_helm(call, change, is_install, version);
+    });
+    if (!changes.empty()) {
+      planned = co_await dry_run_record(call);
+    }
+  } catch (const Error& error) {  // an upgrade needs no access to CRDs, and reports its own errors
+    call.log(Stream::err, "cannot check the chart against the cluster's CRDs: " + error.message);
   }
-  std::erase_if(changes, [&](const CrdChange& change) {
-    return is_applied_by_helm(call, change, is_install, version);
-  });
   if (changes.empty()) {
     co_return;
   }
   Json intent = call.intent();
-  std::vector<std::string> others;
   for (const CrdChange& change : changes) {
     intent["result"]["outdated_crds"].push_back(change.name);
-    others.push_back(change.name);
   }
-  others.erase(others.begin());
-  intent[kChartWarnings]["outdated_crds"] =
-      outdated_crd_warning(changes.front()) +
-      (others.empty() ? "" : fmt::format(". Also outdated: {}", fmt::join(others, ", ")));
   co_await call.amend(std::move(intent));
+  co_await reject_unknown_fields(call, std::move(planned), std::move(changes), is_install);
 }
 
-/// Returns the field in the API server's `Warning: unknown field "spec.size"`, whose quotes helm
-/// may have escaped. Returns an empty string for other lines.
-std::string discarded_field_in(std::string line) {
-  std::erase(line, '\\');
-  return line.find("warnings.go") == std::string::npos && line.find("Warning:") == std::string::npos
-             ? ""
-             : kubectl::quoted_after(line, "unknown field \"");
-}
-
-/// Runs helm, and reports fields that the cluster does not know. Server-side apply rejects them,
-/// but a client-side apply succeeds without them.
 Task<Json> run_upgrade(Call& call, tool::Command command) {
   std::set<std::string> discarded;
   command.on_line = [&discarded](Stream stream, std::string_view line) {
@@ -138,17 +128,12 @@ Task<Json> run_upgrade(Call& call, tool::Command command) {
     const bool needs_schema = error.code == Code::kubernetes_type_unknown ||
                               error.message.find(kUndeclaredField) != std::string::npos;
     if (needs_schema && call.intent().at("result").contains("outdated_crds")) {
-      error.hint =
-          "the chart's CRDs are outdated in the cluster: set crds = true, then runbook resume";
+      error.hint = kOutdatedCrdHint;
     }
     throw;
   }
   discarded.erase("");
-  if (!discarded.empty()) {
-    call.warn("discarded_fields",
-              fmt::format("the cluster has discarded these unknown fields of release {}: {}",
-                          call.text("release"), fmt::join(discarded, ", ")));
-  }
+  co_await reject_discarded_fields(call, std::move(discarded));
   co_return result;
 }
 
@@ -158,8 +143,7 @@ Task<Json> upgrade(Call& call) {
   }
   const int version = co_await major_version(call);
   const bool is_install = call.intent().at("brings_crds") == true;
-  std::string crd_problem;
-  std::string crds = co_await crds_for_upgrade(call, is_install, crd_problem);
+  std::string crds = co_await crds_for_upgrade(call, is_install);
   const bool brings_crds = is_install || call.flag("crds");
   std::vector<std::string> more{fmt::format("--labels={}={}{}", kUpgradeLabel,
                                             call.intent().at("mark").get<std::string>(),
@@ -176,18 +160,13 @@ Task<Json> upgrade(Call& call) {
   if (call.intent().contains(kSkipsHooks)) {
     more.emplace_back("--no-hooks");
   }
-  co_await warn_of_changed_defaults(call);
   tool::Command command = upgrade_command(call, std::move(more));
   if (call.flag("crds")) {
     co_await apply_crds(call, std::move(crds));
   } else {
-    co_await note_outdated_crds(call, std::move(crds), is_install, version);
+    co_await check_outdated_crds(call, std::move(crds), is_install, version);
   }
-  const Json result = co_await run_upgrade(call, std::move(command));
-  if (!crd_problem.empty()) {  // not earlier, because the upgrade reports an invalid chart itself
-    call.announce("note: cannot check whether the chart's CRDs are outdated: " + crd_problem);
-  }
-  co_return result;
+  co_return co_await run_upgrade(call, std::move(command));
 }
 
 std::vector<Option> upgrade_options() {

@@ -131,19 +131,19 @@ class ReleaseWatch {
         pods_(call) {}
 
   /// Before helm begins: what it does not change may be broken already, and is no reason to end it.
-  /// False if that cannot be seen.
-  Task<bool> look_before() {
+  /// Returns the workloads, or nullopt if they cannot be read.
+  Task<std::optional<Json>> look_before() {
     try {
       const Json all = co_await workloads_before_change(call_);
       for (const Json& object : all) {
         generations_[text_at(object, "/metadata/uid")] =
             kubectl::number_at(object, "/metadata/generation");
       }
-      co_return true;
+      co_return std::make_optional(all);
     } catch (const Error& error) {
       say_unseen(error);
     }
-    co_return false;
+    co_return std::nullopt;
   }
 
   /// Until `looking` is cancelled. Cancels `helm` where it waits in vain.
@@ -265,18 +265,18 @@ Error with_reason(const Call& call, Error error, const std::string& name, const 
 
 }  // namespace
 
-Task<std::optional<Error>> run_watched(Call& call, const tool::Tool& tool, tool::Command command) {
+Task<WatchedRun> run_watched(Call& call, const tool::Tool& tool, tool::Command command) {
   const std::string name = "helm " + command.name;
   ReleaseWatch watch(call);
   Latch over(call.host().loop);
   const CancelPtr looking = call.cancel()->child();
   const CancelPtr helm = call.cancel()->child();
   command.cancel = helm;
-  bool is_seen = true;
+  std::optional<Json> before;
   if (call.text("wait") != "no") {
-    is_seen = co_await watch.look_before();
+    before = co_await watch.look_before();
   }
-  if (is_seen) {
+  if (before || call.text("wait") == "no") {
     call.host().loop.spawn(watch.look_on(looking, helm, over));
   } else {
     over.open();
@@ -305,7 +305,7 @@ Task<std::optional<Error>> run_watched(Call& call, const tool::Tool& tool, tool:
   if (error) {
     error = with_reason(call, std::move(*error), name, watch.unready());
   }
-  co_return error;
+  co_return WatchedRun{std::move(error), std::move(before)};
 }
 
 Task<std::vector<std::string>> unready_of(Call& call, std::optional<Json> workloads) {

@@ -5,11 +5,15 @@
 
 namespace runbook::helm {
 
+struct WatchedRun {
+  std::optional<Error> error;            ///< helm's, with the pod and the reason if a wait failed
+  std::optional<Json> workloads_before;  ///< absent if they were not read
+};
+
 /// Runs helm, and meanwhile polls the objects that it waits for: running hooks and, unless `wait`
 /// is "no", the release's Deployments, StatefulSets, DaemonSets and, with `wait_for_jobs`, Jobs.
-/// Returns helm's error, with the pod and the reason if a wait failed, or nullopt on success. Stops
-/// helm with kubernetes_will_not_heal if a changed object exceeds a limit. Throws Cancelled.
-Task<std::optional<Error>> run_watched(Call& call, const tool::Tool& tool, tool::Command command);
+/// Stops helm with kubernetes_will_not_heal if a changed object exceeds a limit. Throws Cancelled.
+Task<WatchedRun> run_watched(Call& call, const tool::Tool& tool, tool::Command command);
 
 /// Returns what is not ready yet, such as "Deployment/web": helm 3 calls a release deployed
 /// although its pods may not be available. Returns none if the call does not wait, or may not see

@@ -24,7 +24,7 @@ printf 'image: web:1\n' >"$plane/project/base.yaml"
 cd "$plane/project"
 
 columns='--output=jsonpath={range .items[*]}{.metadata.labels.name}{"\t"}{.metadata.labels.version}{"\t"}{.metadata.labels.status}{"\t"}{.metadata.uid}{"\t"}{.metadata.labels.runbook-upgrade}{"\t"}{.metadata.labels.runbook-rollback}{"\n"}{end}'
-columns=$columns'{"records:\n"}{range .items[?(@.metadata.labels.status!="superseded")]}{.metadata.uid}{"\t"}{.data.release}{"\n"}{end}'
+columns=$columns'{"records:\n"}{range .items[?(@.metadata.labels.status!="superseded")]}{.metadata.uid}{"\t"}{.metadata.annotations.runbook-lost-fields}{"\t"}{.data.release}{"\n"}{end}'
 
 # keep NAME TOOL ARGUMENT…: a case; stdin is what the fake will want.
 keep() {

@@ -1,0 +1,24 @@
+#pragma once
+// Detects that another operation has replaced what a revision deployed. Helm does not: its wait
+// ends when the objects are ready, whoever has changed them, and it records the revision as
+// deployed.
+
+#include <optional>
+#include <string>
+
+#include "modules/helm/workloads.h"
+
+namespace runbook::helm {
+
+/// Returns how the revision `own`, which has this `record`, was replaced, or an empty string.
+/// `before` has the release's workloads from before helm started, if they are known. Nothing is
+/// read unless there is a newer revision, or a workload has changed more than once since then.
+Task<std::string> replacement_of(Call& call, ReleaseState state, Revision own, Json record,
+                                 std::optional<Json> before);
+
+/// Returns one of the live `workloads` whose pod template differs from the record's manifest, such
+/// as "Deployment/web", or an empty string. Defaults, webhooks and restarts are no difference.
+/// Throws only transient errors.
+Task<std::string> modified_workload(Call& call, Json record, Json workloads);
+
+}  // namespace runbook::helm
