@@ -6,16 +6,15 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/base/text/shown_text.h"
-#include "modules/declaration.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/deployed_release.h"
 #include "modules/helm/finished_hooks.h"
 #include "modules/helm/record.h"
+#include "modules/helm/release_revisions.h"
 #include "modules/helm/replacement.h"
 #include "modules/helm/settle.h"
 #include "modules/helm/watch.h"
 #include "modules/helm/workloads.h"
-#include "modules/kubectl/pod_watch.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
@@ -73,6 +72,7 @@ std::string name_of_call(const Call& call) {
 struct Change {
   Outcome outcome;
   Json record;
+  Revision own;
   std::int64_t deployed = 0;         ///< the revision that is deployed, where the own one failed
   std::vector<std::string> unready;  ///< done, and this is still waited for
   bool is_newest = false;            ///< no revision follows the own one
@@ -87,6 +87,7 @@ Task<Change> change_now(Call& call, std::optional<Json> before) {
   const std::optional<Revision> own = own_revision(history, intent);
   Change change;
   if (own) {
+    change.own = *own;
     change.record = co_await record_of(call, *own);
     change.is_newest = own->revision == history.back().revision;
     const std::optional<Revision> deployed = deployed_revision(history);
@@ -156,9 +157,8 @@ Task<Change> change_in_the_end(Call& call, std::optional<Json> before) {
 }
 
 std::string replacement_text(const Call& call, const Change& change) {
-  return fmt::format("revision {} of {} is no longer deployed: {}",
-                     change.outcome.value.at("revision").get<std::int64_t>(), call.text("release"),
-                     change.replacement);
+  return fmt::format("release {} no longer has the content of this call's revision {}: {}",
+                     call.text("release"), change.own.revision, change.replacement);
 }
 
 Outcome replacement_question(const Call& call, const Change& change) {
@@ -171,19 +171,37 @@ Outcome replacement_question(const Call& call, const Change& change) {
   return question;
 }
 
+Task<void> record_success(Call& call, Change change) {
+  tool::RunChanges changes(call, release_id(call, change.own.name));
+  if (call.intent().at("label") == kRollbackLabel) {
+    changes.finish_rollback();
+    co_return;
+  }
+  changes.finish(described_revision(call, change.own, change.record));
+  co_await finish_release_change(call, change.own.name, std::move(change.record));
+}
+
 /// Returns the change once its workloads are ready, or it has failed or was replaced.
 Task<Change> awaited_change(Call& call, std::optional<Json> before) {
   Change change = co_await change_in_the_end(call, before);
   if (change.unready.empty() || !change.replacement.empty()) {
     co_return change;
   }
+  std::optional<Error> late;
   try {
     co_await wait_until_ready(call, std::move(change.unready));
-  } catch (Error& late) {
-    late.effect = EffectDone::done;  // it is deployed: a retry would run its hooks once more
-    throw;
+  } catch (const Error& error) {
+    late = error;
   }
-  co_return co_await change_in_the_end(call, before);
+  if (!late) {
+    co_return co_await change_in_the_end(call, before);
+  }
+  if (call.intent().at("label") == kRollbackLabel) {  // the next attempt waits again
+    Json intent = call.intent();
+    intent[kCutOff] = true;
+    co_await call.amend(std::move(intent));
+  }
+  throw late->with_effect(EffectDone::done);  // it is deployed: a retry would run its hooks again
 }
 
 /// Returns the result of the call whose helm has ended. Throws the errors of run_change().
@@ -204,7 +222,7 @@ Task<Json> conclude(Call& call, WatchedRun ran) {
     call.log(Stream::out,
              fmt::format("{} is revision {} of {}", outcome.value.at("chart").get<std::string>(),
                          outcome.value.at("revision").get<std::int64_t>(), call.text("release")));
-    co_await finish_release_change(call, change.record);
+    co_await record_success(call, change);
     co_return std::move(outcome.value);
   }
   if (!error) {
@@ -252,6 +270,13 @@ Json begin_change(Call& call, const std::vector<Revision>& history, const char* 
 void make_reinstall(const Call& call, Json& intent) {
   intent["before"] = 0;
   intent[kStuck] = fmt::format("owner=helm,name={},status=failed", call.text("release"));
+}
+
+ReleaseState without_deleted_revisions(ReleaseState state, const Json& intent) {
+  std::erase_if(state.history, [&intent](const Revision& release) {
+    return release.revision > intent.at("before").get<std::int64_t>();
+  });
+  return state;
 }
 
 std::optional<Intent> cut_off_intent(Call& call, const std::vector<Revision>& history) {
@@ -313,7 +338,7 @@ Task<Outcome> probe_change(Call& call) {
     co_return replacement_question(call, change);
   }
   if (change.unready.empty()) {
-    co_await finish_release_change(call, change.record);
+    co_await record_success(call, change);
     co_return std::move(change.outcome);
   }
   const Error ended =
@@ -340,44 +365,6 @@ Json change_identity(Call& call) {
     }
   }
   return same;
-}
-
-void add_wait_options(std::vector<Option>& options) {
-  options.push_back(
-      with_fallback({"wait",
-                     Type::string,
-                     Required::no,
-                     "wait strategy: \"ready\" waits for all resources; \"legacy\" waits as helm 3 "
-                     "does, even with helm 4; \"no\" waits only for hooks",
-                     {"ready", "legacy", "no"}},
-                    "ready"));
-  options.push_back(
-      {"wait_for_jobs", Type::boolean, Required::no, "also wait for the chart's Jobs to complete"});
-  options.push_back({"force_conflicts", Type::boolean, Required::no,
-                     "take ownership of fields that another field manager owns (helm 4)"});
-  options.push_back({"repeat_hooks", Type::boolean, Required::no,
-                     "allow chart hooks to run again after an interruption, without asking"});
-  options.push_back(kTimeoutOption);
-  kubectl::add_limits(options);
-}
-
-void add_wait(const Call& call, int version, std::vector<std::string>& words) {
-  const std::string wait = call.text("wait");
-  if (version > 3) {
-    words.push_back(wait == "ready"    ? "--wait=watcher"
-                    : wait == "legacy" ? "--wait=legacy"
-                                       : "--wait=hookOnly");
-  } else if (wait != "no") {
-    words.emplace_back("--wait");
-  }
-  if (call.flag("wait_for_jobs")) {
-    words.emplace_back("--wait-for-jobs");
-  }
-  if (call.flag("force_conflicts") && version > 3) {
-    words.emplace_back("--server-side=true");
-    words.emplace_back("--force-conflicts");
-  }
-  words.push_back("--timeout=" + kubectl::go_duration(call.duration_or("timeout", {})));
 }
 
 }  // namespace runbook::helm

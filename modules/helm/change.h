@@ -3,6 +3,7 @@
 // a mark, so that it can be found again after an interruption.
 
 #include "modules/helm/history.h"
+#include "modules/helm/workloads.h"
 #include "modules/tool.h"
 
 namespace runbook::helm {
@@ -24,6 +25,9 @@ Json begin_change(Call& call, const std::vector<Revision>& history, const char* 
 /// Changes the intent so that run_change() first deletes the records of the release's failed
 /// revisions, which makes the upgrade an install. See reinstall.h.
 void make_reinstall(const Call& call, Json& intent);
+
+/// Returns the state without the revisions whose records run_change() deletes for this intent.
+ReleaseState without_deleted_revisions(ReleaseState state, const Json& intent);
 
 /// Returns the intent of this very call if it was cut off while it waited for what it had deployed;
 /// the new attempt then only waits. Otherwise returns nullopt. Only in prepare.
@@ -51,10 +55,5 @@ Task<Outcome> probe_change(Call& call);
 /// Returns what makes two calls the same call: the options without times, limits, `login` and
 /// `repeat_hooks`, with digests of the files of values that are there. Throws as read_file().
 Json change_identity(Call& call);
-
-/// Adds wait, wait_for_jobs, force_conflicts, repeat_hooks, timeout, and the limits for pods.
-void add_wait_options(std::vector<Option>& options);
-/// Adds to `words` the flags that helm has for them. `version` is the major version of helm.
-void add_wait(const Call& call, int version, std::vector<std::string>& words);
 
 }  // namespace runbook::helm

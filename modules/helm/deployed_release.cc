@@ -37,40 +37,43 @@ bool has_only_jobs(const Json& record) {
 
 }  // namespace
 
-std::string release_id(const Call& call) {
-  return kubectl::deployment_id(call, call.text("namespace"), kubectl::kReleaseKind,
-                                call.text("release"));
+std::string release_id(const Call& call, const std::string& release) {
+  return kubectl::deployment_id(call, call.text("namespace"), kubectl::kReleaseKind, release);
 }
 
-Task<void> begin_release_change(Call& call, Json deployed) {
+Task<void> begin_release_change(Call& call, std::string release, std::vector<Revision> history) {
   DeploymentLog* log = call.deployments();
   if (log == nullptr) {
     co_return;
   }
   DeploymentChange change = kubectl::change_in_namespace(call, call.text("namespace"));
-  change.id = release_id(call);
-  change.name =
-      fmt::format("Helm release {} in namespace {}", call.text("release"), call.text("namespace"));
+  change.id = release_id(call, release);
+  change.name = fmt::format("Helm release {} in namespace {}", release, call.text("namespace"));
   change.primitive = "helm.upgrade";
-  change.options["release"] = call.text("release");
-  change.before = release_content(call, deployed);
+  change.options["release"] = release;
+  change.is_once = !call.flag("idempotent");
+  const std::optional<Revision> deployed = deployed_revision(history);
+  if (deployed) {
+    const Json record = co_await record_of(call, *deployed);
+    change.before = release_content(call, record);
+  }
   co_await log->begin(std::move(change));
 }
 
-Task<void> finish_release_change(Call& call, Json record) {
+Task<void> finish_release_change(Call& call, std::string release, Json record) {
   DeploymentLog* log = call.deployments();
-  if (log == nullptr || call.intent().at("label") != kUpgradeLabel) {
+  if (log == nullptr) {
     co_return;
   }
-  log->finish(release_id(call), release_content(call, record));
+  log->finish(release_id(call, release), release_content(call, record));
   if (has_only_jobs(record)) {
-    co_await withdraw_release(call);
+    co_await withdraw_release(call, release);
   }
 }
 
-Task<void> withdraw_release(Call& call) {
+Task<void> withdraw_release(Call& call, std::string release) {
   if (DeploymentLog* log = call.deployments()) {
-    std::vector<std::string> ids{release_id(call)};
+    std::vector<std::string> ids{release_id(call, release)};
     co_await log->withdraw(std::move(ids));
   }
 }

@@ -2,20 +2,21 @@
 // Reports the manifest that an upgrade changes, so that a resume notices a reverted release.
 
 #include <string>
+#include <vector>
 
-#include "engine/module/module.h"
+#include "modules/helm/history.h"
 
 namespace runbook::helm {
 
-/// Returns the DeploymentChange::id of the call's release.
-std::string release_id(const Call& call);
+/// Returns the DeploymentChange::id of a release in the call's namespace.
+std::string release_id(const Call& call, const std::string& release);
 
-/// `deployed` is the record of the deployed revision, or null. Only in prepare.
-Task<void> begin_release_change(Call& call, Json deployed);
-/// `record` is that of the call's own revision. Does nothing for a rollback.
-Task<void> finish_release_change(Call& call, Json record);
+/// `history` is that before the change. Not in a probe.
+Task<void> begin_release_change(Call& call, std::string release, std::vector<Revision> history);
+/// `record` is that of the revision that the change has created.
+Task<void> finish_release_change(Call& call, std::string release, Json record);
 /// Call this before a rollback or an uninstall.
-Task<void> withdraw_release(Call& call);
+Task<void> withdraw_release(Call& call, std::string release);
 
 /// Implements Function::read_back.
 Task<std::string> read_back_release(Call& call);

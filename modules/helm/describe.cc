@@ -29,7 +29,10 @@ std::string describe_upgrade(Call& call) {
 
 std::string describe_rollback(Call& call) {
   kubectl::ShownCommand line = shown_helm(call);
-  line.word("rollback").option("release").option("revision");
+  line.word("rollback").option("release");
+  if (call.options().value("revision", Json()).is_number()) {
+    line.option("revision");
+  }
   return line.flag("force_conflicts", "--force-conflicts").text();
 }
 

@@ -118,4 +118,13 @@ std::vector<Json> objects_of(const Json& record, bool hooks) {
   return objects;
 }
 
+std::vector<Json> readable_objects(const Json& record) {
+  try {
+    return objects_of(record);
+  } catch (const Error& error) {
+    RB_CHECK(error.code == Code::yaml_invalid);
+    return {};
+  }
+}
+
 }  // namespace runbook::helm

@@ -38,5 +38,7 @@ class HiddenSecrets {
 /// one, and with `hooks` those of its hooks, too. Returns none if the record
 /// is null. Throws Error(Code::yaml_invalid).
 std::vector<Json> objects_of(const Json& record, bool hooks = false);
+/// Returns the objects in the manifest, or none if helm has accepted text that is not strict YAML.
+std::vector<Json> readable_objects(const Json& record);
 
 }  // namespace runbook::helm

@@ -78,8 +78,12 @@ std::string Revision::secret() const {
 }
 
 Task<std::vector<Revision>> history_of(Call& call, CancelPtr cancel) {
+  co_return co_await history_by_name(call, release_of(call), std::move(cancel));
+}
+
+Task<std::vector<Revision>> history_by_name(Call& call, std::string release, CancelPtr cancel) {
   refuse_other_driver();
-  std::vector<std::string> question = history_question(release_of(call));
+  std::vector<std::string> question = history_question(release);
   question.back() += kRecords;
   const std::string out = co_await ask_kubectl(call, std::move(question), std::move(cancel));
   const std::size_t heading = out.find(kRecordsHeading);

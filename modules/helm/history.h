@@ -39,6 +39,9 @@ struct Revision {
 /// Returns all revisions of the call's release, the oldest first, none if it does not exist. Throws
 /// Error(Code::helm_failed) if helm keeps them elsewhere, and as release_of() and ask_kubectl().
 Task<std::vector<Revision>> history_of(Call& call, CancelPtr cancel = nullptr);
+/// Does the same for any release in the call's namespace.
+Task<std::vector<Revision>> history_by_name(Call& call, std::string release,
+                                            CancelPtr cancel = nullptr);
 /// Returns what helm wrote down about a revision (record.h), or null if that cannot be read. Looks
 /// in the namespace of the call, unless history_of() has already read the record, as it does for
 /// revisions that are not superseded. Throws as ask_kubectl(), also if the revision is gone.

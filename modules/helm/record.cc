@@ -77,6 +77,17 @@ bool is_install_record(const Json& record) {
   return !first.empty() && first == text_at(record, "/info/last_deployed");
 }
 
+// Helm describes every failed upgrade as 'Upgrade "NAME" failed'.
+bool is_failed_rollback(const Json& record) {
+  return text_at(record, "/info/status") == "pending-rollback" ||
+         (has_failed(record) && !is_install_record(record) &&
+          !description_of(record).starts_with("Upgrade "));
+}
+
+bool was_uninstalled(const Json& record) {
+  return time_of(record, "/info/deleted") > 0;
+}
+
 bool is_cancellation(const std::string& message) {
   return message.find("context canceled") != std::string::npos;
 }

@@ -23,6 +23,12 @@ bool has_failed(const Json& record);
 /// Returns whether an install has created the revision, also after `uninstall --keep-history`.
 bool is_install_record(const Json& record);
 
+/// Returns whether a rollback has created the revision, and has failed or not finished.
+bool is_failed_rollback(const Json& record);
+
+/// Returns whether the release was uninstalled at this revision, even if a later one exists.
+bool was_uninstalled(const Json& record);
+
 /// Returns whether a description or an error message says that a signal stopped helm.
 bool is_cancellation(const std::string& message);
 

@@ -1,6 +1,6 @@
 #include "modules/helm/replacement.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
@@ -46,7 +46,8 @@ Json compared_template(const Json& workload, const Json& wanted) {
 }
 
 /// A dry run of the manifest has passed the same defaults and webhooks as the live object.
-Task<std::string> compare_with_dry_run(Call& call, Json record, Json workloads) {
+Task<std::set<std::string>> compare_with_dry_run(Call& call, Json record, Json workloads) {
+  std::set<std::string> modified;
   kubectl::ObjectsByName live;
   for (const Json& workload : workloads) {
     live[kubectl::full_name_of(workload)] = workload;
@@ -56,24 +57,24 @@ Task<std::string> compare_with_dry_run(Call& call, Json record, Json workloads) 
     return !live.contains(kubectl::full_name_of(object));
   });
   if (wanted.empty()) {
-    co_return "";
+    co_return modified;
   }
   tool::Command apply = apply_command(call, without_nulls(wanted), true, true);
   kubectl::ObjectsByName applied = co_await kubectl::read_objects(call, std::move(apply));
   for (const Json& object : wanted) {
     const std::string name = kubectl::full_name_of(object);
     if (compared_template(applied[name], object) != compared_template(live[name], object)) {
-      co_return object_name(object);
+      modified.insert(object_name(object));
     }
   }
-  co_return "";
+  co_return modified;
 }
 
 }  // namespace
 
-Task<std::string> modified_workload(Call& call, Json record, Json workloads) {
+Task<std::set<std::string>> modified_workloads(Call& call, Json record, Json workloads) {
   if (workloads.empty()) {
-    co_return "";
+    co_return std::set<std::string>();
   }
   try {
     co_return co_await compare_with_dry_run(call, std::move(record), std::move(workloads));
@@ -83,7 +84,7 @@ Task<std::string> modified_workload(Call& call, Json record, Json workloads) {
     }
     call.log(Stream::err, "cannot compare the workloads with the release: " + error.message);
   }
-  co_return "";
+  co_return std::set<std::string>();
 }
 
 Task<std::string> replacement_of(Call& call, ReleaseState state, Revision own, Json record,
@@ -103,11 +104,11 @@ Task<std::string> replacement_of(Call& call, ReleaseState state, Revision own, J
       suspects.push_back(workload);
     }
   }
-  const std::string modified =
-      co_await modified_workload(call, std::move(record), std::move(suspects));
-  co_return modified.empty()
-      ? ""
-      : "another operation has since changed the pod template of " + modified;
+  const std::set<std::string> modified =
+      co_await modified_workloads(call, std::move(record), std::move(suspects));
+  co_return modified.empty() ? ""
+                             : fmt::format("another operation has since changed the pods of {}",
+                                           fmt::join(modified, ", "));
 }
 
 }  // namespace runbook::helm

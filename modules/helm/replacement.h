@@ -4,6 +4,7 @@
 // deployed.
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "modules/helm/workloads.h"
@@ -16,9 +17,9 @@ namespace runbook::helm {
 Task<std::string> replacement_of(Call& call, ReleaseState state, Revision own, Json record,
                                  std::optional<Json> before);
 
-/// Returns one of the live `workloads` whose pod template differs from the record's manifest, such
-/// as "Deployment/web", or an empty string. Defaults, webhooks and restarts are no difference.
-/// Throws only transient errors.
-Task<std::string> modified_workload(Call& call, Json record, Json workloads);
+/// Returns the live `workloads` whose pod template differs from the record's manifest, such as
+/// "Deployment/web". Defaults, webhooks and restarts are no difference. Throws only transient
+/// errors.
+Task<std::set<std::string>> modified_workloads(Call& call, Json record, Json workloads);
 
 }  // namespace runbook::helm

@@ -1,11 +1,11 @@
 // A release taken back to an earlier revision, done once. The target is chosen beforehand: said
 // twice it must not go back twice.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
-#include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
@@ -14,71 +14,30 @@
 #include "modules/helm/describe.h"
 #include "modules/helm/record.h"
 #include "modules/helm/release_revisions.h"
+#include "modules/helm/replacement.h"
 #include "modules/helm/settle.h"
+#include "modules/helm/wait_options.h"
+#include "modules/helm/watch.h"
 #include "modules/helm/workloads.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/deployed_workloads.h"
 #include "modules/rollback_rule.h"
 
 namespace runbook::helm {
 
 namespace {
 
-/// The revision that is asked for, else the newest below the current one that was deployed.
-Task<std::int64_t> target_of(Call& call, std::vector<Revision> history) {
-  const std::int64_t wanted = call.integer_or("revision", 0);
-  const std::int64_t newest = history.empty() ? 0 : history.back().revision;
-  for (; !history.empty(); history.pop_back()) {
-    const Revision& release = history.back();
-    bool is_target = release.revision == wanted;
-    if (wanted == 0 && release.revision < newest) {
-      is_target = co_await was_deployed(call, release);
-    }
-    if (is_target) {
-      co_return release.revision;
-    }
-  }
-  const std::string which =
-      wanted == 0 ? "previously deployed revision" : fmt::format("revision {}", wanted);
-  refuse(Code::helm_not_found,
-         fmt::format("helm rollback: {} has no {} in namespace {}", call.text("release"), which,
-                     call.text("namespace")),
-         fmt::format("{} history {}", typed_helm(call, call.text("namespace")),
-                     shell_word(call.text("release"))));
-}
-
-/// Where the newest revision is a way back that came to nothing, the revision that it went to: what
-/// was to be left is now the newest that was deployed. 0: it is none. A rollback marks its target,
-/// and what is made of it inherits the mark.
-std::int64_t earlier_target(const std::vector<Revision>& history) {
-  const Revision newest = history.empty() ? Revision() : history.back();
-  if (newest.rollback_mark.empty() ||
-      (newest.status != "failed" && newest.status != "pending-rollback")) {
-    return 0;
-  }
-  const auto has_mark = [&](const Revision& release) {
-    return release.rollback_mark == newest.rollback_mark;
-  };
-  return std::ranges::count_if(history, has_mark) == 2
-             ? std::ranges::find_if(history, has_mark)->revision
-             : 0;
-}
-
-/// Returns whether this run attempted upgrades of the release, and none of them has left a change.
-/// A rollback, also that of rollback_on_failure, restores the labels of its target.
-bool has_nothing_to_roll_back(Call& call, const std::vector<Revision>& history) {
-  const auto is_of_run = [&call](const Revision& release) {
-    return release.upgrade_mark.starts_with(call.host().run_id + "-");
-  };
-  if (history.empty() || history.back().status != "deployed" || is_of_run(history.back())) {
-    return false;
-  }
-  return call.recall(Memory::run, attempted_upgrade_key(call)) == true ||
-         std::ranges::any_of(history, is_of_run);
-}
+constexpr const char* kMustServe = "must_serve";  // in the intent of keep_revision()
 
 /// Returns the intent of a rollback that leaves the release as it is.
-Task<Intent> keep_revision(Call& call, Revision current, Json intent) {
-  const Json record = co_await record_of(call, current);
+Task<Intent> keep_revision(Call& call, std::vector<Revision> history, Json intent) {
+  Revision current{
+      .space = call.text("namespace"), .name = call.text("release"), .status = "uninstalled"};
+  Json record;
+  if (!history.empty()) {
+    current = history.back();
+    record = co_await record_of(call, current);
+  }
   intent["kept"] = revision_result(current, record);
   intent["kept"]["from"] = current.revision;
   intent["kept"]["to"] = current.revision;
@@ -88,37 +47,63 @@ Task<Intent> keep_revision(Call& call, Revision current, Json intent) {
   co_return Intent{std::move(intent), {}};
 }
 
-Task<Intent> prepare_rollback(Call& call) {
-  std::vector<Revision> history = co_await history_before_change(call);
-  if (std::optional<Intent> cut_off = cut_off_intent(call, history)) {
-    co_return std::move(*cut_off);
-  }
-  Json intent = begin_change(call, history, kRollbackLabel);
-  std::optional<std::int64_t> chosen;
-  if (!call.has("revision")) {
-    chosen = co_await target_of_run(call, history);
-    const bool stays =
-        chosen ? *chosen == history.back().revision : has_nothing_to_roll_back(call, history);
-    if (stays) {
-      co_return co_await keep_revision(call, history.back(), std::move(intent));
+bool is_changed_by_run(Call& call, const Json& workload) {
+  tool::RunChanges changes(call, kubectl::live_object_id(call, workload));
+  return std::ranges::any_of(changes.all(), [](const tool::RunChange& change) {
+    return change.state != tool::RunChange::State::without_effect;
+  });
+}
+
+/// Helm's history does not show a change that someone has made with kubectl.
+Task<void> reject_foreign_pods(Call& call, ReleaseState state, std::int64_t target) {
+  Json workloads = Json::array();
+  for (const Json& workload : state.workloads.value_or(Json::array())) {
+    if (!is_changed_by_run(call, workload)) {
+      workloads.push_back(workload);
     }
   }
+  const Json live = co_await record_of(call, state.history.back());
+  std::set<std::string> modified = co_await modified_workloads(call, live, workloads);
+  if (!modified.empty() && target != state.history.back().revision) {
+    const Revision release = *std::ranges::find(state.history, target, &Revision::revision);
+    const Json record = co_await record_of(call, release);
+    const std::set<std::string> others = co_await modified_workloads(call, record, workloads);
+    std::erase_if(modified, [&others](const std::string& name) { return !others.contains(name); });
+  }
+  if (!modified.empty()) {
+    refuse(Code::kubernetes_conflict,
+           fmt::format("{} of release {} has pods that this run has not recorded as its own. "
+                       "Nothing was rolled back",
+                       fmt::join(modified, ", "), call.text("release")),
+           fmt::format("to keep them, skip this step with runbook skip. To replace them, set "
+                       "revision = {} and force_conflicts = true; then runbook resume",
+                       target));
+  }
+}
+
+Task<Intent> prepare_rollback(Call& call) {
+  const ReleaseState found = co_await state_before_change(call);
+  if (std::optional<Intent> cut_off = cut_off_intent(call, found.history)) {
+    co_return std::move(*cut_off);
+  }
+  Json intent = begin_change(call, found.history, kRollbackLabel);
+  const ReleaseState state = without_deleted_revisions(found, intent);
+  const RollbackTarget target = co_await choose_rollback_target(call, state.history);
+  const bool is_deployed = !found.history.empty() && found.history.back().status == "deployed";
+  if (target.must_serve && is_deployed && !call.has("revision") &&
+      (target.is_live || !call.flag("force_conflicts"))) {
+    co_await reject_foreign_pods(call, state, target.revision);
+  }
+  if (target.is_live && state.history.size() == found.history.size()) {
+    intent[kMustServe] = target.must_serve;
+    co_return co_await keep_revision(call, state.history, std::move(intent));
+  }
+  co_await withdraw_release(call, call.text("release"));
   const auto before = intent.at("before").get<std::int64_t>();
-  std::int64_t target = chosen.value_or(call.has("revision") ? 0 : earlier_target(history));
-  std::erase_if(history, [&](const Revision& release) {
-    return release.revision > before;  // it is forgotten
-  });
-  if (target == 0) {
-    target = co_await target_of(call, history);
-  }
-  if (!chosen) {
-    co_await record_rollback(call, std::move(history), target);
-  }
-  co_await withdraw_release(call);
-  intent["result"] = {{"from", before}, {"to", target}};
+  intent["result"] = {{"from", before}, {"to", target.revision}};
   intent["rolls_back"] = rolled_back_ids(call.options(), intent.at("result"));
   intent["text"] = fmt::format("helm rollback of {} from revision {} to {}", call.text("release"),
-                               before, target);
+                               before, target.revision);
   co_return Intent{std::move(intent), {}};
 }
 
@@ -136,11 +121,21 @@ Task<void> mark_target(Call& call) {
   co_await ask_kubectl(call, std::move(words));
 }
 
-Task<Json> run_rollback(Call& call) {
+/// The target's revision may be live while its pods are still starting.
+Task<Json> await_kept_revision(Call& call) {
+  tool::announce_no_rollback(call, "release " + call.text("release"), "revision",
+                             call.intent().at("kept").at("to").get<std::int64_t>());
+  if (call.intent().value(kMustServe, false)) {
+    std::vector<std::string> unready = co_await unready_of(call, std::nullopt);
+    co_await wait_until_ready(call, std::move(unready));
+  }
+  tool::RunChanges(call, release_id(call, call.text("release"))).finish_rollback();
+  co_return call.intent().at("kept");
+}
+
+Task<Json> rollback(Call& call) {
   if (call.intent().contains("kept")) {
-    tool::announce_no_rollback(call, "release " + call.text("release"), "revision",
-                               call.intent().at("kept").at("to").get<std::int64_t>());
-    co_return call.intent().at("kept");
+    co_return co_await await_kept_revision(call);
   }
   if (waits_on(call)) {
     co_return co_await wait_on(call);
@@ -155,19 +150,8 @@ Task<Json> run_rollback(Call& call) {
   co_return co_await run_change(call, std::move(command));
 }
 
-Task<Json> rollback(Call& call) {
-  Json result = co_await run_rollback(call);
-  finish_rollback(call);
-  co_return result;
-}
-
 std::vector<Option> rollback_options() {
-  std::vector<Option> options{
-      kReleaseOption,
-      {"revision", Type::integer, Required::no,
-       "revision to restore; default: the last good revision before the "
-       "run's upgrade or, if the run has attempted none, before the current one. "
-       "Without it, the call fails if someone else has deployed since that upgrade"}};
+  std::vector<Option> options{kReleaseOption, tool::target_option("revision")};
   add_wait_options(options);
   return kubectl::with_namespace(std::move(options));
 }
@@ -175,26 +159,30 @@ std::vector<Option> rollback_options() {
 }  // namespace
 
 Function rollback_function() {
-  return {.name = "rollback",
-          .effect = Effect::once,
-          .summary =
-              "Rolls a release back to an earlier revision and waits until it is ready. Once "
-              "started, helm finishes the rollback even if the run stops. If helm is killed during "
-              "a chart hook, the operator decides how to continue.",
-          .options = rollback_options(),
-          .returns = table_with(revision_fields(
-              {{"from", "integer", "revision before the rollback"},
-               {"to", "integer", "revision whose chart and values were restored"}})),
-          .errors = with_errors({Code::helm_not_found, Code::helm_pending, Code::helm_hook,
-                                 Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,
-                                 Code::kubernetes_conflict, Code::kubernetes_invalid}),
-          .identity = change_identity,
-          .run = rollback,
-          .prepare = prepare_rollback,
-          .probe = probe_change,
-          .evidence = Evidence::remote,
-          .describe = describe_rollback,
-          .replay = {.rolls_back = rolled_back_ids}};
+  return {
+      .name = "rollback",
+      .effect = Effect::once,
+      .summary =
+          "Reverts the run's change of a release, or restores a given revision, and waits until "
+          "it is ready. Once "
+          "started, helm finishes the rollback even if the run stops. If helm is killed during "
+          "a chart hook, the operator decides how to continue.",
+      .options = rollback_options(),
+      .returns =
+          table_with(revision_fields({{"from", "integer", "revision before the rollback"},
+                                      {"to", "integer",
+                                       "revision whose chart and values are live; 0 if there was "
+                                       "nothing to do and the release does not exist"}})),
+      .errors = with_errors({Code::helm_not_found, Code::helm_pending, Code::helm_hook,
+                             Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,
+                             Code::kubernetes_conflict, Code::kubernetes_invalid}),
+      .identity = change_identity,
+      .run = rollback,
+      .prepare = prepare_rollback,
+      .probe = probe_change,
+      .evidence = Evidence::remote,
+      .describe = describe_rollback,
+      .replay = {.rolls_back = rolled_back_ids}};
 }
 
 }  // namespace runbook::helm

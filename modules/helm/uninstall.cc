@@ -15,6 +15,7 @@
 #include "modules/helm/leftovers.h"
 #include "modules/helm/preview.h"
 #include "modules/helm/record.h"
+#include "modules/helm/release_revisions.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/preview.h"
@@ -51,7 +52,11 @@ Task<Intent> prepare_uninstall(Call& call) {
   if (newest.is_pending() && !is_left_by_run(call, history)) {
     throw pending_error(call, Code::helm_pending, newest).with_transient();
   }
-  co_await withdraw_release(call);
+  if (!history.empty() && newest.status != "uninstalled") {
+    ReleaseState found{.history = history};
+    co_await record_change(call, std::move(found), kUninstallMark);
+  }
+  co_await withdraw_release(call, call.text("release"));
   const bool is_gone =
       history.empty() || (newest.status == "uninstalled" && call.flag("keep_history"));
   Json intent{{"text", fmt::format("helm uninstall of {} in namespace {}", call.text("release"),

@@ -25,6 +25,7 @@
 #include "modules/helm/reinstall.h"
 #include "modules/helm/release_revisions.h"
 #include "modules/helm/settle.h"
+#include "modules/helm/wait_options.h"
 #include "modules/helm/workloads.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/preview.h"
@@ -33,26 +34,13 @@ namespace runbook::helm {
 
 namespace {
 
-/// Examines the revision that the upgrade replaces.
-Task<void> note_deployed_revision(Call& call, std::vector<Revision> history, Json intent) {
-  if (call.deployments() == nullptr) {
-    co_return;
-  }
-  const std::optional<Revision> deployed = deployed_revision(history);
-  Json record;
-  if (deployed) {
-    record = co_await record_of(call, *deployed);
-  }
-  co_await record_upgrade(call, std::move(history), std::move(intent), record);
-  co_await begin_release_change(call, std::move(record));
-}
-
 Task<Intent> prepare_upgrade(Call& call) {
   upgrade_command(call, {});  // refuses what is wrong with the options
   reject_masked_values(call);
   co_await reject_outdated_dependencies(call);
   co_await reject_dotted_keys(call);
-  const std::vector<Revision> history = co_await history_before_change(call);
+  const ReleaseState state = co_await state_before_change(call);
+  const std::vector<Revision>& history = state.history;
   if (std::optional<Intent> cut_off = cut_off_intent(call, history)) {
     co_return std::move(*cut_off);
   }
@@ -63,7 +51,9 @@ Task<Intent> prepare_upgrade(Call& call) {
     make_reinstall(call, intent);
   }
   note_lost_fields(history, intent);
-  co_await note_deployed_revision(call, history, intent);
+  co_await record_change(call, without_deleted_revisions(state, intent),
+                         string_field(intent, "mark"));
+  co_await begin_release_change(call, call.text("release"), history);
   const bool is_first = std::ranges::none_of(history, [](const Revision& release) {
     return release.status == "deployed" || release.status == "superseded";
   });

@@ -33,14 +33,22 @@ Task<void> read_history_into(Call& call, CancelPtr cancel, ReleaseState& state) 
 }
 
 Task<void> read_workloads_into(Call& call, CancelPtr cancel, ReleaseState& state) {
-  if (call.text("wait") == "no") {
-    co_return;
-  }
   try {
     state.workloads = co_await workloads_of(call, std::move(cancel));
   } catch (const Error&) {
     state.workloads.reset();  // a caller that needs them reads them again, and handles the error
   }
+}
+
+Task<ReleaseState> read_state(Call& call, CancelPtr cancel, bool with_workloads) {
+  ReleaseState state;
+  std::vector<Task<void>> reads;
+  reads.push_back(read_history_into(call, cancel, state));
+  if (with_workloads) {
+    reads.push_back(read_workloads_into(call, cancel, state));
+  }
+  co_await kubectl::read_concurrently(call.host().loop, std::move(reads));
+  co_return state;
 }
 
 }  // namespace
@@ -61,19 +69,14 @@ Task<Json> workloads_of(Call& call, CancelPtr cancel, const char* kinds) {
 }
 
 Task<ReleaseState> read_release_state(Call& call, CancelPtr cancel) {
-  ReleaseState state;
-  std::vector<Task<void>> reads;
-  reads.push_back(read_history_into(call, cancel, state));
-  reads.push_back(read_workloads_into(call, cancel, state));
-  co_await kubectl::read_concurrently(call.host().loop, std::move(reads));
-  co_return state;
+  return read_state(call, std::move(cancel), call.text("wait") != "no");
 }
 
-Task<std::vector<Revision>> history_before_change(Call& call) {
-  ReleaseState state = co_await read_release_state(call);
+Task<ReleaseState> state_before_change(Call& call) {
+  ReleaseState state = co_await read_state(call, nullptr, true);
   call.host().of_session<WorkloadSnapshots>().by_release[snapshot_key(call)] = {
-      std::move(state.workloads), call.host().loop.clock().steady()};
-  co_return std::move(state.history);
+      state.workloads, call.host().loop.clock().steady()};
+  co_return state;
 }
 
 Task<Json> workloads_before_change(Call& call) {

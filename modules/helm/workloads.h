@@ -14,15 +14,15 @@ Task<Json> workloads_of(Call& call, CancelPtr cancel = nullptr,
 
 struct ReleaseState {
   std::vector<Revision> history;
-  /// Absent if the call does not wait, or if they could not be read.
-  std::optional<Json> workloads;
+  std::optional<Json> workloads{};  ///< absent if they were not read
 };
 
-/// Reads the history and the workloads concurrently. Throws as history_of().
+/// Reads the history and, if the call waits, the workloads concurrently. Throws as history_of().
 Task<ReleaseState> read_release_state(Call& call, CancelPtr cancel = nullptr);
 
-/// Returns history_of(), and keeps the workloads for workloads_before_change(). Only in prepare.
-Task<std::vector<Revision>> history_before_change(Call& call);
+/// Reads both even if the call does not wait, and keeps the workloads for
+/// workloads_before_change(). Only in prepare.
+Task<ReleaseState> state_before_change(Call& call);
 /// Returns the workloads that the call has just read in prepare, or else workloads_of().
 Task<Json> workloads_before_change(Call& call);
 
