@@ -10,7 +10,7 @@ local M, handles = ...
 --- @field helm? string name of the handle and its target; default: "helm", then "helm 2" …
 
 --- A handle for a cluster and namespace. Every primitive is available as a method, with context and namespace
---- already set: `cluster:upgrade { "web", "charts/web" }`, `cluster:rollback("web")`.
+--- already set: `cluster:upgrade { "web", "charts/web" }`, `cluster:status("web")`.
 --- @class helm.Cluster
 --- @field name string
 local Cluster = handles.class(M, 'context')

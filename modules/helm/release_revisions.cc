@@ -241,11 +241,14 @@ Task<RollbackTarget> choose_rollback_target(Call& call, std::vector<Revision> hi
     subject.live = co_await reader.running(history.back());
   }
   subject.kept = co_await selectable_revisions(call, reader, history, subject.live, changes.all());
-  const ObjectRevision target = changes.choose_target(subject);
+  ObjectRevision target = changes.choose_target(subject);
   const auto has_state = [&changes](RunChange::State state) {
     return std::ranges::find(changes.all(), state, &RunChange::state) != changes.all().end();
   };
   const bool must_serve = call.has("revision") || has_state(RunChange::State::reverting);
+  if (must_serve && !is_deployed) {  // a failed rollback has the content of its target
+    target = subject.find_kept(target).value_or(target);
+  }
   // As with helm, the number of the live revision applies that revision again.
   const bool is_numbered = call.has("revision") && !is_previous;
   co_return RollbackTarget{.revision = target.number,

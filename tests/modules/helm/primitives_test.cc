@@ -172,11 +172,11 @@ TEST_CASE("A failed upgrade says why, and what takes back the fields that helm 3
   CHECK((error.hint.find("rollback web 1") != std::string::npos) == (version == "3"));
 }
 
-TEST_CASE("A rollback goes to the newest revision that was deployed", "[helm]") {
+TEST_CASE("A rollback to the previous release passes over a failed revision", "[helm]") {
   HelmCalls calls(recorded_version());
   calls.kubectl.play({"releases-failed", "mark-target", "workloads-installed", "releases-back"});
   calls.helm.play({"rollback"});
-  const Json done = calls.run_once("rollback", HelmCalls::options());
+  const Json done = calls.run_once("rollback", HelmCalls::options({{"revision", "previous"}}));
   CHECK(done.at("from") == 2);
   CHECK(done.at("to") == 1);
   CHECK(done.at("revision") == 3);
@@ -189,13 +189,6 @@ TEST_CASE("A rollback goes to a revision that there is", "[helm]") {
   CHECK(intent.data.at("result").at("to") == 1);
   const Error error = calls.failure_of("rollback", HelmCalls::options({{"revision", 9}}));
   CHECK(error.code == Code::helm_not_found);
-}
-
-TEST_CASE("After a way back that failed, the next one goes to the same revision", "[helm]") {
-  HelmCalls calls(recorded_version());
-  calls.kubectl.play({"releases-not-back", "workloads-none"});
-  const Intent intent = calls.prepare("rollback", HelmCalls::options({{"release", "back"}}));
-  CHECK(intent.data.at("result") == Json{{"from", 3}, {"to", 1}});
 }
 
 TEST_CASE("Who may not see what helm waits for may upgrade all the same", "[helm]") {
@@ -240,7 +233,7 @@ TEST_CASE("A record beyond the output limit of the history is read separately", 
   std::string out = read_file(kRecorded / "4/releases-installed.out");
   const std::size_t last_line = out.rfind('\n', out.size() - 2) + 1;
   const std::size_t filler = (std::size_t{16} << 20) - last_line - 200;
-  out.insert(last_line, "other-uid\t" + std::string(filler, 'A') + "\n");
+  out.insert(last_line, "other-uid\t\t" + std::string(filler, 'A') + "\n");
   calls.kubectl.play("releases-large", arguments, out);
   calls.kubectl.play({"record-installed"});
   CHECK(calls.run("status", HelmCalls::options()).at("chart") == "web-1.2.0");

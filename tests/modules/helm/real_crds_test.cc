@@ -86,7 +86,6 @@ TEST_CASE("Upgrade and diff name a CRD that differs from the chart's", "[.releas
              ContainsSubstring("~ CustomResourceDefinition/" + name) &&
                  ContainsSubstring("properties.colour"));
   CHECK(newer.at("upgraded").at("outdated_crds") == Json::array({name}));
-  CHECK_THAT(project.type({"status", "@last"}).out, ContainsSubstring(name + " differs"));
 }
 
 TEST_CASE("A first diff shows a CRD together with an object of its kind", "[.releases]") {

@@ -9,7 +9,6 @@ quietly upgrade back charts/web --install --set=node=still
 quietly upgrade back charts/web --install
 kubectl --context=admin --namespace=web label secret sh.helm.release.v1.back.v1 runbook-rollback=recorded-1 >/dev/null
 quietly rollback back 1 $wait --timeout=1s || :
-releases releases-not-back back
 kubectl --context=admin --namespace=web label secret sh.helm.release.v1.back.v3 status=pending-upgrade --overwrite >/dev/null
 releases releases-pending back
 quietly uninstall back
