@@ -62,6 +62,7 @@ Task<StrictApply> apply_strictly(Call& call, std::vector<Json> objects, bool is_
     co_return result;
   }
   tool::Command command = apply_command(call, without_nulls(objects), is_dry_run, true);
+  command.arguments.emplace_back("--validate=ignore");  // kubectl's; the server still checks
   command.accepted = {0, 1};
   const tool::Output ran = co_await tool::run(call, kubectl::program(), std::move(command));
   std::istringstream lines(ran.err);
@@ -187,11 +188,16 @@ Task<void> reject_unknown_fields(Call& call, Json planned, std::vector<CrdChange
   }
 }
 
-void note_lost_fields(const std::vector<Revision>& history, Json& intent) {
+void note_lost_fields(const Call& call, const std::vector<Revision>& history, Json& intent) {
   const std::optional<Revision> deployed = deployed_revision(history);
   const Json fields = try_parse_json(deployed ? deployed->lost_fields : "").value_or(Json());
   if (fields.is_array() && std::ranges::all_of(fields, &Json::is_string)) {
     intent[kLostFields] = fields;
+    return;
+  }
+  const std::vector<Json> failed = call.failed_intents();
+  if (!failed.empty() && failed.back().contains(kLostFields)) {  // a failed upgrade drops the note
+    intent[kLostFields] = failed.back().at(kLostFields);
   }
 }
 

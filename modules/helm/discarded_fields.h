@@ -23,7 +23,7 @@ Task<void> reject_unknown_fields(Call& call, Json planned, std::vector<CrdChange
                                  bool is_install);
 
 /// Adds the fields that the deployed revision has lost to the intent of the next upgrade.
-void note_lost_fields(const std::vector<Revision>& history, Json& intent);
+void note_lost_fields(const Call& call, const std::vector<Revision>& history, Json& intent);
 
 /// Call this once the call's revision is deployed, with the fields of helm's warnings. Applies the
 /// custom resources that lost a field in the previous revision, because helm sends only their

@@ -96,39 +96,33 @@ Task<Json> chart_defaults(Call& call, std::vector<DottedKey> keys) {
   co_return defaults;
 }
 
-/// Returns the keys that lead to `dotted` in the defaults, or none. They may contain dots too.
-std::vector<std::string> keys_in_defaults(const Json& defaults, const std::string& dotted) {
-  if (!defaults.is_object()) {
-    return {};
-  }
-  if (defaults.contains(dotted)) {
-    return {dotted};
+/// Returns the start of a dotted key if that is a table of the defaults, or else an empty string.
+std::string table_prefix(const Json& defaults, const std::string& dotted) {
+  if (!defaults.is_object() || defaults.contains(dotted)) {
+    return "";
   }
   for (std::size_t dot = dotted.find('.'); dot != std::string::npos;
        dot = dotted.find('.', dot + 1)) {
-    const std::string first = dotted.substr(0, dot);
-    std::vector<std::string> keys =
-        keys_in_defaults(defaults.value(first, Json()), dotted.substr(dot + 1));
-    if (!keys.empty()) {
-      keys.insert(keys.begin(), first);
-      return keys;
+    if (defaults.value(dotted.substr(0, dot), Json()).is_object()) {
+      return dotted.substr(0, dot);
     }
   }
-  return {};
+  return "";
 }
 
 void reject_if_nested(const DottedKey& key, Json defaults) {
   for (std::size_t level = 0; level + 1 < key.path.size(); ++level) {
     defaults = defaults.is_object() ? defaults.value(key.path[level], Json()) : Json();
   }
-  const std::vector<std::string> nested = keys_in_defaults(defaults, key.path.back());
-  if (nested.size() > 1) {
+  const std::string& dotted = key.path.back();
+  const std::string table = table_prefix(defaults, dotted);
+  if (!table.empty()) {
     refuse(Code::helm_values,
-           fmt::format("{} has the single key \"{}\", but the chart defines {} as a nested value, "
-                       "so helm would ignore the key",
-                       key.source, key.path.back(), key.text()),
+           fmt::format("{} has the single key \"{}\", but the chart defines \"{}\" as a table, so "
+                       "helm would ignore the key",
+                       key.source, dotted, table),
            fmt::format("nest the keys, with \"{}\" below \"{}\"; then runbook resume",
-                       nested.back(), nested[nested.size() - 2]));
+                       dotted.substr(table.size() + 1), table));
   }
 }
 

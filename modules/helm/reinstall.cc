@@ -39,6 +39,9 @@ Task<std::string> reinstall_obstacle(Call& call, std::vector<Revision> history,
   if (!install.repeated.empty() && !call.flag("repeat_hooks")) {
     co_return fmt::format("repeat the hook {}", fmt::join(install.repeated, ", "));
   }
+  if (!is_own && call.flag("rollback_on_failure")) {
+    co_return "let rollback_on_failure uninstall it";
+  }
   const Json newest = co_await record_of(call, history.back());
   co_return !is_own && depends_on_recorded_values(call, newest) ? "discard its values" : "";
 }

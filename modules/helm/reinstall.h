@@ -9,7 +9,7 @@ namespace runbook::helm {
 
 /// Returns whether the records of the failed revisions, which are then the whole history, must be
 /// deleted first (first_install.h). Throws Error(Code::helm_hook) if an upgrade would skip a hook,
-/// and an install would repeat one, or lose values or earlier revisions.
+/// and an install would repeat one, or could lose values, objects or earlier revisions.
 Task<bool> needs_reinstall(Call& call, std::vector<Revision> history);
 
 }  // namespace runbook::helm

@@ -60,6 +60,7 @@ Task<std::set<std::string>> compare_with_dry_run(Call& call, Json record, Json w
     co_return modified;
   }
   tool::Command apply = apply_command(call, without_nulls(wanted), true, true);
+  apply.arguments.emplace_back("--validate=ignore");  // kubectl would download every schema
   kubectl::ObjectsByName applied = co_await kubectl::read_objects(call, std::move(apply));
   for (const Json& object : wanted) {
     const std::string name = kubectl::full_name_of(object);

@@ -50,7 +50,7 @@ Task<Intent> prepare_upgrade(Call& call) {
   if (reinstalls) {
     make_reinstall(call, intent);
   }
-  note_lost_fields(history, intent);
+  note_lost_fields(call, history, intent);
   co_await record_change(call, without_deleted_revisions(state, intent),
                          string_field(intent, "mark"));
   co_await begin_release_change(call, call.text("release"), history);

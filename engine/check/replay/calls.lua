@@ -141,7 +141,7 @@ local function trace_call(trace, call, callee, arguments)
   local name = declared.primitive(trace.program.vocabulary, type)
   if name and call.trees[1] and arguments[1] then
     kinds.check_use(trace, (name:gsub('%.functions%.', '.')), call.trees[1], arguments[1])
-    dropped.check_arguments(trace, call, name, arguments)
+    dropped.check_arguments(trace, call, name)
   end
   local kind = kinds.of_result(trace, type, arguments)
   if globals[type.name] and arguments[1] then

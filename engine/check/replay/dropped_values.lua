@@ -1,30 +1,14 @@
 -- Reports arguments and return values that are dropped without an error.
 
-local values = require 'check.replay.values'
-
 local dropped = {}
 
 --- @param trace Trace
 --- @param call table
 --- @param name string of the declared function
---- @param arguments TracedValue[]
-function dropped.check_arguments(trace, call, name, arguments)
+function dropped.check_arguments(trace, call, name)
   if name == 'log' and call.trees[2] then
     trace.program:report_silent_mistake(call.file, call.trees[2], 'log shows only its first argument',
       "Join the values with .., or write log(('%s of %d'):format(a, b))")
-  elseif name:find '^helm%.' then
-    local _, named = values.spread(arguments)
-    local first
-    for key, value in pairs(named.values and named.values.fields or {}) do
-      local is_path = key:find '^[%w_-]+%.[%w_.-]+$' and not value.fields -- ['grafana.ini'] = { … } is a real key
-      first = is_path and (not first or key < first) and key or first
-    end
-    if first then
-      local nested, depth = first:gsub('%.', ' = { ')
-      trace.program:report_silent_mistake(call.file, call.tree,
-        ('Helm takes "%s" as one key, not as a path'):format(first),
-        ('Nest the tables: values = { %s = …%s }'):format(nested, (' }'):rep(depth)))
-    end
   end
 end
 

@@ -62,13 +62,11 @@ log { 1 }`,
 
   modules: `
 local chain = require('eth').chain { url = 'http://127.0.0.1:1' }
-local helm, k, tf = require 'helm', require('kubectl').cluster {}, require('terraform').workspace {}
+local k, tf = require('kubectl').cluster {}, require('terraform').workspace {}
 step('a', function() return tonumber(chain:balance(p.name)) end) --! tonumber returns nil for a bigint
 log(tonumber(p.wei * 2)) --! tonumber returns nil
 log(tonumber(bigint '1')) --! tonumber returns nil
 log(tonumber(tostring(p.wei)) + p.wei:to_number())
-step('b', function() helm.upgrade { 'a', chart = 'a', values = { ['image.tag'] = 'v9' } } end) --! "image.tag" as one key
-step('c', function() helm.upgrade { 'a', chart = 'a', values = { labels = { ['a.b'] = 'c' }, ['grafana.ini'] = {} } } end)
 step('d', function() k:get { 'configmap', 'app' } end) --! too many arguments: kubectl.get
 step('e', function() tf:output 'name' end) --! takes only named options
 step('f', function() k:get 'configmap/app' tf:output() process.run { 'a', 'b', 'c' } end)`,

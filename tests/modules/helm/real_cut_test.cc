@@ -109,9 +109,10 @@ TEST_CASE("A rollback that was cut off is brought to its end, once", "[.releases
   const Cut moment = GENERATE(Cut::before, Cut::during, Cut::after);
   const bool helm_too = moment == Cut::during && GENERATE(false, true);
   INFO("moment " << static_cast<int>(moment) << ", helm " << helm_too);
-  const HelmProject project(any_version(),
-                            "output(step('back', function()\n"
-                            "  return cluster:rollback { 'web', revision = 'previous', timeout = '30s' }\nend))\n");
+  const HelmProject project(
+      any_version(),
+      "output(step('back', function()\n"
+      "  return cluster:rollback { 'web', revision = 'previous', timeout = '30s' }\nend))\n");
   install(project, moment == Cut::during ? "node=still" : "image=web:1");
   install(project, "image=web:2");
   project.cut(moment, "rollback", helm_too);
@@ -226,10 +227,11 @@ TEST_CASE("A first install that was cut off while helm took it back is made agai
 }
 
 TEST_CASE("After a way back that failed a new run goes to the same revision", "[.releases]") {
-  const HelmProject project(any_version(),
-                            "output(step('back', function()\n"
-                            "  return cluster:rollback { 'web', revision = 'previous', timeout = '3s' }\n"
-                            "end))\n");
+  const HelmProject project(
+      any_version(),
+      "output(step('back', function()\n"
+      "  return cluster:rollback { 'web', revision = 'previous', timeout = '3s' }\n"
+      "end))\n");
   install(project, "node=still");
   install(project, "image=web:2");
   const Ran failed = project.type({"run", "r.lua"});

@@ -153,7 +153,8 @@ test('helm warnings', async (t) => {
     project.json('prod.yaml', { sel: { 'node.zone': 'b' } });
     for (const [options, message] of [
       ["values = { ['sel.role'] = 'web' }", /RB3302.*values has the single key "sel\.role".*"role" below "sel"/],
-      ["value_files = { 'prod.yaml' }", /prod\.yaml has the single key "node\.zone", but the chart defines sel\.node\.zone/],
+      ["value_files = { 'prod.yaml' }", /prod\.yaml has the single key "node\.zone", but the chart defines "node" as a table/],
+      ["values = { ['annotations.team'] = 'web' }", /"team" below "annotations"/],
       ["values = { ['lib.auth.enabled'] = false }", /"lib\.auth\.enabled"/],
     ]) {
       project.recipe(options);
@@ -265,12 +266,14 @@ test('helm warnings', async (t) => {
       assert.ok(await project.isSeeded());
     });
 
-    await scenario(helm, 'an install is not repeated if that loses values or history, or repeats a hook', async (project) => {
+    await scenario(helm, 'an install is not repeated if that loses values, history or objects, or repeats a hook', async (project) => {
       const keys = configMap(`${project.id}-keys`, { 'helm.sh/hook': 'pre-install' });
+      const uninstallAnd = (edit) => project.sh(`helm uninstall ${project.id}`).then(edit);
       for (const [prepare, flags, obstacle] of [
         [() => {}, '--set size=1', 'discard its values'],
         [() => project.sh(`helm uninstall ${project.id} --keep-history`), '--replace', "discard the release's history"],
-        [() => project.json('app/templates/keys.yaml', keys) ?? project.sh(`helm uninstall ${project.id}`), '', 'repeat the hook ConfigMap'],
+        [() => uninstallAnd(() => project.recipe('rollback_on_failure = true')), '', 'let rollback_on_failure uninstall it'],
+        [() => uninstallAnd(() => project.json('app/templates/keys.yaml', keys)), '', 'repeat the hook ConfigMap'],
       ]) {
         await prepare();
         project.brokenInstall();

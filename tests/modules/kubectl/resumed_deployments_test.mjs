@@ -292,7 +292,7 @@ exec ${cache}/bin/kubectl "$@"`);
     assert.match(await project.kubectl(`delete crd/${name}`), /deleted/);
   });
 
-  test("reuse_values warns of the chart's new defaults, and the flag keeps the old ones", async (t) => {
+  test("reuse_values takes the chart's new defaults, and the flag keeps the old ones", async (t) => {
     const project = await release(t);
     const upgradeWithDefault = (tag, options) => {
       project.write('chart/values.yaml', `tag: "${tag}"`);
@@ -300,7 +300,7 @@ exec ${cache}/bin/kubectl "$@"`);
       return project.run(0);
     };
     await upgradeWithDefault(5, 'reuse_values = false');
-    assert.match(await upgradeWithDefault(6, 'reuse_values = true'), /new defaults for tag/);
+    assert.doesNotMatch(await upgradeWithDefault(6, 'reuse_values = true'), /warning/);
     assert.doesNotMatch(await upgradeWithDefault(7, `flags = { ['reuse-values'] = true }`), /warning/);
     assert.equal(await liveTag(project), '6');
   });
