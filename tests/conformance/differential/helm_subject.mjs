@@ -1,7 +1,7 @@
 // The subject of rollbacks.mjs for Helm: a release with one Deployment, on a control plane whose pods become ready.
 import { join } from 'node:path';
 
-import { Project, cache } from '../../support/project.mjs';
+import { Project, cache, top } from '../../support/project.mjs';
 
 const PATH = `${join(cache, 'bin')}:${process.env.PATH}`;
 const GOGC = '800'; // the tools otherwise spend much of their time collecting garbage
@@ -33,7 +33,8 @@ export const VARIANTS = {
 
 export async function startControlPlane(t) {
   const plane = new Project(t, { PATH, GOGC });
-  await plane.serveReal('control_plane.sh');
+  // kubernetes_test.mjs may be using the default ports.
+  await plane.serve(['sh', join(top, 'tests/real/control_plane.sh'), plane.root, '17443', '17250'], () => plane.exists('ready'));
   return plane;
 }
 

@@ -180,8 +180,8 @@ const ROLLOUTS = {
   },
 };
 
-/** Kills the last release at the moment at which `script`, which replaces its helm, is held. */
-const resumesRelease = (call, script) => async (project) => {
+/** Kills the last release at the moment at which `script`, which replaces its helm, is held. The resume may need a `corrected` call. */
+const resumesRelease = (call, script, corrected) => async (project) => {
   project.deployment('web', 'web:2');
   if (call !== UPGRADE) await project.helm('upgrade app ./chart');
   const before = await project.statuses();
@@ -193,6 +193,10 @@ const resumesRelease = (call, script) => async (project) => {
   await session.ended;
   project.write('release', '');
   project.wrap('helm');
+  if (corrected) {
+    assert.match(await project.exits(1, 'runbook resume'), /revision = 'previous'/);
+    project.recipe(corrected);
+  }
   await project.exits(0, 'runbook resume');
   assert.deepEqual(await project.statuses(), [...before.map(() => 'superseded'), 'deployed']);
   assert.equal(await project.kubectl('get deployment web --output jsonpath={..image}'), call === UPGRADE ? 'web:2' : 'web:1');
@@ -204,7 +208,7 @@ const AFTER_HELM = (held) => `"$real" "$@"; ${held}; exit`;
 const RELEASED_CALLS = {
   'an upgrade that had not started': resumesRelease(UPGRADE, BEFORE_HELM),
   'an upgrade that had ended': resumesRelease(UPGRADE, AFTER_HELM),
-  'a rollback that had not started': resumesRelease(`rollback { 'app' }`, BEFORE_HELM),
+  'a rollback that had not started': resumesRelease(`rollback { 'app' }`, BEFORE_HELM, `rollback { 'app', revision = 'previous' }`),
   'a rollback that had ended': resumesRelease(`rollback { 'app' }`, AFTER_HELM),
 
   async 'an upgrade whose helm was killed while it waited'(project) {
