@@ -75,7 +75,7 @@ async function mutateDeployments({ project }, plane) {
 export const HELM_CASES = {
   'an interrupted upgrade': interrupted('upgrade'),
   'an interrupted rollback': interrupted('rollback'),
-  'a release that was uninstalled with its history': afterUninstall(false),
+  'a release that was uninstalled without --keep-history': afterUninstall(false),
   'a release that was uninstalled with --keep-history': afterUninstall(true),
 
   async 'a pruned revision'(subject) {
